@@ -9,9 +9,9 @@ import { awsRuntime } from '../lambdas/runtime.js';
 import { task as startRollout } from '../lambdas/start-rollout.js';
 import { task as sweep } from '../lambdas/sweep.js';
 import type { Runtime } from '../lib/app/runtime.js';
-import { FUNCTION_SHAPES, type FunctionName } from '../lib/core/deployment.js';
-import { embeddedMetrics } from '../lib/local/cloudwatch/embedded-metrics.js';
-import { type Deployed, deployLocal } from '../lib/local/deploy-local.js';
+import { FUNCTION_SETTINGS, type FunctionName } from '../lib/core/deployment.js';
+import { parseEmbeddedMetrics } from '../lib/local/cloudwatch/embedded-metrics.js';
+import { deployLocalControlPlane, type LocalControlPlane } from '../lib/local/deploy-local.js';
 import type { LocalCloud } from '../lib/local/local-cloud.js';
 import type { FlavorRegistry } from '../lib/ports/flavor.js';
 import type { GroupStore } from '../lib/ports/group-store.js';
@@ -58,7 +58,7 @@ export const deploy = (
   stack: string,
   traces: Traces,
   { rates, flavors, storeOf, callMs }: Deployment,
-): Promise<Deployed> => {
+): Promise<LocalControlPlane> => {
   const line = () => {
     traces.logLines += 1;
   };
@@ -74,7 +74,7 @@ export const deploy = (
     });
     return clients;
   };
-  return deployLocal(cloud, stack, (name, principal, environment) => {
+  return deployLocalControlPlane(cloud, stack, (name, principal, environment) => {
     const runtimeWith = (props: RateProps) =>
       awsRuntime(
         { ...environment, ...templateEnvironment(name, props) },
@@ -86,7 +86,7 @@ export const deploy = (
           log: { info: line, warn: line, error: line },
           writeMetrics: (written) => {
             traces.metricLines.push(written);
-            for (const datum of embeddedMetrics(written)) cloud.cloudwatch.put(datum);
+            for (const datum of parseEmbeddedMetrics(written)) cloud.cloudwatch.put(datum);
           },
           ...(flavors === undefined ? {} : { flavors }),
         },
@@ -100,7 +100,7 @@ export const deploy = (
       const result = await running.task(input, context);
       if (name === 'sweep') traces.sweepMs += cloud.clock.now() - startedAt;
       traces.gbSeconds +=
-        ((cloud.clock.now() - startedAt) / 1000) * (FUNCTION_SHAPES[name].memoryMegabytes / 1024);
+        ((cloud.clock.now() - startedAt) / 1000) * (FUNCTION_SETTINGS[name].memoryMegabytes / 1024);
       return result;
     };
   });

@@ -1,7 +1,7 @@
 import { EC2ServiceException, type RunInstancesCommandInput } from '@aws-sdk/client-ec2';
 import { RECONCILE_CONCURRENCY } from '../lib/core/deployment.js';
 import { GROUP_TAG } from '../lib/core/member/tags.js';
-import { type BucketSize, tokenBucket } from '../lib/local/faults/token-bucket.js';
+import { type TokenBucketSize, tokenBucket } from '../lib/local/faults/token-bucket.js';
 import type { Figure, Measurement } from './figure.js';
 import { GROUPS, type LargeFleet, SIZE, startLargeFleet } from './large-fleet.js';
 import { tapClient } from './tap-client.js';
@@ -13,8 +13,8 @@ const DYNAMO_MS = 10;
 const SQS_MS = 10;
 
 /** An account's limits unless raised: Amazon EC2 Developer Guide, "Request throttling for the Amazon EC2 API". */
-const RUN_BUCKET: BucketSize = { holds: 5, refillsPerSecond: 2 };
-const DESCRIBE_BUCKET: BucketSize = { holds: 100, refillsPerSecond: 20 };
+const RUN_BUCKET: TokenBucketSize = { holds: 5, refillsPerSecond: 2 };
+const DESCRIBE_BUCKET: TokenBucketSize = { holds: 100, refillsPerSecond: 20 };
 
 /** The default share is half of the account's limits. */
 const LEAST_SECONDS = (GROUPS - Math.floor(RUN_BUCKET.holds / 2)) / (RUN_BUCKET.refillsPerSecond / 2);

@@ -8,7 +8,7 @@ import { COMMON, REQUIRE } from '../bin/build/build-entry.js';
 import { inlineShell } from '../bin/build/inline-shell.js';
 import { slimBundle } from '../bin/build/slim-bundle.js';
 import { MAX_GROUPS, MAX_GROUPS_BYTES } from '../lib/config/limits.js';
-import { FUNCTION_SHAPES } from '../lib/core/deployment.js';
+import { FUNCTION_SETTINGS } from '../lib/core/deployment.js';
 import { dynaliteTable } from '../test/support/dynalite-table.js';
 import { type LocalPlane, startLocalPlane } from '../test/support/local-plane.js';
 import { BUCKET, invokeCold } from './commit/invoke-cold.js';
@@ -102,7 +102,7 @@ export const measureCommit: Measurement = {
         const { result, cpuSeconds, megabytes } = await invokeCold(outfile, plane, table, invocation);
         if (result !== '"committed"' && JSON.parse(result).result?.Groups.length !== MAX_GROUPS)
           throw new Error(`${what} was not committed: ${result.slice(0, 500)}`);
-        const { memoryMegabytes, timeoutSeconds } = FUNCTION_SHAPES[invocation.name];
+        const { memoryMegabytes, timeoutSeconds } = FUNCTION_SETTINGS[invocation.name];
         const step = `${what}, ${type === TYPES[0] ? 'new' : 'changed'}`;
         figures.push(
           { what: `${step}: peak memory`, value: megabytes, unit: 'MB', limit: { below: memoryMegabytes } },

@@ -1,7 +1,7 @@
 import type { SpecDocument } from '../lib/app/api-types.js';
-import { attentionOf } from '../lib/app/views/attention.js';
+import { attentionItemsOf } from '../lib/app/views/attention.js';
 import type { JsonObject } from '../lib/core/base/json.js';
-import { type Models, models } from '../lib/local/models/index.js';
+import { models, type SimulatedMachines } from '../lib/local/models/index.js';
 import { freshBundles } from './bundles.js';
 import { countCalls } from './count-calls.js';
 import type { Figure, Measurement } from './figure.js';
@@ -145,7 +145,7 @@ const measure = async (rate: number | undefined, template: TemplateAtRest) => {
     const { rest, ec2, checks, passes, sweepSeconds } = await restOf(plane, GROUPS, SIZE, template);
     const costs = monthAtRest(rest, readPrices());
     const { Groups, Fleet } = await plane.call('Group.List', {});
-    const entries = attentionOf(Groups, [], Fleet);
+    const entries = attentionItemsOf(Groups, [], Fleet);
     const rolled = await rollOut(plane);
     return {
       problems: figure('problems in status at rest', entries.length, 'problems', {
@@ -192,7 +192,7 @@ const rollOut = async (plane: Plane) => {
 };
 
 /** The software of one member dies in five groups, from the first to the last in the sweep's order. @returns the longest time. */
-const secondsToNotice = async (plane: Plane, software: Models): Promise<number> => {
+const secondsToNotice = async (plane: Plane, software: SimulatedMachines): Promise<number> => {
   await plane.clock.advance(5 * 60_000);
   await plane.toMinute(50_000);
   const waiting = new Set(['etcd-0', ...[0, 20, 40, CHECKED - 1].map((index) => service(index).ID)]);

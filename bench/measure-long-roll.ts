@@ -1,5 +1,5 @@
 import { groupAttributes } from '../lib/aws/dynamo/dynamo-items.js';
-import { itemSize } from '../lib/local/dynamodb/capacity.js';
+import { itemSizeBytes } from '../lib/local/dynamodb/capacity.js';
 import type { StoreHook } from '../lib/local/hooked-store.js';
 import { memoryGroupStore, memoryTable } from '../test/support/memory-store.js';
 import type { Figure, Measurement } from './figure.js';
@@ -45,7 +45,7 @@ const inMemory = async (
     const answer = await next();
     if (method === 'update')
       for (const group of table.groups.values())
-        largestGroup = Math.max(largestGroup, itemSize(groupAttributes(group.id, group)));
+        largestGroup = Math.max(largestGroup, itemSizeBytes(groupAttributes(group.id, group)));
     return answer;
   };
   const { seconds, cpuMs, calls, seen } = await rollOnce(

@@ -1,4 +1,4 @@
-import { playLoad } from '../lib/core/scaling/play-load.js';
+import { replayAgainstAutoscaler } from '../lib/core/scaling/play-load.js';
 import { countCalls } from './count-calls.js';
 import { cattle } from './documents.js';
 import type { Figure, Measurement } from './figure.js';
@@ -40,7 +40,7 @@ const replayed = (load: Load, bootMinutes: number): readonly Figure[] => {
   return [
     {
       what: `${what}: hours`,
-      value: instanceHours / playLoad(play, clairvoyant(play)).instanceHours,
+      value: instanceHours / replayAgainstAutoscaler(play, clairvoyant(play)).instanceHours,
       unit: '×',
       ...(TARGETED.test(load.name) ? { limit: { atMost: 1.15 } } : {}),
       detail: `pattern in use in ${Math.round((100 * patternMinutes) / scored)} % of minutes`,
@@ -100,7 +100,7 @@ const measured = async (plane: Plane, needs: Load['minutes']): Promise<readonly 
   return [
     {
       what: 'a running group, batches, edges ±4 minutes: hours',
-      value: billed / 60 / playLoad(play, clairvoyant(play)).instanceHours,
+      value: billed / 60 / replayAgainstAutoscaler(play, clairvoyant(play)).instanceHours,
       unit: '×',
       limit: { atMost: 1.15 },
       detail: `boot of ${bootSeconds} s`,

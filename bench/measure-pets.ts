@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { AWS_TIMINGS, DEAD_MACHINE } from '../test/support/aws-timings.js';
 import { distanceText, type Figure, type Measurement } from './figure.js';
 import { CALL_MS } from './measure-fleet.js';
@@ -15,9 +15,9 @@ interface Case {
   readonly atMost?: number;
 }
 
-const BOOT = (DEFAULT_TIMING.bootMs + AWS_TIMINGS.installMs) / 1000;
+const BOOT = (DEFAULT_EC2_DELAYS.bootMs + AWS_TIMINGS.installMs) / 1000;
 /** A pet's successor needs its address and volume, so it launches after the shutdown. */
-const REPLACEMENT = DEFAULT_TIMING.shuttingDownMs / 1000 + BOOT;
+const REPLACEMENT = DEFAULT_EC2_DELAYS.shuttingDownMs / 1000 + BOOT;
 const NEW_TARGET = BOOT + TARGET_HEALTHY_SECONDS;
 /** One canary, and then the other eleven in threes. */
 const BATCHES = 5;
@@ -116,7 +116,7 @@ export const measurePets: Measurement = {
     return {
       figures,
       notes: [
-        `The limit assumes instant detection and no wait: ${DEFAULT_TIMING.shuttingDownMs / 1000} s to shut a pet down, ${DEFAULT_TIMING.bootMs / 1000} s to start an instance, ${AWS_TIMINGS.installMs / 1000} s to install, and ${TARGET_HEALTHY_SECONDS} s until a target is healthy. The limit of the twelve includes their drains.`,
+        `The limit assumes instant detection and no wait: ${DEFAULT_EC2_DELAYS.shuttingDownMs / 1000} s to shut a pet down, ${DEFAULT_EC2_DELAYS.bootMs / 1000} s to start an instance, ${AWS_TIMINGS.installMs / 1000} s to install, and ${TARGET_HEALTHY_SECONDS} s until a target is healthy. The limit of the twelve includes their drains.`,
         `A call is assumed to take ${EC2_CALL_MS} ms to EC2, ${CALL_MS} ms to Systems Manager or a load balancer, and ${DYNAMO_CALL_MS} ms to DynamoDB or SQS. Each event begins 5 s after a sweep. EC2 shows a failed host after ${DEAD_MACHINE.deadCheckMs / 1000} s, and does not recover it. It shuts one down in ${DEAD_MACHINE.deadShutdownMs / 1000} s, or ${DEAD_MACHINE.powerOffMs / 1000} s after Holdfast has cut its power.`,
         'Pets and cluster members have a volume, and pets a `HealthCheck`. Service is read from the simulated software and the load balancer each second. A rollout counts until it has succeeded.',
       ],

@@ -1,6 +1,6 @@
 import type { SpecDocument } from '../lib/app/api-types.js';
 import type { JsonObject } from '../lib/core/base/json.js';
-import { DEFAULT_MEGABYTES, STATE_MACHINES } from '../lib/core/deployment.js';
+import { DEFAULT_MEMORY_MEGABYTES, STATE_MACHINES } from '../lib/core/deployment.js';
 import { models } from '../lib/local/models/index.js';
 import { countCalls } from './count-calls.js';
 import type { Figure, Measurement } from './figure.js';
@@ -177,7 +177,7 @@ async function monthOf({ begin, eachMinute }: Work, plane: Plane, prices: Prices
   const waitSeconds = (calls.total('EC2') * EC2_CALL_MS + calls.total('DynamoDB') * DYNAMO_CALL_MS) / 1000;
   const usage = {
     invocations: aMinute('invocations'),
-    gbSeconds: aMinute('gbSeconds') + (waitSeconds / MINUTES) * (DEFAULT_MEGABYTES / 1024),
+    gbSeconds: aMinute('gbSeconds') + (waitSeconds / MINUTES) * (DEFAULT_MEMORY_MEGABYTES / 1024),
     readUnits: calls.units().read / MINUTES,
     writeUnits: calls.units().write / MINUTES,
     sqsCalls: calls.total('SQS') / MINUTES,

@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { AWS_TIMINGS } from '../test/support/aws-timings.js';
 import { distanceText, type Figure, type Measured } from './figure.js';
 import {
@@ -17,7 +17,7 @@ interface Failure extends Partial<Setup> {
 
 const USUAL = { bootMinutes: 2, graceMinutes: 10 };
 const AT_AWS = {
-  bootMinutes: (DEFAULT_TIMING.bootMs + AWS_TIMINGS.installMs) / 60_000,
+  bootMinutes: (DEFAULT_EC2_DELAYS.bootMs + AWS_TIMINGS.installMs) / 60_000,
   checksMs: AWS_TIMINGS.checksMs,
 };
 const FAILURES: readonly Failure[] = [
@@ -86,7 +86,7 @@ const measureFailure = async ({ lost, apartMinutes = 0, ...given }: Failure): Pr
     checksMs ? "at AWS's timings" : given.bootMinutes && `boot of ${bootMinutes} minutes`,
     launchFirst && 'LaunchFirst',
   ];
-  const bootSeconds = Math.max(bootMinutes * 60, (DEFAULT_TIMING.bootMs + (checksMs ?? 0)) / 1000);
+  const bootSeconds = Math.max(bootMinutes * 60, (DEFAULT_EC2_DELAYS.bootMs + (checksMs ?? 0)) / 1000);
   // The default of `Repair.MaxUnhealthy` is a fifth.
   const atMost = lost > Math.ceil(size / 5) ? 2 * bootSeconds + 180 : bootSeconds + 90;
   const figure = row(`${name.filter(Boolean).join(', ')}: virtual time to full service`, 's', (it) => it);

@@ -1,7 +1,7 @@
 import { ScanCommand } from '@aws-sdk/lib-dynamodb';
-import { ENVIRONMENT, FUNCTION_SHAPES } from '../lib/core/deployment.js';
-import { embeddedMetrics } from '../lib/local/cloudwatch/embedded-metrics.js';
-import { indexWriteUnits, itemSize } from '../lib/local/dynamodb/capacity.js';
+import { ENVIRONMENT_VARIABLES, FUNCTION_SETTINGS } from '../lib/core/deployment.js';
+import { parseEmbeddedMetrics } from '../lib/local/cloudwatch/embedded-metrics.js';
+import { indexWriteUnits, itemSizeBytes } from '../lib/local/dynamodb/capacity.js';
 import { freshBundles } from './bundles.js';
 import { countCalls } from './count-calls.js';
 import { cpuOf } from './cpu.js';
@@ -85,7 +85,7 @@ export const measureRest: Measurement = {
       notes: [
         'InfraKit makes 12 EC2 calls a minute for each group at rest.',
         `Prices are the list prices of ${prices.region} on ${prices.date} from bench/prices.json, without the free tier. The control plane has no option set: ${template.alarmMetrics} alarms, ${template.polledQueues} polled queue.`,
-        `The price assumes sequential calls of ${EC2_CALL_MS} ms to EC2 and ${DYNAMO_CALL_MS} ms to DynamoDB, ${PARSE_MS_PER_INSTANCE} ms of CPU to parse an instance from EC2's XML, the CPU share of ${FUNCTION_SHAPES.sweep.memoryMegabytes} of ${MEGABYTES_OF_A_CPU} MB, and ${LAMBDA_LOG_BYTES} bytes of Lambda's own log per invocation. These entries of the price file are uncertain: ${prices.uncertain.join(', ')}.`,
+        `The price assumes sequential calls of ${EC2_CALL_MS} ms to EC2 and ${DYNAMO_CALL_MS} ms to DynamoDB, ${PARSE_MS_PER_INSTANCE} ms of CPU to parse an instance from EC2's XML, the CPU share of ${FUNCTION_SETTINGS.sweep.memoryMegabytes} of ${MEGABYTES_OF_A_CPU} MB, and ${LAMBDA_LOG_BYTES} bytes of Lambda's own log per invocation. These entries of the price file are uncertain: ${prices.uncertain.join(', ')}.`,
       ],
     };
   },
@@ -142,7 +142,7 @@ export const restOf = async (
   const sweepSeconds = a(traces.sweepMs - before.sweepMs) / 1000;
   const lines = traces.metricLines.slice(before.metricLines);
   const invocations = a(runs() - before.runs);
-  const memory = FUNCTION_SHAPES.sweep.memoryMegabytes;
+  const memory = FUNCTION_SETTINGS.sweep.memoryMegabytes;
   const cpuSeconds = (cpuMs + groups * size * PARSE_MS_PER_INSTANCE) / 1000;
   const waitSeconds = (by: typeof bySweep) =>
     (a(calls.total('EC2', by)) * EC2_CALL_MS + a(calls.total('DynamoDB', by)) * DYNAMO_CALL_MS) / 1000;
@@ -155,7 +155,7 @@ export const restOf = async (
     invocations,
     gbSeconds:
       (sweepSeconds + waitSeconds(bySweep) + (cpuSeconds * MEGABYTES_OF_A_CPU) / memory) * (memory / 1024) +
-      waitSeconds(byOthers) * (FUNCTION_SHAPES.reconcile.memoryMegabytes / 1024),
+      waitSeconds(byOthers) * (FUNCTION_SETTINGS.reconcile.memoryMegabytes / 1024),
     readUnits: Math.max(a(units.read), a(calls.total('DynamoDB')) * LEAST_READ_UNITS),
     writeUnits: a(units.write),
     sqsCalls: a(calls.total('SQS')),
@@ -184,12 +184,12 @@ export const restOf = async (
 /** A metric is billed by its name and dimensions. */
 export const distinctMetrics = (lines: readonly string[]): number =>
   new Set(
-    lines.flatMap(embeddedMetrics).map(({ metric, dimensions }) => JSON.stringify([metric, dimensions])),
+    lines.flatMap(parseEmbeddedMetrics).map(({ metric, dimensions }) => JSON.stringify([metric, dimensions])),
   ).size;
 
 /** All items, and once more for each index that holds them. */
 const tableBytes = async (plane: Plane): Promise<number> => {
-  const TableName = plane.deployed.environment[ENVIRONMENT.table];
+  const TableName = plane.deployed.environment[ENVIRONMENT_VARIABLES.table];
   const { dynamo } = plane.cloud.clients('scale');
   let bytes = 0;
   let from: Record<string, unknown> | undefined;
@@ -198,8 +198,8 @@ const tableBytes = async (plane: Plane): Promise<number> => {
       new ScanCommand({ TableName, ...(from ? { ExclusiveStartKey: from } : {}) }),
     );
     for (const item of page.Items ?? []) {
-      const copies = 1 + indexWriteUnits(item) / Math.ceil(itemSize(item) / 1024);
-      bytes += copies * (itemSize(item) + ITEM_OVERHEAD_BYTES);
+      const copies = 1 + indexWriteUnits(item) / Math.ceil(itemSizeBytes(item) / 1024);
+      bytes += copies * (itemSizeBytes(item) + ITEM_OVERHEAD_BYTES);
     }
     from = page.LastEvaluatedKey;
   } while (from !== undefined);

@@ -1,4 +1,4 @@
-import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { AWS_TIMINGS } from '../test/support/aws-timings.js';
 import { memoryGroupStore, memoryTable } from '../test/support/memory-store.js';
 import { unitsText } from './count-calls.js';
@@ -9,7 +9,7 @@ const BOOT_SECONDS = 60;
 const DRAIN_SECONDS = 10;
 const SLOW = { bootSeconds: BOOT_SECONDS, drainSeconds: DRAIN_SECONDS };
 const AT_AWS = {
-  bootSeconds: (DEFAULT_TIMING.bootMs + AWS_TIMINGS.checksMs) / 1000,
+  bootSeconds: (DEFAULT_EC2_DELAYS.bootMs + AWS_TIMINGS.checksMs) / 1000,
   checksMs: AWS_TIMINGS.checksMs,
   drainSeconds: AWS_TIMINGS.drainSeconds,
   isBalanced: true,

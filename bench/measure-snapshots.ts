@@ -1,6 +1,6 @@
 /** What pets with snapshots cost at rest, and how long a restore takes. */
 
-import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { freshBundles } from './bundles.js';
 import { countCalls } from './count-calls.js';
 import type { Figure, Measurement } from './figure.js';
@@ -94,7 +94,7 @@ const secondsOf = async (command: 'destroyInstance' | 'restore'): Promise<number
 
 const restoreFigures = async (): Promise<readonly Figure[]> => {
   const replacement = await secondsOf('destroyInstance');
-  const atMost = Math.floor(RESTORE_FACTOR * replacement + DEFAULT_TIMING.volumeMs / 1000);
+  const atMost = Math.floor(RESTORE_FACTOR * replacement + DEFAULT_EC2_DELAYS.volumeMs / 1000);
   return [
     { what: 'from destroy-instance to service', value: replacement, unit: 's' },
     {
@@ -120,7 +120,7 @@ export const measureSnapshots: Measurement = {
       ],
       notes: [
         'The pets are one group, each with one volume and no `HealthCheck`. The calls include launch checks.',
-        `The restore runs at AWS's timings. Its target is ${RESTORE_FACTOR} times a \`destroy-instance\`, plus ${DEFAULT_TIMING.volumeMs / 1000} s to create the volume. Lazy loading is not modelled.`,
+        `The restore runs at AWS's timings. Its target is ${RESTORE_FACTOR} times a \`destroy-instance\`, plus ${DEFAULT_EC2_DELAYS.volumeMs / 1000} s to create the volume. Lazy loading is not modelled.`,
       ],
     };
   },

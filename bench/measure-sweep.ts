@@ -1,4 +1,4 @@
-import type { Swept } from '../lib/app/sweep/sweep.js';
+import type { SweepResult } from '../lib/app/sweep/sweep.js';
 import { cpuOf } from './cpu.js';
 import type { Measurement } from './figure.js';
 import { GROUPS, SIZE, startLargeFleet } from './large-fleet.js';
@@ -25,7 +25,7 @@ export const measureSweep: Measurement = {
         );
       }
       const { payload } = answer as { readonly payload: string };
-      const { groups, woken }: Swept = JSON.parse(payload);
+      const { groups, woken }: SweepResult = JSON.parse(payload);
       return {
         figures: [
           {

@@ -2,8 +2,8 @@
 
 import type { ModifyVolumeRequest } from '@aws-sdk/client-ec2';
 import { refusal } from '../lib/local/ec2/errors.js';
-import { diskNotes, filledDisk, USABLE_SHARE } from '../lib/local/models/disk-faults.js';
-import { playDisks } from '../lib/local/models/disks.js';
+import { diskFaultAtUsage, diskFaultLines, USABLE_DISK_SHARE } from '../lib/local/models/disk-faults.js';
+import { simulateDiskMounts } from '../lib/local/models/disks.js';
 import { models } from '../lib/local/models/index.js';
 import type { Figure, Measurement } from './figure.js';
 import { CALL_MS } from './measure-fleet.js';
@@ -75,7 +75,7 @@ interface Disk {
   highestPercent: number;
 }
 
-const percentOf = ({ usedGib, sizeGib }: Disk): number => (100 * usedGib) / (USABLE_SHARE * sizeGib);
+const percentOf = ({ usedGib, sizeGib }: Disk): number => (100 * usedGib) / (USABLE_DISK_SHARE * sizeGib);
 
 const disksOf = ({ cloud }: Plane): readonly Disk[] =>
   WRITERS.flatMap((writer, index) =>
@@ -86,7 +86,7 @@ const disksOf = ({ cloud }: Plane): readonly Disk[] =>
         writer,
         volume: id,
         instance: attachment?.instance,
-        usedGib: (USABLE_SHARE * FIRST_GIB * FIRST_PERCENT) / 100,
+        usedGib: (USABLE_DISK_SHARE * FIRST_GIB * FIRST_PERCENT) / 100,
         sizeGib: FIRST_GIB,
         seenGib: FIRST_GIB,
         optimizedAt: 0,
@@ -112,8 +112,8 @@ const refuseWhileOptimizing = ({ cloud, clock, principal }: Plane, disks: readon
 const writeForMinute = (disk: Disk, volumeGib: number): void => {
   [disk.sizeGib, disk.seenGib] = [disk.seenGib, volumeGib];
   const wanted = disk.usedGib + disk.writer.rate / 60;
-  if (wanted > USABLE_SHARE * disk.sizeGib) disk.stoppedMinutes += 1;
-  disk.usedGib = Math.min(wanted, USABLE_SHARE * disk.sizeGib);
+  if (wanted > USABLE_DISK_SHARE * disk.sizeGib) disk.stoppedMinutes += 1;
+  disk.usedGib = Math.min(wanted, USABLE_DISK_SHARE * disk.sizeGib);
   disk.highestPercent = Math.max(disk.highestPercent, percentOf(disk));
 };
 
@@ -121,7 +121,7 @@ const runWriters = async (hours: number): Promise<readonly Disk[]> => {
   const plane = await startPlane({ callMs: CALL_MS });
   try {
     const { cloud, clock } = plane;
-    playDisks(cloud);
+    simulateDiskMounts(cloud);
     const software = models(cloud, { faults: plane.faults });
     cloud.ssm.useNodes(software);
     await plane.commit(WRITERS.map(documentOf));
@@ -133,8 +133,8 @@ const runWriters = async (hours: number): Promise<readonly Disk[]> => {
       runOnNode: async (id, ...call) => {
         const output = await software.runOnNode(id, ...call);
         const disk = disks.find(({ instance }) => instance === id);
-        const fault = disk && filledDisk(mountOf(disk.writer), disk.sizeGib, percentOf(disk));
-        return { ...output, stderr: diskNotes(fault) + output.stderr };
+        const fault = disk && diskFaultAtUsage(mountOf(disk.writer), disk.sizeGib, percentOf(disk));
+        return { ...output, stderr: diskFaultLines(fault) + output.stderr };
       },
     });
     await plane.toMinute(5_000);

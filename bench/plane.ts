@@ -1,6 +1,6 @@
-import type { Method, Params, Result, RpcResponse, SpecDocument } from '../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult, RpcResponse, SpecDocument } from '../lib/app/api-types.js';
 import type { FunctionName, StateMachineName } from '../lib/core/deployment.js';
-import type { Deployed } from '../lib/local/deploy-local.js';
+import type { LocalControlPlane } from '../lib/local/deploy-local.js';
 import { defaultWorld, withSubnet } from '../lib/local/ec2/world.js';
 import { type ScriptedFaults, scriptedFaults } from '../lib/local/faults/faults.js';
 import { type LocalCloud, type LocalCloudOptions, startLocalCloud } from '../lib/local/local-cloud.js';
@@ -18,9 +18,9 @@ export interface Plane {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
   readonly faults: ScriptedFaults;
-  readonly deployed: Deployed;
+  readonly deployed: LocalControlPlane;
   readonly traces: Traces;
-  call<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
+  call<M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>>;
   commit(specs: readonly SpecDocument[]): Promise<void>;
   /** The role of a function in the call log. */
   principal(name: FunctionName): string;

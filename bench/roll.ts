@@ -1,5 +1,5 @@
 import { flavorRegistry } from '../lib/flavors/index.js';
-import { vanilla } from '../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../lib/flavors/vanilla/index.js';
 import type { LocalCloudOptions } from '../lib/local/local-cloud.js';
 import type { Flavor } from '../lib/ports/flavor.js';
 import type { GroupStore } from '../lib/ports/group-store.js';
@@ -99,7 +99,7 @@ const timingOf = (bootSeconds: number, checksMs: number): LocalCloudOptions['tim
 
 /** Vanilla, with a command to run before the end. */
 const drained: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   drain: () => ({ on: 'itself', command: { document: 'drain', parameters: {}, timeoutSeconds: 300 } }),
 };
 

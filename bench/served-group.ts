@@ -1,7 +1,7 @@
 /** One group at AWS's timings. Its service is read from the cloud and the simulated software, and not from Holdfast's records. */
 
 import type { Json } from '../lib/core/base/json.js';
-import { playDisks } from '../lib/local/models/disks.js';
+import { simulateDiskMounts } from '../lib/local/models/disks.js';
 import { models } from '../lib/local/models/index.js';
 import { AWS_TIMINGS, DEAD_MACHINE } from '../test/support/aws-timings.js';
 import { completed } from '../test/support/completed.js';
@@ -79,7 +79,7 @@ export const startServedGroup = async (shape: Shape) => {
   const { clock, cloud } = plane;
   const { ec2, elb } = cloud;
   slowDownCalls(plane);
-  playDisks(cloud);
+  simulateDiskMounts(cloud);
   const software = models(cloud, { faults: plane.faults, timing: { installMs } });
   cloud.ssm.useNodes(software);
   const arn = shape.balanced && elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: drainSeconds });

@@ -18,10 +18,10 @@ import type {
   ServeMetrics,
   SignText,
 } from '../lib/cli/command.js';
-import type { Io } from '../lib/cli/io.js';
+import type { ProcessIo } from '../lib/cli/io.js';
 import { runCli } from '../lib/cli/run-cli.js';
-import { realWorld } from '../lib/cli/world.js';
-import { NOT_UTF8, utf8Text } from '../lib/core/text/utf8-text.js';
+import { realCliDependencies } from '../lib/cli/world.js';
+import { decodeUtf8, NOT_UTF8_MESSAGE } from '../lib/core/text/utf8-text.js';
 import { ownPackage } from './commands/own-package.js';
 
 /** Runs one command line in this process; gives the exit code. */
@@ -44,7 +44,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return await runCli(
       argv,
       processIo(stopped.signal),
-      realWorld(ownPackage(), {
+      realCliDependencies(ownPackage(), {
         runLocalCloud,
         runConsole,
         serveMetrics,
@@ -81,7 +81,7 @@ const openAsgAccount: OpenAsgAccount = async (where) =>
 
 /** Loaded only for `holdfast cloud deploy`. */
 const readTemplate: ReadTemplate = async (...given) =>
-  (await import('../lib/local/account/template-groups.js')).localTemplate(...given);
+  (await import('../lib/local/account/template-groups.js')).parseTemplateForLocalCloud(...given);
 
 /** Loaded only for `holdfast group sign`. */
 const signText: SignText = async (options) => (await import('./commands/sign.js')).signText(options);
@@ -90,7 +90,7 @@ const signText: SignText = async (options) => (await import('./commands/sign.js'
 const openSession: OpenSession = async (...session) =>
   (await import('./commands/session.js')).openSession(...session);
 
-function processIo(signal: AbortSignal): Io {
+function processIo(signal: AbortSignal): ProcessIo {
   const output = (stream: NodeJS.WriteStream) => ({
     write: (written: string) => {
       stream.write(written);
@@ -168,8 +168,8 @@ function refuseAbove(limit: number, bytes: number): void {
 async function textOf(stream: AsyncIterable<Buffer>, limit: number): Promise<string> {
   const bytes = await bytesOf(stream, limit);
   refuseAbove(limit, bytes.length);
-  const text = utf8Text(bytes);
-  if (text === undefined) throw new Error(`it is ${NOT_UTF8}`);
+  const text = decodeUtf8(bytes);
+  if (text === undefined) throw new Error(`it is ${NOT_UTF8_MESSAGE}`);
   return text;
 }
 

@@ -1,5 +1,5 @@
 import { commitUpload } from '../lib/app/commit/commit-upload.js';
-import type { Upload } from '../lib/app/commit/signed-upload.js';
+import type { ConfigUpload } from '../lib/app/commit/signed-upload.js';
 import type { Runtime } from '../lib/app/runtime.js';
 import { documentReader } from '../lib/config/document-reader.js';
 import { bucketEventSchema } from '../lib/config/requests/lambda-events.js';
@@ -12,7 +12,7 @@ export const task = (runtime: Runtime) =>
   recorded(runtime, 'config-uploaded', async (input: unknown): Promise<string> => {
     const event = bucketEventSchema.parse(input);
     const { key, sequencer, 'version-id': versionId } = event.detail.object;
-    const upload: Upload = {
+    const upload: ConfigUpload = {
       key,
       sequencer,
       ...(versionId === undefined ? {} : { versionId }),

@@ -1,4 +1,4 @@
-import { failureRecorder, type RecordingRuntime } from '../lib/app/failures/failure-recorder.js';
+import { type FailureRecorderRuntime, failureRecorder } from '../lib/app/failures/failure-recorder.js';
 import type { FunctionName } from '../lib/core/deployment.js';
 import type { LambdaContext } from './once.js';
 
@@ -6,7 +6,7 @@ type Handler<Input, Output> = (input: Input, context: LambdaContext) => Promise<
 
 /** Wraps a handler, so that `status` names what keeps failing in it. */
 export const recorded = <Input, Output>(
-  runtime: RecordingRuntime,
+  runtime: FailureRecorderRuntime,
   name: FunctionName,
   handler: Handler<Input, Output>,
   everyMs?: number,
@@ -19,7 +19,7 @@ export const recorded = <Input, Output>(
 /** Wraps the handler of a command, whose failure goes to its caller and is not stored. */
 export const watched =
   <Input, Output>(
-    { failures, clock }: RecordingRuntime,
+    { failures, clock }: FailureRecorderRuntime,
     handler: Handler<Input, Output>,
   ): Handler<Input, Output> =>
   (input, context) =>

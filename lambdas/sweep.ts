@@ -1,6 +1,6 @@
 import type { Runtime } from '../lib/app/runtime.js';
-import { shareTrust } from '../lib/app/shared-trust.js';
-import { type Swept, sweep } from '../lib/app/sweep/sweep.js';
+import { storeTrustedKeys } from '../lib/app/shared-trust.js';
+import { type SweepResult, sweep } from '../lib/app/sweep/sweep.js';
 import { once } from './once.js';
 import { recorded } from './recorded.js';
 import { awsRuntime } from './runtime.js';
@@ -13,8 +13,8 @@ export const task = (runtime: Runtime) =>
   recorded(
     runtime,
     'sweep',
-    async (): Promise<Swept> => {
-      await shareTrust(runtime);
+    async (): Promise<SweepResult> => {
+      await storeTrustedKeys(runtime);
       return sweep(runtime);
     },
     runtime.probeIntervalSeconds * 1000,

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { TimerClock } from '../lib/ports/clock.js';
-import type { Random } from '../lib/ports/random.js';
+import type { RandomSource } from '../lib/ports/random.js';
 
 export const systemClock: TimerClock = {
   now: () => Date.now(),
@@ -11,7 +11,7 @@ export const systemClock: TimerClock = {
   },
 };
 
-export const systemRandom: Random = {
+export const systemRandom: RandomSource = {
   id: () => randomUUID(),
   fraction: () => randomBytes(4).readUInt32BE() / 2 ** 32,
 };

@@ -4,7 +4,7 @@ import { task as api } from '../../lambdas/group-api.js';
 import { awsRuntime } from '../../lambdas/runtime.js';
 import { systemClock, systemRandom } from '../../lambdas/system.js';
 import { awsClients } from '../../lib/aws/clients.js';
-import { routeClient } from '../../lib/local/route-client.js';
+import { routeClientInProcess } from '../../lib/local/route-client.js';
 import type { FromFunction, ToFunction } from './messages.js';
 
 const send = (message: FromFunction) => process.send?.(message);
@@ -12,7 +12,7 @@ const waiting: ((answer: Extract<ToFunction, { id: number }>) => void)[] = [];
 
 const clients = awsClients(process.env);
 for (const service of ['ec2', 'ssm', 's3', 'sqs', 'events', 'lambda'] as const)
-  routeClient(clients[service], async (operation, input) => {
+  routeClientInProcess(clients[service], async (operation, input) => {
     const { output, text, error } = await new Promise<Extract<ToFunction, { id: number }>>((resolve) =>
       send({ id: waiting.push(resolve) - 1, service, operation, input }),
     );

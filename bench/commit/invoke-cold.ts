@@ -4,7 +4,7 @@ import * as events from '@aws-sdk/client-eventbridge';
 import * as lambda from '@aws-sdk/client-lambda';
 import * as s3 from '@aws-sdk/client-s3';
 import * as ssm from '@aws-sdk/client-ssm';
-import { ENVIRONMENT, FUNCTION_SHAPES } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES, FUNCTION_SETTINGS } from '../../lib/core/deployment.js';
 import type { RoutableClient } from '../../lib/local/route-client.js';
 import type { DynaliteTable } from '../../test/support/dynalite-table.js';
 import type { LocalPlane } from '../../test/support/local-plane.js';
@@ -20,7 +20,7 @@ export function invokeCold(
   table: DynaliteTable,
   invocation: Invocation,
 ): Promise<Usage> {
-  const memory = FUNCTION_SHAPES[invocation.name].memoryMegabytes;
+  const memory = FUNCTION_SETTINGS[invocation.name].memoryMegabytes;
   const heap = [
     `--max-old-space-size=${Math.ceil(memory * 0.9)}`,
     `--max-semi-space-size=${Math.floor(memory / 20)}`,
@@ -35,13 +35,13 @@ export function invokeCold(
       AWS_ACCESS_KEY_ID: 'local',
       AWS_SECRET_ACCESS_KEY: 'local',
       AWS_ENDPOINT_URL: table.endpoint,
-      [ENVIRONMENT.stack]: 'holdfast',
-      [ENVIRONMENT.table]: table.table,
-      [ENVIRONMENT.bucket]: BUCKET,
-      [ENVIRONMENT.wakeQueue]: 'wakes',
-      [ENVIRONMENT.topic]: 'alarms',
-      [ENVIRONMENT.secretsKey]: 'secrets',
-      [ENVIRONMENT.reconcile]: 'holdfast-reconcile',
+      [ENVIRONMENT_VARIABLES.stack]: 'holdfast',
+      [ENVIRONMENT_VARIABLES.table]: table.table,
+      [ENVIRONMENT_VARIABLES.bucket]: BUCKET,
+      [ENVIRONMENT_VARIABLES.wakeQueue]: 'wakes',
+      [ENVIRONMENT_VARIABLES.topic]: 'alarms',
+      [ENVIRONMENT_VARIABLES.secretsKey]: 'secrets',
+      [ENVIRONMENT_VARIABLES.reconcile]: 'holdfast-reconcile',
     },
   });
   const clients = plane.cloud.clients('bench');

@@ -1,9 +1,9 @@
 import { awsRuntime } from '../../lambdas/runtime.js';
 import { TASKS } from '../../lambdas/tasks.js';
-import type { Method, Params, Result, RpcResponse } from '../../lib/app/api-types.js';
-import { ENVIRONMENT, type FunctionName } from '../../lib/core/deployment.js';
-import { embeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
-import { type Deployed, deployLocal } from '../../lib/local/deploy-local.js';
+import type { ApiMethod, ApiParams, ApiResult, RpcResponse } from '../../lib/app/api-types.js';
+import { ENVIRONMENT_VARIABLES, type FunctionName } from '../../lib/core/deployment.js';
+import { parseEmbeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
+import { deployLocalControlPlane, type LocalControlPlane } from '../../lib/local/deploy-local.js';
 import { defaultWorld, withSubnet } from '../../lib/local/ec2/world.js';
 import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
 import { type LocalCloud, startLocalCloud } from '../../lib/local/local-cloud.js';
@@ -29,7 +29,7 @@ export interface Fleet {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
   readonly faults: ScriptedFaults;
-  readonly deployed: Deployed;
+  readonly deployed: LocalControlPlane;
   /** How many wakes failed too often. */
   buried(): number;
   readonly limits: Limits;
@@ -42,7 +42,7 @@ export interface Fleet {
   readonly watch: GroupWatch;
   /** Every `SPOT_EVERY`-th group is of spot instances. */
   isSpot(instance: string): boolean;
-  call<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
+  call<M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>>;
   stop(): Promise<void>;
 }
 
@@ -90,7 +90,7 @@ export const startFleet = async ({ groups, size, seed, share }: FleetSize): Prom
   const store = newCounts();
   const runs = new Map<FunctionName, number>();
   const warnings = new Map<string, number>();
-  const deployed = await deployLocal(cloud, STACK, (name, principal, environment) => {
+  const deployed = await deployLocalControlPlane(cloud, STACK, (name, principal, environment) => {
     const clients = cloud.clients(principal);
     if (name !== 'group-api') apply(clients);
     const delay = async () => {
@@ -106,13 +106,13 @@ export const startFleet = async ({ groups, size, seed, share }: FleetSize): Prom
           log: { info: () => {}, warn: count, error: count },
           store: witnessStore(memoryGroupStore({ table }), table, store, delay),
           writeMetrics: (line) => {
-            for (const datum of embeddedMetrics(line)) cloud.cloudwatch.put(datum);
+            for (const datum of parseEmbeddedMetrics(line)) cloud.cloudwatch.put(datum);
           },
         }),
       );
     const deployedWith = { ...environment, ...templateEnvironment(name, { ec2Share: share }) };
     // The fleet is set up without pacing.
-    const atOnce = start({ ...deployedWith, [ENVIRONMENT.ec2Calls]: undefined });
+    const atOnce = start({ ...deployedWith, [ENVIRONMENT_VARIABLES.ec2Calls]: undefined });
     let paced: typeof atOnce | undefined;
     const inForce = () => {
       paced ??= start(deployedWith);

@@ -1,9 +1,9 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
-import type { Clients } from '../../lib/local/clients.js';
-import { LAUNCH_BUCKET } from '../../lib/local/faults/faults.js';
-import { type BucketSize, tokenBucket } from '../../lib/local/faults/token-bucket.js';
+import type { LocalSdkClients } from '../../lib/local/clients.js';
+import { LAUNCH_TOKEN_BUCKET } from '../../lib/local/faults/faults.js';
+import { type TokenBucketSize, tokenBucket } from '../../lib/local/faults/token-bucket.js';
 import type { LocalClock } from '../../lib/local/time/clock.js';
-import type { Random } from '../../lib/ports/random.js';
+import type { RandomSource } from '../../lib/ports/random.js';
 import { type Tap, tapClient } from '../tap-client.js';
 
 /** Assumed latencies in milliseconds of virtual time. */
@@ -17,10 +17,10 @@ export const BUCKETS = {
   RunInstances: { holds: 5, refillsPerSecond: 2 },
   TerminateInstances: { holds: 100, refillsPerSecond: 5 },
   describe: { holds: 100, refillsPerSecond: 20 },
-} as const satisfies Record<string, BucketSize>;
+} as const satisfies Record<string, TokenBucketSize>;
 
 /** For those who read figures. */
-export const LIMITS_NOTE = `The load's account has EC2's limits unless raised: ${BUCKETS.RunInstances.holds} RunInstances and ${BUCKETS.RunInstances.refillsPerSecond} a second, ${LAUNCH_BUCKET.holds} launched instances and ${LAUNCH_BUCKET.refillsPerSecond} a second, ${BUCKETS.TerminateInstances.holds} and ${BUCKETS.TerminateInstances.refillsPerSecond} TerminateInstances, ${BUCKETS.describe.holds} and ${BUCKETS.describe.refillsPerSecond} of each describe. A refused call is tried once more within half a second, as the SDK does.`;
+export const LIMITS_NOTE = `The load's account has EC2's limits unless raised: ${BUCKETS.RunInstances.holds} RunInstances and ${BUCKETS.RunInstances.refillsPerSecond} a second, ${LAUNCH_TOKEN_BUCKET.holds} launched instances and ${LAUNCH_TOKEN_BUCKET.refillsPerSecond} a second, ${BUCKETS.TerminateInstances.holds} and ${BUCKETS.TerminateInstances.refillsPerSecond} TerminateInstances, ${BUCKETS.describe.holds} and ${BUCKETS.describe.refillsPerSecond} of each describe. A refused call is tried once more within half a second, as the SDK does.`;
 
 /** Of our EC2 clients, with the SDK's wait between them after a refusal for load: up to so long, by luck. */
 const ATTEMPTS = 2;
@@ -39,7 +39,7 @@ export interface Limits {
 export const accountLimits = (
   clock: LocalClock,
   sleep: (milliseconds: number) => Promise<void>,
-  random: Pick<Random, 'fraction'>,
+  random: Pick<RandomSource, 'fraction'>,
 ) => {
   const buckets = new Map<string, () => boolean>();
   const bucketOf = (operation: string): (() => boolean) => {
@@ -53,7 +53,7 @@ export const accountLimits = (
     refused: new Map(),
     takes: (operation) => bucketOf(operation)(),
   };
-  const apply = ({ ec2, sqs, events }: Clients): void => {
+  const apply = ({ ec2, sqs, events }: LocalSdkClients): void => {
     for (const client of [sqs, events]) {
       tapClient(client, async (_call, next) => {
         if (limits.inForce) await sleep(LATENCY_MS.other);

@@ -1,5 +1,5 @@
-import { DEFAULT_TIMING } from '../../lib/local/ec2/world.js';
-import { LAUNCH_BUCKET } from '../../lib/local/faults/faults.js';
+import { DEFAULT_EC2_DELAYS } from '../../lib/local/ec2/world.js';
+import { LAUNCH_TOKEN_BUCKET } from '../../lib/local/faults/faults.js';
 import { countCalls } from '../count-calls.js';
 import type { Figure } from '../figure.js';
 import { median } from '../median.js';
@@ -11,7 +11,7 @@ const OUT_MS = 6 * 3_600_000;
 /** The fault counts its uses down from here, which tells how often the zone was asked. */
 const USES = 1_000_000;
 const STEP_MS = 5 * 60_000;
-const BOOT_SECONDS = (DEFAULT_TIMING.bootMs + DEFAULT_TIMING.checksMs) / 1000;
+const BOOT_SECONDS = (DEFAULT_EC2_DELAYS.bootMs + DEFAULT_EC2_DELAYS.checksMs) / 1000;
 
 /**
  * A zone with a third of all instances ends at one moment, and has no capacity while the fleet is repaired elsewhere. `share`: of the
@@ -34,8 +34,8 @@ export const loseZone = async (fleet: Fleet, share: number): Promise<readonly Fi
   const launches = runInstances() - before;
   const intoZone = USES - (faults.list().find(({ id }) => id === outage)?.usesLeft ?? 0);
   const last = quantile(ends, 1);
-  const beyondBurst = Math.max(0, lost.length - LAUNCH_BUCKET.holds * share);
-  const floor = beyondBurst / (LAUNCH_BUCKET.refillsPerSecond * share) + BOOT_SECONDS;
+  const beyondBurst = Math.max(0, lost.length - LAUNCH_TOKEN_BUCKET.holds * share);
+  const floor = beyondBurst / (LAUNCH_TOKEN_BUCKET.refillsPerSecond * share) + BOOT_SECONDS;
   const figures: readonly Figure[] = [
     {
       what: `${lost.length} instances lost at once: until the last group has converged, of the floor`,

@@ -1,4 +1,4 @@
-import { currentInvocation, type Invocation } from '../../lib/local/lambda/invocation.js';
+import { currentInvocation, type LocalInvocation } from '../../lib/local/lambda/invocation.js';
 import type { LocalClock } from '../../lib/local/time/clock.js';
 
 /**
@@ -6,7 +6,7 @@ import type { LocalClock } from '../../lib/local/time/clock.js';
  * a call that comes while another of the same run waits, ends with it.
  */
 export const sharedSleep = (clock: LocalClock): ((milliseconds: number) => Promise<void>) => {
-  const sleeping = new Map<Invocation, Promise<void>>();
+  const sleeping = new Map<LocalInvocation, Promise<void>>();
   return (milliseconds) => {
     const invocation = currentInvocation();
     if (invocation === undefined) return clock.sleep(milliseconds);

@@ -1,6 +1,6 @@
 import { GROUP_TAG } from '../../lib/core/member/tags.js';
-import type { BookEntry } from '../../lib/local/ec2/ground-truth.js';
-import { DEFAULT_TIMING } from '../../lib/local/ec2/world.js';
+import type { InstanceHistory } from '../../lib/local/ec2/ground-truth.js';
+import { DEFAULT_EC2_DELAYS } from '../../lib/local/ec2/world.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
 
 /** What was done to an instance, as the cloud knows it. */
@@ -49,7 +49,7 @@ export const watchGroups = (
   const watched = new Map<string, Watched>(
     groups.map((id) => [id, { live: new Set(), whole: new Set(), divergentSince: clock.now(), losses: [] }]),
   );
-  const groupOf = (entry: BookEntry): string => entry.tagsAtLaunch[GROUP_TAG] ?? '';
+  const groupOf = (entry: InstanceHistory): string => entry.tagsAtLaunch[GROUP_TAG] ?? '';
   const settle = (group: string, one: Watched): void => {
     const whole = one.live.size === size && one.whole.size === size;
     const now = clock.now();
@@ -77,7 +77,7 @@ export const watchGroups = (
     if (one === undefined) return;
     if (entry.state === 'pending') one.live.add(entry.id);
     else if (entry.state === 'running') {
-      clock.at(clock.now() + DEFAULT_TIMING.checksMs + 1, () => passed(entry.id, group, one));
+      clock.at(clock.now() + DEFAULT_EC2_DELAYS.checksMs + 1, () => passed(entry.id, group, one));
     } else {
       if (sound.delete(entry.id)) one.losses.push('ended');
       one.whole.delete(entry.id);

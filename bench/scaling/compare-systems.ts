@@ -1,4 +1,8 @@
-import { type Play, playLoad, type Score } from '../../lib/core/scaling/play-load.js';
+import {
+  type ReplayScenario,
+  type ReplayScore,
+  replayAgainstAutoscaler,
+} from '../../lib/core/scaling/play-load.js';
 import type { Figure, Measured } from '../figure.js';
 import type { Load } from './loads.js';
 import { clairvoyant } from './rivals.js';
@@ -32,7 +36,7 @@ const RIVALS: readonly { readonly system: System; readonly defaults?: number; re
 ];
 
 /** Scales a load to the mean size. Only its second half is scored. */
-export const playOf = ({ minutes }: Load, bootSeconds = BOOT_SECONDS): Play => {
+export const playOf = ({ minutes }: Load, bootSeconds = BOOT_SECONDS): ReplayScenario => {
   const known = minutes.filter((load) => load !== undefined);
   const factor = (MEAN_SIZE * known.length) / known.reduce((sum, load) => sum + load, 0);
   return {
@@ -43,7 +47,7 @@ export const playOf = ({ minutes }: Load, bootSeconds = BOOT_SECONDS): Play => {
   };
 };
 
-export interface Found extends Score {
+export interface Found extends ReplayScore {
   readonly settings: string;
   /** No target in the range keeps to the allowed minutes; this is the run with the most cautious one. */
   readonly fails?: true;
@@ -86,14 +90,14 @@ const compareOn = (load: Load, bootSeconds: number) => {
   const allowed = SHORT * known;
   const short = withShort(play);
   const asked = short.play(SHORT);
-  const textOf = ({ instanceHours, launches }: Score): string =>
+  const textOf = ({ instanceHours, launches }: ReplayScore): string =>
     `${Math.round(instanceHours)} h, ${Math.round((launches * 1_440) / scored.length)} launches a day`;
   return {
     name: load.name,
     textOf,
     asked: { ...asked, percent: (100 * asked.minutesShort) / known },
     ours: search(short, allowed, SHORT_HALVINGS),
-    bound: playLoad(play, clairvoyant(play)),
+    bound: replayAgainstAutoscaler(play, clairvoyant(play)),
     rivals: RIVALS.map(({ system }) => {
       const found = system.setups(play).map((setup) => search(setup, allowed, HALVINGS));
       return { defaults: found[0], tuned: found.reduce(cheaper) };
@@ -112,7 +116,7 @@ const eachRival = RIVALS.flatMap((rival, index) =>
   })),
 );
 
-const ratio = ({ ours }: Compared, other: Score | undefined): number =>
+const ratio = ({ ours }: Compared, other: ReplayScore | undefined): number =>
   ours.instanceHours / (other?.instanceHours ?? Number.NaN);
 
 const figuresOf = (compared: Compared): readonly Figure[] => {
@@ -173,7 +177,7 @@ export const summaryOf = (
 
 const figuresAt = (bootSeconds: number, loads: readonly Load[], isReal: boolean): readonly Figure[] => {
   const all = loads.map((load) => compareOn(load, bootSeconds));
-  const against = (other: (compared: Compared) => Score | undefined) =>
+  const against = (other: (compared: Compared) => ReplayScore | undefined) =>
     summaryOf(all.map((compared) => ({ name: compared.name, value: ratio(compared, other(compared)) })));
   return [
     ...eachRival.map(({ what, atMost, foundOn }) => ({

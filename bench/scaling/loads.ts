@@ -1,4 +1,4 @@
-import type { Points } from '../../lib/core/scaling/read-points.js';
+import type { MetricPoints } from '../../lib/core/scaling/read-points.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 
 const DAY = 1_440;
@@ -7,7 +7,7 @@ const MINUTES = 14 * DAY;
 /** The load of each minute, in any unit. */
 export interface Load {
   readonly name: string;
-  readonly minutes: Points;
+  readonly minutes: MetricPoints;
 }
 
 type Luck = () => number;

@@ -1,11 +1,11 @@
-import type { Autoscaler, Play } from '../../lib/core/scaling/play-load.js';
-import { wholeInstances } from '../../lib/core/scaling/whole-instances.js';
+import type { Autoscaler, ReplayScenario } from '../../lib/core/scaling/play-load.js';
+import { roundUpInstances } from '../../lib/core/scaling/whole-instances.js';
 
 /** In minute `m`, the newest point in CloudWatch is that of minute `m - 2`. */
 const CLOUDWATCH_LAG = 2;
 const DAY_HOURS = 24;
 
-const sizeFor = (load: number, target: number): number => Math.max(1, wholeInstances(load / target));
+const sizeFor = (load: number, target: number): number => Math.max(1, roundUpInstances(load / target));
 
 export interface TargetTracking {
   /** The utilization to keep, as a share of what an instance can do. */
@@ -19,7 +19,7 @@ export interface TargetTracking {
  * not scale in while an instance warms up.
  */
 export const targetTracking = (
-  { needs, bootSeconds }: Play,
+  { needs, bootSeconds }: ReplayScenario,
   { target, warmupMinutes }: TargetTracking,
 ): Autoscaler => {
   const served: number[] = [];
@@ -50,7 +50,7 @@ export interface Predictive extends TargetTracking {
 }
 
 /** Predictive scaling: target tracking, with a minimum size for each hour that applies a few minutes early. */
-export const predictiveScaling = (play: Play, settings: Predictive): Autoscaler => {
+export const predictiveScaling = (play: ReplayScenario, settings: Predictive): Autoscaler => {
   const { forecast, bufferMinutes, target } = settings;
   const { decide } = targetTracking(play, settings);
   const at = (minute: number): number => forecast[Math.floor(minute / 60)] ?? 0;
@@ -64,7 +64,11 @@ export const predictiveScaling = (play: Play, settings: Predictive): Autoscaler 
 };
 
 /** AWS does not publish its forecaster. This one averages the mean or the peak of the same hour on up to `days` earlier days. */
-export const hourlyForecast = ({ needs }: Play, of: 'mean' | 'peak', days: number): readonly number[] => {
+export const hourlyForecast = (
+  { needs }: ReplayScenario,
+  of: 'mean' | 'peak',
+  days: number,
+): readonly number[] => {
   const hours = Array.from({ length: Math.ceil(needs.length / 60) }, (_, hour) => {
     const known = needs.slice(hour * 60, (hour + 1) * 60).filter((load) => load !== undefined);
     return known.length === 0 ? undefined : of === 'mean' ? meanOf(known) : Math.max(...known);
@@ -91,7 +95,7 @@ export interface PodAutoscaler {
  * unready pods as idle when it scales out, at most doubles or adds 4, and scales in to the highest recommendation of its window.
  */
 export const podAutoscaler = (
-  { needs }: Play,
+  { needs }: ReplayScenario,
   { target, windowSeconds, tolerance }: PodAutoscaler,
 ): Autoscaler => {
   /** The recommendations that can still be the window's highest, in falling order. */
@@ -119,7 +123,7 @@ export const podAutoscaler = (
 };
 
 /** The cheapest way to be never short: it knows the future, and pays for boots. */
-export const clairvoyant = ({ needs, bootSeconds }: Play): Autoscaler => ({
+export const clairvoyant = ({ needs, bootSeconds }: ReplayScenario): Autoscaler => ({
   decide: (minute) => {
     const ahead = needs.slice(minute, minute + Math.ceil(bootSeconds / 60) + 1);
     return sizeFor(Math.max(...ahead.map((load) => load ?? 0)), 1);

@@ -1,7 +1,11 @@
-import { ANY_MONDAY, type Replayed, replayLoad } from '../../lib/app/load/replay-load.js';
+import { type LoadReplayResult, replayLoad, UNDATED_LOAD_START } from '../../lib/app/load/replay-load.js';
 import { parseGroup } from '../../lib/config/parse-group.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
-import { type Play, playLoad, type Score } from '../../lib/core/scaling/play-load.js';
+import {
+  type ReplayScenario,
+  type ReplayScore,
+  replayAgainstAutoscaler,
+} from '../../lib/core/scaling/play-load.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { cattle } from '../documents.js';
 import { hourlyForecast, podAutoscaler, predictiveScaling, targetTracking } from './rivals.js';
@@ -12,13 +16,13 @@ export interface Setup {
   /** The range in which the target is searched. A higher one is cheaper. */
   readonly range: readonly [number, number];
   readonly targetText: (target: number) => string;
-  readonly play: (target: number) => Score;
+  readonly play: (target: number) => ReplayScore;
 }
 
 export interface System {
   readonly name: string;
   /** The first has the defaults. */
-  readonly setups: (play: Play) => readonly Setup[];
+  readonly setups: (play: ReplayScenario) => readonly Setup[];
 }
 
 const percent = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
@@ -34,9 +38,9 @@ const CAPACITY = 1_000_000;
 const FLAVORS = flavorRegistry();
 
 /** Plays a document through the code of `holdfast group replay`. Short minutes count against what an instance can really do. */
-const holdfast = (play: Play) => {
+const holdfast = (play: ReplayScenario) => {
   const loads = [play.needs.map((need) => need && need * CAPACITY)];
-  return (utilization: number, more: JsonObject, Updating: JsonObject = {}): Replayed => {
+  return (utilization: number, more: JsonObject, Updating: JsonObject = {}): LoadReplayResult => {
     const Track = [
       {
         Metric: { Namespace: 'App', Name: 'Load', Stat: 'Sum' },
@@ -56,14 +60,14 @@ const holdfast = (play: Play) => {
       spec: { ...parsed.spec, scaling: parsed.spec.scaling },
       loads,
       capacities: [CAPACITY],
-      startsAt: ANY_MONDAY,
+      startsAt: UNDATED_LOAD_START,
     });
   };
 };
 
-export const replayWithShort = (play: Play): Replayed => holdfast(play)(1, { Short: '1%' });
+export const replayWithShort = (play: ReplayScenario): LoadReplayResult => holdfast(play)(1, { Short: '1%' });
 
-export const withShort = (play: Play): Setup => {
+export const withShort = (play: ReplayScenario): Setup => {
   const replay = holdfast(play);
   const text = (share: number): string => `${(100 * share).toFixed(3)}%`;
   return {
@@ -96,7 +100,7 @@ export const TARGET_TRACKING: System = {
   setups: (play) =>
     WARMUPS.map((warmupMinutes) =>
       byUtilization(`warmup ${warmupMinutes}m`, (target) =>
-        playLoad(play, targetTracking(play, { target, warmupMinutes })),
+        replayAgainstAutoscaler(play, targetTracking(play, { target, warmupMinutes })),
       ),
     ),
 };
@@ -109,7 +113,10 @@ export const PREDICTIVE: System = {
         const forecast = hourlyForecast(play, of, days);
         return WARMUPS.map((warmupMinutes) =>
           byUtilization(`hourly ${of} of ${days} d, warmup ${warmupMinutes}m`, (target) =>
-            playLoad(play, predictiveScaling(play, { target, warmupMinutes, bufferMinutes: 5, forecast })),
+            replayAgainstAutoscaler(
+              play,
+              predictiveScaling(play, { target, warmupMinutes, bufferMinutes: 5, forecast }),
+            ),
           ),
         );
       }),
@@ -122,7 +129,7 @@ export const HPA: System = {
     [300, 0, 60, 600, 900, 1_800, 3_600].flatMap((windowSeconds) =>
       [0.1, 0, 0.05, 0.2].map((tolerance) =>
         byUtilization(`window ${windowSeconds} s, tolerance ${percent(tolerance)}`, (target) =>
-          playLoad(play, podAutoscaler(play, { target, windowSeconds, tolerance })),
+          replayAgainstAutoscaler(play, podAutoscaler(play, { target, windowSeconds, tolerance })),
         ),
       ),
     ),

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
-import { DOCUMENTS_FILE, STACK_LAMBDAS } from '../../lib/infra/bundles.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
+import { CUSTOM_RESOURCE_LAMBDAS, DOCUMENTS_FILE } from '../../lib/infra/bundles.js';
 import { buildCommonJsEntry, buildEntry } from './build-entry.js';
 import { buildModuleFiles } from './build-module-files.js';
 import { buildPage } from './build-page.js';
@@ -34,7 +34,7 @@ const sizeOf = (outputs: Readonly<Record<string, { readonly bytes: number }>> | 
     0,
   );
 
-const LAMBDAS = [...FUNCTIONS, ...STACK_LAMBDAS];
+const LAMBDAS = [...FUNCTION_NAMES, ...CUSTOM_RESOURCE_LAMBDAS];
 
 /**
  * Bundles every function with all that it needs, and writes the documents that they send. The AWS SDK goes in: what was

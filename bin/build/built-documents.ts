@@ -1,5 +1,5 @@
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { ssmDocument } from '../../lib/flavors/node/documents.js';
+import { ssmDocumentContent } from '../../lib/flavors/node/documents.js';
 import type { BuiltDocument } from '../../lib/infra/bundles.js';
 import type { NodeDocument } from '../../lib/ports/flavor.js';
 
@@ -10,5 +10,5 @@ export const builtDocuments = (
   documents.map((document) => ({
     name: document.name,
     kind: document.kind,
-    content: ssmDocument(document),
+    content: ssmDocumentContent(document),
   }));

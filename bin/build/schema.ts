@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { schemaText } from '../../lib/config/reference/schema-text.js';
+import { schemaFileText } from '../../lib/config/reference/schema-text.js';
 import { flavorSchemas } from '../../lib/flavors/index.js';
 
-await writeFile(new URL('../../schema/holdfast.schema.json', import.meta.url), schemaText(flavorSchemas));
+await writeFile(new URL('../../schema/holdfast.schema.json', import.meta.url), schemaFileText(flavorSchemas));

@@ -15,16 +15,16 @@ import {
   PolicyDocument,
   PolicyStatement,
 } from 'aws-cdk-lib/aws-iam';
-import { DEFAULT_MEGABYTES, type FunctionName } from '../../lib/core/deployment.js';
+import { DEFAULT_MEMORY_MEGABYTES, type FunctionName } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
-import { ANY_STACK_NAME } from '../../lib/infra/deployed-value.js';
+import { ANY_STACK_NAME_CONTEXT_KEY } from '../../lib/infra/deployed-value.js';
 import { GroupResource } from '../../lib/infra/functions/group-resource.js';
-import { MOST_MEGABYTES } from '../../lib/infra/functions/holdfast-function.js';
-import { passRole } from '../../lib/infra/functions/reconcile.js';
-import { acknowledge } from '../../lib/infra/iam/acknowledge.js';
+import { MAX_LAMBDA_MEGABYTES } from '../../lib/infra/functions/holdfast-function.js';
+import { passRoleStatement } from '../../lib/infra/functions/reconcile.js';
+import { acknowledgeNagFindings } from '../../lib/infra/iam/acknowledge.js';
 import { volumeKeyStatements } from '../../lib/infra/iam/instance-statements.js';
-import { callHookFunctions, readQueues } from '../../lib/infra/iam/statements.js';
+import { invokeHooksStatements, queueLengthStatements } from '../../lib/infra/iam/statements.js';
 
 /** A parameter that lists resources, and the permissions that it grants on them. */
 interface ListParameter {
@@ -46,7 +46,7 @@ const LIST_PARAMETERS: Readonly<Record<string, ListParameter>> = {
     description: 'ARNs of the IAM roles that groups may give to their instances',
     pattern: 'arn:[^:]+:iam::[0-9]+:role/.+',
     functions: ['reconcile'],
-    statements: (arns) => [passRole(arns.map((roleArn) => ({ roleArn })))],
+    statements: (arns) => [passRoleStatement(arns.map((roleArn) => ({ roleArn })))],
   },
   VolumeKeyArns: {
     description: 'ARNs of the KMS keys (not aliases) that encrypt volumes and images',
@@ -58,13 +58,13 @@ const LIST_PARAMETERS: Readonly<Record<string, ListParameter>> = {
     description: 'ARNs of the SQS queues that groups may name in Scaling.Track',
     pattern: 'arn:[^:]+:sqs:.+',
     functions: [...COMMITTING, 'sweep'],
-    statements: readQueues,
+    statements: queueLengthStatements,
   },
   HookFunctionArns: {
     description: 'ARNs of the Lambda functions that groups may name in Hooks',
     pattern: 'arn:[^:]+:lambda:[^:]+:[0-9]+:function:.+',
     functions: [...COMMITTING, 'check-health'],
-    statements: (hookFunctions) => callHookFunctions({ hookFunctions }),
+    statements: (hookFunctions) => invokeHooksStatements({ hookFunctions }),
   },
   NetworkInterfaceIds: {
     description: 'IDs of the network interfaces that instances may be launched on, or * for all',
@@ -94,7 +94,7 @@ export class TemplateStack extends Stack {
       description: 'Holdfast: groups of EC2 instances as declared',
       synthesizer: new DefaultStackSynthesizer({ generateBootstrapVersionRule: false }),
     });
-    this.node.setContext(ANY_STACK_NAME, true);
+    this.node.setContext(ANY_STACK_NAME_CONTEXT_KEY, true);
     const plane = new ControlPlane(this, 'ControlPlane', {
       ...props,
       name: Aws.STACK_NAME,
@@ -103,9 +103,9 @@ export class TemplateStack extends Stack {
         type: 'Number',
         description:
           'Megabytes of the two functions that commit; some new accounts refuse more than the default',
-        default: String(DEFAULT_MEGABYTES),
-        minValue: DEFAULT_MEGABYTES,
-        maxValue: MOST_MEGABYTES,
+        default: String(DEFAULT_MEMORY_MEGABYTES),
+        minValue: DEFAULT_MEMORY_MEGABYTES,
+        maxValue: MAX_LAMBDA_MEGABYTES,
       }).valueAsNumber,
       permissionsBoundary: ManagedPolicy.fromManagedPolicyArn(this, 'Boundary', this.#boundaryArn()),
     });
@@ -124,7 +124,7 @@ export class TemplateStack extends Stack {
       allowedPattern: '^(arn:[^:]+:iam::[^:]+:policy/.+)?$',
       constraintDescription: 'must be the ARN of a managed policy',
     });
-    acknowledge(this, {
+    acknowledgeNagFindings(this, {
       'CloudFormation-Validate::W1030': 'a condition omits the boundary while it is empty',
     });
     const { logicalId } = this.#isSet('PermissionsBoundaryArn', valueAsString);

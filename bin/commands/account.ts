@@ -1,6 +1,6 @@
 import type { ReadAccount } from '../../lib/cli/command.js';
-import { viaProxy } from '../../lib/cli/target/proxy.js';
-import { accountClients, readAccount } from '../../lib/local/account/read-account.js';
+import { proxyClientConfig } from '../../lib/cli/target/proxy.js';
+import { accountClients, readReferencedResources } from '../../lib/local/account/read-account.js';
 
 export const accountOf: ReadAccount = (from, documents) =>
-  readAccount(accountClients({ ...from, ...viaProxy() }), documents);
+  readReferencedResources(accountClients({ ...from, ...proxyClientConfig() }), documents);

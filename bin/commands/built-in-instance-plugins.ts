@@ -1,12 +1,12 @@
 import { networkInterfaces } from 'node:os';
 import type { StartLocalPlugin } from '../../lib/local/instance-plugins/local-instance-plugin.js';
-import { parameterCall } from '../../lib/local/real/parameter-endpoint.js';
+import { answerParameterCall } from '../../lib/local/real/parameter-endpoint.js';
 import { dockerProvider } from '../../lib/providers/docker/docker-provider.js';
-import type { LocalProvider, LocalProviderParts } from '../../lib/providers/local-provider.js';
+import type { LocalProvider, LocalProviderDependencies } from '../../lib/providers/local-provider.js';
 import { vagrantProvider } from '../../lib/providers/vagrant/vagrant-provider.js';
 
 const onThisMachine =
-  (provider: (parts: LocalProviderParts) => LocalProvider): StartLocalPlugin =>
+  (provider: (parts: LocalProviderDependencies) => LocalProvider): StartLocalPlugin =>
   ({ directory, cloud, say }) =>
     provider({
       directory,
@@ -14,7 +14,7 @@ const onThisMachine =
       env: process.env,
       interfaces: networkInterfaces,
       parameterStore: (member, operation, json) =>
-        parameterCall(cloud.clients(`node/${member}`).ssm, operation, json),
+        answerParameterCall(cloud.clients(`node/${member}`).ssm, operation, json),
     });
 
 /** The instance plugins that `holdfast up --instance-plugin NAME` starts without a source. */

@@ -2,32 +2,32 @@ import { awsRuntime } from '../../lambdas/runtime.js';
 import { TASKS } from '../../lambdas/tasks.js';
 import type { Runtime } from '../../lib/app/runtime.js';
 import { launchCheckEnvironment } from '../../lib/core/deployment.js';
-import { isRolling } from '../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../lib/core/rollout.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { makeUp } from '../../lib/local/account/seed-resources.js';
-import { embeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
-import { type Deployed, deployLocal } from '../../lib/local/deploy-local.js';
-import type { Handler } from '../../lib/local/lambda/invoke-function.js';
+import { seedMissingResources } from '../../lib/local/account/seed-resources.js';
+import { parseEmbeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
+import { deployLocalControlPlane, type LocalControlPlane } from '../../lib/local/deploy-local.js';
+import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
-import type { Log } from '../../lib/ports/outbox.js';
+import type { StructuredLog } from '../../lib/ports/outbox.js';
 
 /**
  * Ends leases that a killed process left, and lets its rollouts expect no machine: functions and executions died with
  * it, which on AWS only time tells. For the one process that holds the local cloud's folder.
  */
-export const endLeases = async (cloud: LocalCloud, plane: Deployed): Promise<void> => {
+export const endLeases = async (cloud: LocalCloud, plane: LocalControlPlane): Promise<void> => {
   const { store, wakes } = localRuntime(cloud, plane.functionName('reconcile'), plane.environment, NO_LOG);
   for (const { id, lease, status } of await store.list()) {
     const record = lease === undefined && status.rollout === undefined ? undefined : await store.read(id);
     if (record === undefined) continue;
     const { rollout, fence } = record;
-    const change = isRolling(rollout) ? { rollout: { ...rollout, beatBy: 0 } } : {};
+    const change = isRolloutRunning(rollout) ? { rollout: { ...rollout, beatBy: 0 } } : {};
     await store.update(id, { lease: undefined, ...change }, { fence });
     await wakes.send({ group: id });
   }
 };
 
-const NO_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
+const NO_LOG: StructuredLog = { info: () => {}, warn: () => {}, error: () => {} };
 
 /**
  * A control plane whose functions are the lambdas' own tasks, run by the local cloud. With `onMadeUp`, the cloud gets what
@@ -37,13 +37,13 @@ const NO_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
 export const startControlPlane = (
   cloud: LocalCloud,
   stack: string,
-  log: Log,
+  log: StructuredLog,
   onMadeUp?: (things: readonly string[]) => void,
-  plugins: Readonly<Record<string, Handler>> = {},
-  more: Deployed['environment'] = {},
-  instancePlugins: Readonly<Record<string, Handler>> = {},
-): Promise<Deployed> =>
-  deployLocal(
+  plugins: Readonly<Record<string, LambdaHandler>> = {},
+  more: LocalControlPlane['environment'] = {},
+  instancePlugins: Readonly<Record<string, LambdaHandler>> = {},
+): Promise<LocalControlPlane> =>
+  deployLocalControlPlane(
     cloud,
     stack,
     (name, principal, environment) => {
@@ -71,7 +71,7 @@ export const obliging = (
   pins: {
     ...runtime.pins,
     resolve: async (document) => {
-      const things = await makeUp(cloud, document);
+      const things = await seedMissingResources(cloud, document);
       if (things.length > 0) onMadeUp(things);
       return runtime.pins.resolve(document);
     },
@@ -81,8 +81,8 @@ export const obliging = (
 const localRuntime = (
   cloud: LocalCloud,
   principal: string,
-  environment: Deployed['environment'],
-  log: Log,
+  environment: LocalControlPlane['environment'],
+  log: StructuredLog,
 ): Runtime =>
   awsRuntime(environment, {
     clients: cloud.clients(principal),
@@ -90,6 +90,6 @@ const localRuntime = (
     random: cloud.random,
     log,
     writeMetrics: (line) => {
-      for (const datum of embeddedMetrics(line)) cloud.cloudwatch.put(datum);
+      for (const datum of parseEmbeddedMetrics(line)) cloud.cloudwatch.put(datum);
     },
   });

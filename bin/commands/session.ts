@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { OpenSession, SessionTask } from '../../lib/cli/command.js';
-import { Failure } from '../../lib/cli/failure.js';
-import { forwardNodePort, NODE_ENTRY } from '../../lib/local/real/node-port.js';
+import { CommandFailure } from '../../lib/cli/failure.js';
+import { forwardNodePort, NODE_ENTRY_SCRIPT_PATH } from '../../lib/local/real/node-port.js';
 import { readSession, sessionScript } from './session-command.js';
 
 const NO_AWS_CLI = 'the AWS CLI is not installed: a shell needs it, and its Session Manager plugin';
@@ -45,7 +45,7 @@ const runInSession = async (start: readonly string[], command: readonly string[]
   const [exitCode] = await Promise.all([readSession(child.stdout, mark, process), ended(child, NO_AWS_CLI)]);
   if (exitCode !== undefined) return exitCode;
   if (signal.aborted) return 130;
-  throw new Failure(
+  throw new CommandFailure(
     'Unanswered',
     "the session ended without the command's exit code; its output may be incomplete",
   );
@@ -53,7 +53,10 @@ const runInSession = async (start: readonly string[], command: readonly string[]
 
 const onRealNode = async (pid: number, task: SessionTask, signal: AbortSignal): Promise<number> => {
   if (process.getuid?.() !== 0)
-    throw new Failure('Refused', 'a shell on a real node needs root: use sudo --preserve-env=HOLDFAST_URL');
+    throw new CommandFailure(
+      'Refused',
+      'a shell on a real node needs root: use sudo --preserve-env=HOLDFAST_URL',
+    );
   if (task.kind === 'port') {
     await forwardNodePort(
       pid,
@@ -67,7 +70,7 @@ const onRealNode = async (pid: number, task: SessionTask, signal: AbortSignal): 
   }
   const environment = ['env', '-i', '-C', '/root', 'HOME=/root', `TERM=${process.env.TERM ?? 'dumb'}`];
   const program = task.kind === 'command' ? task.command : ['bash'];
-  const args = [`--target=${pid}`, '--all', '--', ...environment, 'bash', NODE_ENTRY, ...program];
+  const args = [`--target=${pid}`, '--all', '--', ...environment, 'bash', NODE_ENTRY_SCRIPT_PATH, ...program];
   // As on AWS, a command has no input.
   const child = spawn('nsenter', args, {
     stdio: [task.kind === 'command' ? 'ignore' : 'inherit', 'inherit', 'inherit'],
@@ -100,7 +103,7 @@ const ended = async (child: ChildProcess, missing: string): Promise<number> => {
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     return code ?? 128 + constants.signals[signal];
   } catch (cause) {
-    throw new Failure('Missing', missing, { cause });
+    throw new CommandFailure('Missing', missing, { cause });
   } finally {
     process.off('SIGTERM', terminate);
   }

@@ -5,8 +5,8 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import type { SignText } from '../../lib/cli/command.js';
-import { Failure } from '../../lib/cli/failure.js';
-import { sshKey } from '../../lib/config/signing/ssh-key.js';
+import { CommandFailure } from '../../lib/cli/failure.js';
+import { parseSshKey } from '../../lib/config/signing/ssh-key.js';
 
 /** Has `ssh-keygen` sign, which knows keys in files, in agents and in hardware, and asks for passphrases itself. */
 export const signText: SignText = async ({ text, namespace, key, fingerprints }) => {
@@ -14,7 +14,7 @@ export const signText: SignText = async ({ text, namespace, key, fingerprints })
   const own = await ownKeys();
   const found = own.find(({ line }) => fingerprints.includes(fingerprintOf(line) ?? ''));
   if (found === undefined)
-    throw new Failure(
+    throw new CommandFailure(
       'NotFound',
       'none of your keys, in ~/.ssh and in your agent, is allowed to sign here: name another with --key',
     );
@@ -48,7 +48,7 @@ const ownKeys = async (): Promise<readonly OwnKey[]> => {
 
 const fingerprintOf = (line: string): string | undefined => {
   try {
-    return sshKey(line).fingerprint;
+    return parseSshKey(line).fingerprint;
   } catch {
     return undefined;
   }
@@ -61,9 +61,9 @@ const sign = async (text: string, namespace: string, key: string): Promise<strin
     text,
     'inherit',
   ).catch((cause: unknown) => {
-    throw new Failure('Missing', 'ssh-keygen is not installed: it comes with OpenSSH', { cause });
+    throw new CommandFailure('Missing', 'ssh-keygen is not installed: it comes with OpenSSH', { cause });
   });
-  if (code !== 0) throw new Failure('NotSigned', `ssh-keygen did not sign with ${key}`);
+  if (code !== 0) throw new CommandFailure('NotSigned', `ssh-keygen did not sign with ${key}`);
   return out;
 };
 

@@ -1,25 +1,25 @@
-import type { Admission } from '../core/access/signature.js';
+import type { SignatureAdmission } from '../core/access/signature.js';
 import type { Team } from '../core/access/team.js';
 import {
   API_ALIASES,
   type ApiAlias,
   EMERGENCY_ALIAS,
   HOOKS_ALIAS,
-  TEAM_ALIAS,
+  TEAM_ALIAS_PREFIX,
   TEMPLATE_ALIAS,
 } from '../core/deployment.js';
-import type { Method } from './api-types.js';
+import type { ApiMethod } from './api-types.js';
 
 /** The alias that a method needs. With `read if pretended`, a call with `Pretend` needs only read access. */
-type Access = ApiAlias | typeof EMERGENCY_ALIAS | keyof typeof UNLESS_PRETENDED;
+type MethodAccess = ApiAlias | typeof EMERGENCY_ALIAS | keyof typeof ALIAS_UNLESS_PRETENDED;
 
-const UNLESS_PRETENDED = {
+const ALIAS_UNLESS_PRETENDED = {
   'commit, read if pretended': 'commit',
   'destroy, read if pretended': 'destroy',
 } as const;
 
 /** The access that each method needs. A method without a line here does not compile. */
-const ACCESS: Readonly<Record<Method, Access>> = {
+const ACCESS_BY_METHOD: Readonly<Record<ApiMethod, MethodAccess>> = {
   'Group.CommitGroups': 'commit, read if pretended',
   'Group.CommitGroup': 'commit, read if pretended',
   'Group.DescribeUpdate': 'read',
@@ -75,24 +75,26 @@ const ACCESS: Readonly<Record<Method, Access>> = {
 };
 
 /** Methods that change nothing, whatever their parameters. */
-export const READING = (Object.keys(ACCESS) as Method[]).filter((method) => ACCESS[method] === 'read');
+export const READ_ONLY_METHODS = (Object.keys(ACCESS_BY_METHOD) as ApiMethod[]).filter(
+  (method) => ACCESS_BY_METHOD[method] === 'read',
+);
 
 /** The least privileged alias that permits this request. */
-export const neededAlias = (method: Method, params: unknown): ApiAlias => {
-  const access = ACCESS[method];
+export const neededAlias = (method: ApiMethod, params: unknown): ApiAlias => {
+  const access = ACCESS_BY_METHOD[method];
   if (access === EMERGENCY_ALIAS) return 'commit';
   if (access !== 'commit, read if pretended' && access !== 'destroy, read if pretended') return access;
-  return Object(params).Pretend === true ? 'read' : UNLESS_PRETENDED[access];
+  return Object(params).Pretend === true ? 'read' : ALIAS_UNLESS_PRETENDED[access];
 };
 
 /** The Lambda alias of an invocation: an API alias, or the alias for hooks or emergencies. */
 export type InvokedAlias = ApiAlias | typeof HOOKS_ALIAS | typeof EMERGENCY_ALIAS;
 
 /** Each API alias includes those before it. The hooks alias permits only answers with a token; the emergency alias includes `commit`. */
-export const serves = (door: InvokedAlias, method: Method, params: unknown): boolean => {
-  if (door === HOOKS_ALIAS) return method === 'Group.CompleteHook' && Object(params).Token !== undefined;
-  if (ACCESS[method] === EMERGENCY_ALIAS) return door === EMERGENCY_ALIAS;
-  const alias = door === EMERGENCY_ALIAS ? 'commit' : door;
+export const aliasPermitsCall = (invoked: InvokedAlias, method: ApiMethod, params: unknown): boolean => {
+  if (invoked === HOOKS_ALIAS) return method === 'Group.CompleteHook' && Object(params).Token !== undefined;
+  if (ACCESS_BY_METHOD[method] === EMERGENCY_ALIAS) return invoked === EMERGENCY_ALIAS;
+  const alias = invoked === EMERGENCY_ALIAS ? 'commit' : invoked;
   return API_ALIASES.indexOf(alias) >= API_ALIASES.indexOf(neededAlias(method, params));
 };
 
@@ -109,14 +111,14 @@ export const invokedAlias = (functionArn: string): InvokedAlias | undefined => {
 /** The team whose alias was invoked. It has `commit` access to its own groups. */
 export const invokedTeam = (functionArn: string, teams: readonly Team[] = []): Team | undefined => {
   const qualifier = functionArn.split(':')[7];
-  return teams.find(({ name }) => qualifier === `${TEAM_ALIAS}${name}`);
+  return teams.find(({ name }) => qualifier === `${TEAM_ALIAS_PREFIX}${name}`);
 };
 
 /** The exemption from signatures that the invoked alias grants, if any. Only its intended principals may invoke such an alias. */
-export const unsignedDoor = (
+export const signatureExemption = (
   functionArn: string,
   teams: readonly Team[] = [],
-): { readonly unsigned: NonNullable<Admission['unsigned']>; readonly team?: Team } | undefined => {
+): { readonly unsigned: NonNullable<SignatureAdmission['unsigned']>; readonly team?: Team } | undefined => {
   const qualifier = functionArn.split(':')[7];
   if (qualifier === EMERGENCY_ALIAS || qualifier === TEMPLATE_ALIAS) return { unsigned: qualifier };
   const team = teams.find(({ name }) => qualifier === `${TEMPLATE_ALIAS}-${name}`);

@@ -1,28 +1,28 @@
 import { HoldfastError } from '../core/base/errors.js';
-import { mapInFlight } from '../core/base/in-flight.js';
+import { mapConcurrently } from '../core/base/in-flight.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import { eventDetail } from '../core/group/group-event.js';
 import type { HookWait } from '../core/member/instance.js';
 import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
-export type AskingRuntime = Pick<Runtime, 'bus' | 'hookFunctions' | 'stack' | 'store'>;
+export type HookDeliveryRuntime = Pick<Runtime, 'bus' | 'hookFunctions' | 'stack' | 'store'>;
 
 /** A hook wait, the event that announces it, and the function to invoke, if any. */
-export interface Question {
+export interface HookDelivery {
   readonly event: GroupEvent;
   readonly wait: HookWait;
   readonly function?: string | undefined;
 }
 
-const AT_ONCE = 10;
+const HOOK_DELIVERIES_AT_ONCE = 10;
 
 /** Whether the event still has to be published, or the function invoked. */
-export const isUnasked = (wait: HookWait, function_: string | undefined): boolean =>
+export const needsHookDelivery = (wait: HookWait, function_: string | undefined): boolean =>
   !wait.asked || (function_ !== undefined && !wait.called);
 
 /** Whether the attempt changed nothing that needs to be stored. */
-export const isAskedAlike = (before: HookWait, after: HookWait | undefined): boolean =>
+export const isHookDeliveryUnchanged = (before: HookWait, after: HookWait | undefined): boolean =>
   after === undefined ||
   (before.asked === after.asked && before.called === after.called && before.trouble === after.trouble);
 
@@ -30,28 +30,28 @@ export const isAskedAlike = (before: HookWait, after: HookWait | undefined): boo
  * Publishes each hook's event, then invokes its function with the same event. The next pass retries a failed delivery; other
  * callers may answer meanwhile. @returns the updated waits, in order.
  */
-export const askHooks = async (
-  runtime: AskingRuntime,
-  questions: readonly Question[],
+export const deliverHookEvents = async (
+  runtime: HookDeliveryRuntime,
+  deliveries: readonly HookDelivery[],
 ): Promise<readonly HookWait[]> => {
   const lost = await publishEvents(
     runtime,
-    questions.filter(({ wait }) => !wait.asked).map(({ event }) => event),
+    deliveries.filter(({ wait }) => !wait.asked).map(({ event }) => event),
   );
   const undelivered = new Set(lost.map(({ asks }) => asks?.token));
-  return mapInFlight(AT_ONCE, questions, async ({ event, wait, function: named }) => {
+  return mapConcurrently(HOOK_DELIVERIES_AT_ONCE, deliveries, async ({ event, wait, function: named }) => {
     const { trouble: _, ...known } = wait;
-    const asked = undelivered.has(wait.token)
+    const published = undelivered.has(wait.token)
       ? { ...known, trouble: 'EventBridge did not accept the hook event' }
       : { ...known, asked: true as const };
-    if (named === undefined || wait.called) return asked;
+    if (named === undefined || wait.called) return published;
     try {
       const detail = eventDetail(runtime.stack, event);
       await runtime.hookFunctions.ask(named, { source: 'holdfast', 'detail-type': event.event, detail });
-      return { ...asked, called: true as const };
+      return { ...published, called: true as const };
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
-      return { ...asked, trouble: error.message };
+      return { ...published, trouble: error.message };
     }
   });
 };

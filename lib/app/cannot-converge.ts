@@ -1,15 +1,18 @@
-import { withoutCanary } from '../core/cluster/way-back.js';
-import { repeats } from '../core/text/repeats.js';
+import { resumeWithoutCanaryCommand } from '../core/cluster/way-back.js';
+import { containsMessage } from '../core/text/repeats.js';
 import type { GroupView } from './api-types.js';
 
 /** Why waiting for a group to converge is futile, as the name and message of an error. */
-export interface CannotConverge {
+export interface ConvergenceFailure {
   readonly name: 'Refused' | 'UpdateFailed';
   readonly message: string;
 }
 
 /** Why a group cannot converge without user action; `undefined` while it still can. */
-export const whyCannotConverge = (group: GroupView, acceptsRollback = false): CannotConverge | undefined => {
+export const whyCannotConverge = (
+  group: GroupView,
+  acceptsRollback = false,
+): ConvergenceFailure | undefined => {
   const { ID, Watch, Rollout, Revision, Converged } = group;
   if (Watch !== 'watched') {
     return {
@@ -20,19 +23,19 @@ export const whyCannotConverge = (group: GroupView, acceptsRollback = false): Ca
   // A rollout to an older revision is about to be superseded.
   if (Rollout === undefined || Rollout.To !== Revision || Rollout.AwaitsApproval) return undefined;
   if (acceptsRollback && Rollout.Status === 'rolled-back') return undefined;
-  const verdict = VERDICTS[Rollout.Status];
+  const verdict = ROLLOUT_FAILURE_TEXTS[Rollout.Status];
   if (verdict === undefined || (Converged && Rollout.Status !== 'rolled-back')) return undefined;
   const { From, To, FailedRevision, Replaced, Total, Reason, Failure } = Rollout;
-  const cause = Failure === undefined || repeats(Reason, Failure.Cause) ? '' : `${Failure.Cause}; `;
+  const cause = Failure === undefined || containsMessage(Reason, Failure.Cause) ? '' : `${Failure.Cause}; `;
   const progress = FailedRevision === undefined ? ` (${Replaced} of ${Total} done)` : '';
-  const message = `the update of group "${ID}" from revision ${From} to ${FailedRevision ?? To} ${verdict}: ${cause}${Reason}${progress}${consentHint(group)}`;
+  const message = `the update of group "${ID}" from revision ${From} to ${FailedRevision ?? To} ${verdict}: ${cause}${Reason}${progress}${withoutCanaryHint(group)}`;
   return { name: 'UpdateFailed', message };
 };
 
 /** The end of the reason why an update of a cluster that is down has failed; empty if the update has not met an outage. */
-export const consentHint = ({ ID, Rollout, State, Declared }: GroupView): string => {
+export const withoutCanaryHint = ({ ID, Rollout, State, Declared }: GroupView): string => {
   if (Rollout === undefined || Declared < 2) return '';
-  const command = `holdfast ${withoutCanary(ID)}`;
+  const command = `holdfast ${resumeWithoutCanaryCommand(ID)}`;
   const problems = State.Problems;
   const isOffered = problems.some(({ Next }) => Next.some(({ Command }) => Command === command));
   const wasDown =
@@ -48,7 +51,7 @@ export const consentHint = ({ ID, Rollout, State, Declared }: GroupView): string
  * Why a converged group does not show that its document works: all its healthy members were adopted, and none has passed the
  * `HealthCheck`. They may still be booting, so that `isFinal` only once the group reports it.
  */
-export const whyUnproved = ({
+export const whyAdoptedUnverified = ({
   ID,
   Converged,
   Instances,
@@ -64,7 +67,7 @@ export const whyUnproved = ({
 };
 
 /** Rollout statuses that need user action. A successful rollback by a user has the status `succeeded`, not `rolled-back`. */
-const VERDICTS: Readonly<Record<string, string>> = {
+const ROLLOUT_FAILURE_TEXTS: Readonly<Record<string, string>> = {
   paused: 'failed and is paused',
   stopped: 'is stopped',
   failed: 'failed',

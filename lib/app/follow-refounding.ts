@@ -2,73 +2,73 @@
 
 import { ConflictError } from '../core/base/errors.js';
 import type { Instant } from '../core/base/ids.js';
-import type { OpenRefounding, Refounding } from '../core/cluster/identity.js';
+import type { ClusterRefounding, RunningRefounding } from '../core/cluster/identity.js';
 import { groupEvent } from '../core/group/group-event.js';
 import type { GroupRecord } from '../core/group/group-record.js';
-import { isPresent } from '../core/member/instance.js';
-import { type NodeOutcome, outcomeOf } from './node-outcome.js';
+import { isLiveMember } from '../core/member/instance.js';
+import { type NodeCommandOutcome, nodeCommandOutcome } from './node-outcome.js';
 import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
 /** A call lasts a minute. If it is killed after sending, its command starts within this time, and the node then reports it. */
-const CALL_MS = 3 * 60_000;
+const COMMAND_START_TIMEOUT_MS = 3 * 60_000;
 /** No document runs longer than twelve hours. */
 const LONGEST_COMMAND_MS = 13 * 3_600_000;
 
-const EVENTS = {
+const REFOUNDING_EVENTS = {
   recovery: { succeeded: 'cluster.recovered', failed: 'cluster.recovery-failed' },
   restore: { succeeded: 'cluster.restored', failed: 'cluster.restore-failed' },
 } as const;
 
 /** @returns `undefined` while the node may still be at work. */
-export const outcomeOfOpen = async (
+export const readRefoundingOutcome = async (
   { shell, clock, store }: Runtime,
   at: Instant,
-  { group, instance, command }: OpenRefounding,
-): Promise<NodeOutcome | undefined> => {
+  { group, instance, command }: RunningRefounding,
+): Promise<NodeCommandOutcome | undefined> => {
   const lost = (why: string) => ({ failure: `${instance} ${why}`, warnings: [] });
   if (command === undefined)
-    return clock.now() < at + CALL_MS ? undefined : lost('may not have got the command');
+    return clock.now() < at + COMMAND_START_TIMEOUT_MS ? undefined : lost('may not have got the command');
   const answer = await shell.read(command, instance);
-  if (answer.kind !== 'running') return outcomeOf(answer, instance);
+  if (answer.kind !== 'running') return nodeCommandOutcome(answer, instance);
   // Systems Manager reports the command of a dead node as running until its timeout.
   const member = (await store.instances(group)).find(({ id }) => id === instance);
-  if (member === undefined || !isPresent(member) || member.state !== 'running')
+  if (member === undefined || !isLiveMember(member) || member.state !== 'running')
     return lost('has stopped running before it finished');
   return clock.now() < at + LONGEST_COMMAND_MS ? undefined : lost('has reported no result');
 };
 
-export const publishOutcome = async (
+export const publishRefoundingOutcome = async (
   runtime: Runtime,
-  { kind, group, instance, does }: OpenRefounding,
-  { failure, warnings }: NodeOutcome,
+  { kind, group, instance, does }: RunningRefounding,
+  { failure, warnings }: NodeCommandOutcome,
 ): Promise<void> => {
-  const { succeeded, failed } = EVENTS[kind];
+  const { succeeded, failed } = REFOUNDING_EVENTS[kind];
   const [name, reason] =
     failure === undefined ? [succeeded, [does, ...warnings].join('; ')] : [failed, failure];
   await publishEvents(runtime, [groupEvent(runtime.clock.now(), name, group, reason, { instance })]);
 };
 
-export const withoutOpen = ({ open: _, ...closed }: Refounding): Refounding => closed;
+export const closedRefounding = ({ open: _, ...closed }: ClusterRefounding): ClusterRefounding => closed;
 
 /**
  * Closes the group's open recovery or restore once its node has finished. The write decides which caller publishes the event.
  * @returns whether it is still open.
  */
-export const followRefounding = async (
+export const followRecoveryOrRestore = async (
   runtime: Runtime,
   { id, intent, refounding }: GroupRecord,
 ): Promise<boolean> => {
   const open = refounding?.open;
   if (refounding === undefined || open === undefined) return false;
-  const outcome = await outcomeOfOpen(runtime, refounding.at, open);
+  const outcome = await readRefoundingOutcome(runtime, refounding.at, open);
   if (outcome === undefined) return true;
   try {
-    await runtime.store.command(id, { refounding: withoutOpen(refounding) }, { intent });
+    await runtime.store.command(id, { refounding: closedRefounding(refounding) }, { intent });
   } catch (error) {
     if (error instanceof ConflictError) return true;
     throw error;
   }
-  if (open.group === id) await publishOutcome(runtime, open, outcome);
+  if (open.group === id) await publishRefoundingOutcome(runtime, open, outcome);
   return false;
 };

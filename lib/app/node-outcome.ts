@@ -2,16 +2,16 @@ import type { InstanceId } from '../core/base/ids.js';
 import { lastLine } from '../core/text/last-line.js';
 import type { NodeAnswer } from '../ports/node-shell.js';
 
-export interface NodeOutcome {
+export interface NodeCommandOutcome {
   readonly failure?: string;
   readonly warnings: readonly string[];
 }
 
 /** A finished command's failure or warnings. A script warns with a line `holdfast: warning: ...` on standard error. */
-export const outcomeOf = (
+export const nodeCommandOutcome = (
   answer: Exclude<NodeAnswer, { kind: 'running' }>,
   node: InstanceId,
-): NodeOutcome => {
+): NodeCommandOutcome => {
   if (answer.kind === 'failed') return { failure: `it failed on ${node}: ${answer.reason}`, warnings: [] };
   const { exitCode, stderr } = answer.output;
   if (exitCode !== 0)

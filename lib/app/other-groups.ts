@@ -1,15 +1,19 @@
 import type { GroupId } from '../core/base/ids.js';
-import { mapInFlight } from '../core/base/in-flight.js';
-import { hasJoined, placesKept, type VoterGroup } from '../core/cluster/shared-cluster.js';
+import { mapConcurrently } from '../core/base/in-flight.js';
+import {
+  countMembersOnVolumes,
+  hasGroupJoinedCluster,
+  type VoterGroup,
+} from '../core/cluster/shared-cluster.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import type { GroupSummary } from '../ports/group-store.js';
-import { ifAnswered } from './commit/unoffered-zones.js';
-import { foundingPath, oldMembers } from './health/ended-cluster.js';
+import { unlessEc2Unavailable } from './commit/unoffered-zones.js';
+import { foundedClusterPath, joinAddresses } from './health/ended-cluster.js';
 import { loadRevision } from './load-revision.js';
 import type { Runtime } from './runtime.js';
-import { unlessDamaged } from './unless-damaged.js';
+import { unlessGroupDamaged } from './unless-damaged.js';
 
-type Reading = Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'stack' | 'store' | 'volumes'>;
+type OtherGroupsRuntime = Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'stack' | 'store' | 'volumes'>;
 
 const READ_AT_ONCE = 16;
 
@@ -17,17 +21,19 @@ const READ_AT_ONCE = 16;
  * The revisions of all other groups that may be in a cluster or use one, whether they are watched, unwatched or being destroyed. It
  * omits damaged groups, and watched ones that run no commands on their nodes.
  */
-export const otherRevisions = async (
-  runtime: Reading,
+export const otherGroupRevisions = async (
+  runtime: OtherGroupsRuntime,
   own: readonly GroupId[],
 ): Promise<readonly Revision[]> => {
   const others = (await runtime.store.list()).filter(({ id }) => !own.includes(id));
-  const revisions = await mapInFlight(READ_AT_ONCE, others, (it) => unlessDamaged(revisionOf(runtime, it)));
+  const revisions = await mapConcurrently(READ_AT_ONCE, others, (it) =>
+    unlessGroupDamaged(revisionOf(runtime, it)),
+  );
   return revisions.filter((it) => it !== undefined);
 };
 
 /** Only the status of a watched group names its spec, and only after a pass of the current revision. */
-const revisionOf = async (runtime: Reading, { id, watch, revision, status }: GroupSummary) => {
+const revisionOf = async (runtime: OtherGroupsRuntime, { id, watch, revision, status }: GroupSummary) => {
   const specHash = status.asksNodes;
   if (watch === 'watched' && status.revision === revision)
     return specHash && loadRevision(runtime, { id, specHash, revision });
@@ -41,40 +47,43 @@ const revisionOf = async (runtime: Reading, { id, watch, revision, status }: Gro
  * @param others the result of `otherRevisions`, if the caller has it.
  */
 export const otherVoterGroups = async (
-  runtime: Reading,
+  runtime: OtherGroupsRuntime,
   revision: Revision,
   others?: readonly Revision[],
 ): Promise<readonly VoterGroup[]> => {
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   if (path === undefined) return [];
   const found: VoterGroup[] = [];
-  for (const theirs of others ?? (await otherRevisions(runtime, [revision.spec.id]))) {
-    if (foundingPath(runtime, theirs) !== path) continue;
+  for (const theirs of others ?? (await otherGroupRevisions(runtime, [revision.spec.id]))) {
+    if (foundedClusterPath(runtime, theirs) !== path) continue;
     // The list is eventually consistent.
-    const group = await unlessDamaged(runtime.store.read(theirs.spec.id));
+    const group = await unlessGroupDamaged(runtime.store.read(theirs.spec.id));
     if (group === undefined || group.watch === 'destroyed') continue;
-    const records = (await unlessDamaged(runtime.store.instances(group.id))) ?? [];
+    const records = (await unlessGroupDamaged(runtime.store.instances(group.id))) ?? [];
     const other = { group, revision: theirs, records };
-    if (!(await ifAnswered(isAbandoned(runtime, other)))) found.push(other);
+    if (!(await unlessEc2Unavailable(isVoterGroupAbandoned(runtime, other)))) found.push(other);
   }
   return found;
 };
 
 /** An unwatched group has neither instances nor volumes with data. Its record outlasts both, as after a rename, so their tags decide. */
-export const isAbandoned = async (runtime: Reading, other: VoterGroup): Promise<boolean> => {
+export const isVoterGroupAbandoned = async (
+  runtime: OtherGroupsRuntime,
+  other: VoterGroup,
+): Promise<boolean> => {
   const { group } = other;
   if (group.watch !== 'free' || (await runtime.instances.candidates([group.id])).length > 0) return false;
-  if (placesKept(other) === 0) return true;
+  if (countMembersOnVolumes(other) === 0) return true;
   const tagged = new Set((await runtime.volumes.kept(group.id, 'any')).map(({ id }) => id));
   const volumes = (group.volumes ?? []).filter(({ id }) => tagged.has(id));
-  return placesKept({ ...other, group: { ...group, volumes } }) === 0;
+  return countMembersOnVolumes({ ...other, group: { ...group, volumes } }) === 0;
 };
 
 /** Whether the group's members are in the member list, or can enter it. A copy that needs `Join` and lacks it only waits. */
 export const mayBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
   const { spec } = voters.revision;
   const needsJoin = runtime.flavors.find(spec.flavor.plugin)?.sharing?.(spec.flavor.properties)?.needsJoin;
-  return !needsJoin || oldMembers(runtime, spec).length > 0 || hasJoined(voters);
+  return !needsJoin || joinAddresses(runtime, spec).length > 0 || hasGroupJoinedCluster(voters);
 };
 
 /** Groups of different software may name one `Cluster` by mistake, and share no member list. */

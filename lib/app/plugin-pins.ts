@@ -1,51 +1,51 @@
 import type { LogicalId } from '../core/base/ids.js';
-import { mapInFlight } from '../core/base/in-flight.js';
-import type { GroupSpec, PreparedPins, Revision } from '../core/spec/group-spec.js';
-import { type PreparedPlace, preparedFor, preparedPins } from '../core/spec/prepared.js';
-import type { PluginPart, Prepared } from '../ports/flavor.js';
+import { mapConcurrently } from '../core/base/in-flight.js';
+import type { GroupSpec, PreparedFlavorOutputs, Revision } from '../core/spec/group-spec.js';
+import { type PrepareTarget, pinPreparedOutputs, preparedOutputFor } from '../core/spec/prepared.js';
+import type { PreparedBoot, UsedFlavorPlugin } from '../ports/flavor.js';
 import type { Runtime } from './runtime.js';
 
 /** The flavor plugins that a group's flavor uses; most groups have none. */
-export const pluginParts = (
+export const flavorPluginsOf = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { flavor: { plugin, properties } }: Pick<GroupSpec, 'flavor'>,
-): readonly PluginPart[] => flavors.find(plugin)?.plugins?.(properties) ?? [];
+): readonly UsedFlavorPlugin[] => flavors.find(plugin)?.plugins?.(properties) ?? [];
 
-type Declared = Pick<GroupSpec, 'id' | 'allocation' | 'instance'>;
+type PluginGroupSpec = Pick<GroupSpec, 'id' | 'allocation' | 'instance'>;
 
 /** Has a flavor plugin prepare one slot of a group. @throws as `FlavorPlugins` does. */
-export const prepareNow = (
+export const prepareSlotByPlugin = (
   { plugins }: Pick<Runtime, 'plugins'>,
-  { id, allocation, instance }: Declared,
-  { flavor: { plugin, properties }, slot }: PreparedPlace,
-): Promise<Prepared> =>
+  { id, allocation, instance }: PluginGroupSpec,
+  { flavor: { plugin, properties }, slot }: PrepareTarget,
+): Promise<PreparedBoot> =>
   plugins.prepare({ plugin, properties }, { group: id, allocation, slot, instance: instance.properties });
 
 /** Has each flavor plugin prepare one slot, unless its result is already `known`. */
-export const preparedNow = async (
+export const prepareSlotPins = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
-  spec: Declared & Pick<GroupSpec, 'flavor'>,
+  spec: PluginGroupSpec & Pick<GroupSpec, 'flavor'>,
   slot: LogicalId | undefined,
-  known?: PreparedPins,
-): Promise<PreparedPins> => {
-  const places = pluginParts(runtime, spec).map((flavor): PreparedPlace => ({ flavor, slot }));
-  const missing = places.filter((place) => preparedFor(known, place) === undefined);
-  return preparedPins(
-    await mapInFlight(missing.length, missing, async (place) => ({
+  known?: PreparedFlavorOutputs,
+): Promise<PreparedFlavorOutputs> => {
+  const places = flavorPluginsOf(runtime, spec).map((flavor): PrepareTarget => ({ flavor, slot }));
+  const missing = places.filter((place) => preparedOutputFor(known, place) === undefined);
+  return pinPreparedOutputs(
+    await mapConcurrently(missing.length, missing, async (place) => ({
       ...place,
-      prepared: await prepareNow(runtime, spec, place),
+      prepared: await prepareSlotByPlugin(runtime, spec, place),
     })),
   );
 };
 
 /** Prepares a slot that has no pinned plugin result, which happens only when a group returns to a revision older than the pet. */
-export const completePins = async (
+export const withMissingPluginPins = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   revision: Revision,
   slot: LogicalId | undefined,
 ): Promise<Revision> => {
   const { spec, pins } = revision;
-  const added = await preparedNow(runtime, spec, slot, pins.prepared);
+  const added = await prepareSlotPins(runtime, spec, slot, pins.prepared);
   if (Object.keys(added.by).length === 0) return revision;
   const prepared = {
     inits: { ...pins.prepared?.inits, ...added.inits },

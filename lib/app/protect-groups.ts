@@ -1,16 +1,20 @@
-import { droppedGroups, droppedGroupsText, type GroupListing } from '../core/group/group-listing.js';
+import {
+  type AppGroupListing,
+  droppedGroupsText,
+  droppedProtectedGroups,
+} from '../core/group/group-listing.js';
 
 /**
  * Returns the reason to fail a stack's update that lacks a protected group, or `undefined` if the update may continue. A rollback
  * always continues, because a refusal would leave the stack in `UPDATE_ROLLBACK_FAILED`. The stack's status is read only if a
  * protected group is missing.
  */
-export async function protectGroups(
-  before: GroupListing,
-  after: GroupListing,
+export async function whyStackUpdateRefused(
+  before: AppGroupListing,
+  after: AppGroupListing,
   isRollingBack: () => Promise<boolean>,
 ): Promise<string | undefined> {
-  const dropped = droppedGroups(before, after);
+  const dropped = droppedProtectedGroups(before, after);
   if (dropped.length === 0) return undefined;
   try {
     return (await isRollingBack()) ? undefined : droppedGroupsText(dropped);

@@ -1,6 +1,6 @@
 import type { Actor } from '../core/access/actor.js';
 import type { GroupEvent } from '../core/group/group-event.js';
-import type { Audit } from '../ports/outbox.js';
+import type { AuditLog } from '../ports/outbox.js';
 import type { Runtime } from './runtime.js';
 
 /**
@@ -17,7 +17,7 @@ export const publishEvents = async (
     readonly store: Pick<Runtime['store'], 'putEvents'>;
     readonly bus: Runtime['bus'];
     readonly by?: Actor;
-    readonly audit?: Audit;
+    readonly audit?: AuditLog;
   },
   happened: readonly GroupEvent[],
 ): Promise<readonly GroupEvent[]> => {

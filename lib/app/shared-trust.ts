@@ -1,12 +1,12 @@
 /** An automatic rollback needs the trusted keys, but the environment of `reconcile` has no room for them. So each sweep stores them. */
 
-import { type Admission, isAdmitted } from '../core/access/signature.js';
+import { hasEnoughSignatures, type SignatureAdmission } from '../core/access/signature.js';
 import type { Runtime } from './runtime.js';
 
 /** Older keys may belong to a control plane that no longer requires signatures. */
-const VALID_MS = 10 * 60_000;
+const TRUSTED_KEYS_VALID_MS = 10 * 60_000;
 
-export const shareTrust = async ({ signers, store, clock, log }: Runtime): Promise<void> => {
+export const storeTrustedKeys = async ({ signers, store, clock, log }: Runtime): Promise<void> => {
   if (signers === undefined) return;
   try {
     await store.putTrust({ threshold: signers.threshold, keys: signers.keys, at: clock.now() });
@@ -16,10 +16,13 @@ export const shareTrust = async ({ signers, store, clock, log }: Runtime): Promi
 };
 
 /** Returns the test of whether a revision's signatures still count. */
-export const sharedTrust = async ({ store, clock }: Runtime): Promise<(admission: Admission) => boolean> => {
+export const loadSignatureCheck = async ({
+  store,
+  clock,
+}: Runtime): Promise<(admission: SignatureAdmission) => boolean> => {
   const trust = await store.trust();
   if (trust === undefined) return ({ unsigned }) => unsigned !== 'emergency';
-  const isStale = clock.now() > trust.at + VALID_MS;
+  const isStale = clock.now() > trust.at + TRUSTED_KEYS_VALID_MS;
   // Without signers, a revision records no admission.
-  return (it) => isAdmitted(trust, it) || (isStale && (it.signatures ?? it.unsigned) === undefined);
+  return (it) => hasEnoughSignatures(trust, it) || (isStale && (it.signatures ?? it.unsigned) === undefined);
 };

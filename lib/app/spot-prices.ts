@@ -1,4 +1,4 @@
-import { isTransient, RefusedError } from '../core/base/errors.js';
+import { isTransientError, RefusedError } from '../core/base/errors.js';
 import { isJsonObject } from '../core/base/json.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import type { SpotPrice } from '../core/spec/markets.js';
@@ -21,7 +21,7 @@ export const readSpotPrices = async (
   try {
     return await instances.spotPrices(typesOf(revision), clock.now());
   } catch (error) {
-    if (!isTransient(error) && !(error instanceof RefusedError)) throw error;
+    if (!isTransientError(error) && !(error instanceof RefusedError)) throw error;
     log.warn('the prices of Spot cannot be read', { group: revision.spec.id, error: error.message });
     return [];
   }

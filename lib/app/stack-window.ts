@@ -2,25 +2,32 @@ import type { GroupView } from './api-types.js';
 import type { WaitView } from './views/api-views.js';
 
 /** The replacements that a commit causes. Others, such as those for `Lifetime`, do not hold a deployment up. */
-const COMMITTED: readonly string[] = ['rollout', 'interface'];
+const COMMIT_REPLACEMENT_CAUSES: readonly string[] = ['rollout', 'interface'];
 
 /** The members that are between two states, or out of service. */
-const UNSETTLED: readonly string[] = ['booting', 'unhealthy', 'unknown', 'absent', 'leaving', 'ending'];
+const UNSETTLED_BUCKETS: readonly string[] = [
+  'booting',
+  'unhealthy',
+  'unknown',
+  'absent',
+  'leaving',
+  'ending',
+];
 
 /** The wait of a commit's replacements for the group's maintenance window. */
-export const windowWait = ({ Waits = [] }: GroupView): WaitView | undefined =>
-  Waits.find(({ Reason, Cause }) => Reason === 'window' && COMMITTED.includes(Cause));
+export const maintenanceWindowWait = ({ Waits = [] }: GroupView): WaitView | undefined =>
+  Waits.find(({ Reason, Cause }) => Reason === 'window' && COMMIT_REPLACEMENT_CAUSES.includes(Cause));
 
 /** Whether the window stays closed until `deadline`, and no repair or replacement is left that could end before then. */
-export const awaitsOnlyWindow = (group: GroupView, deadline: number): boolean => {
-  const wait = windowWait(group);
+export const awaitsOnlyMaintenanceWindow = (group: GroupView, deadline: number): boolean => {
+  const wait = maintenanceWindowWait(group);
   if (wait === undefined || (wait.Until !== undefined && Date.parse(wait.Until) < deadline)) return false;
   const { Instances, Declared } = group;
   return (
     Instances.filter(({ Bucket }) => Bucket === 'healthy').length >= Declared &&
-    !Instances.some(({ Bucket }) => UNSETTLED.includes(Bucket))
+    !Instances.some(({ Bucket }) => UNSETTLED_BUCKETS.includes(Bucket))
   );
 };
 
-export const windowText = ({ Until }: WaitView): string =>
+export const closedWindowText = ({ Until }: WaitView): string =>
   `its maintenance window ${Until === undefined ? 'does not open within a year' : `is closed until ${Until}`}; deploy in the window, or set "wait: false" so that the rollout finishes after the deployment`;

@@ -3,31 +3,39 @@ import type { GroupRecord } from '../core/group/group-record.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import {
   hasMetadataTags,
-  isMetadataKey,
+  isMetadataSafeTagKey,
   maxDeclaredTags,
-  type Tags,
-  tagsIn,
+  type ResourceTags,
+  tagsInProperties,
 } from '../core/tags/tag-limits.js';
 import {
-  launchSets,
-  type Tagging,
+  type TaggingState,
   type TagSet,
-  taggingFor,
+  taggingStateFor,
   tagSetId,
   tagSetOf,
+  tagSetsForLaunch,
 } from '../core/tags/tagging.js';
 import { flavorContext } from './health/ask-flavor.js';
 import type { Runtime } from './runtime.js';
 
-export const loadTags = async ({ store }: Runtime, group: GroupId, { source }: TagSet): Promise<Tags> =>
-  source === undefined ? {} : tagsIn((await store.spec(group, source.specHash))?.properties);
+export const loadTagSetTags = async (
+  { store }: Runtime,
+  group: GroupId,
+  { source }: TagSet,
+): Promise<ResourceTags> =>
+  source === undefined ? {} : tagsInProperties((await store.spec(group, source.specHash))?.properties);
 
 /** The tags that `Instance` and `Flavor` give an instance of this revision. */
-export const baseTags = (runtime: Runtime, revision: Revision, slot: LogicalId | undefined): Tags => {
+export const instanceAndFlavorTags = (
+  runtime: Runtime,
+  revision: Revision,
+  slot: LogicalId | undefined,
+): ResourceTags => {
   const { instance, flavor } = revision.spec;
   const context = flavorContext(runtime, revision);
   return {
-    ...tagsIn(instance.properties),
+    ...tagsInProperties(instance.properties),
     ...runtime.flavors.find(flavor.plugin)?.prepare(flavor.properties, context, slot).tags,
   };
 };
@@ -39,41 +47,41 @@ export interface TaggedRevision {
 }
 
 /** A revision with each set that it may be launched with, best first. Never empty. */
-export const withLaunchSets = async (
+export const revisionsWithTagSets = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain'>,
-  tagging: Tagging,
+  tagging: TaggingState,
   revision: Revision,
 ): Promise<readonly TaggedRevision[]> => {
   const { spec } = revision;
   const found: TaggedRevision[] = [];
-  for (const set of launchSets(group, tagging)) {
-    const tags = set.id === tagSetId(spec.tags) ? spec.tags : await loadTags(runtime, spec.id, set);
-    if (tags === spec.tags || fits(runtime, revision, tags ?? {}))
+  for (const set of tagSetsForLaunch(group, tagging)) {
+    const tags = set.id === tagSetId(spec.tags) ? spec.tags : await loadTagSetTags(runtime, spec.id, set);
+    if (tags === spec.tags || tagsFitRevision(runtime, revision, tags ?? {}))
       found.push({ set, revision: { ...revision, spec: { ...spec, tags } } });
   }
   return found.length > 0 ? found : [{ set: tagSetOf(revision), revision }];
 };
 
 /** The forms in which `revision` may be launched while `declared` is in force, best first: for dry runs. */
-export const launchForms = async (
+export const revisionsForDryRun = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain' | 'tagging'>,
   declared: Revision,
   revision: Revision,
 ): Promise<readonly Revision[]> => {
-  const tagging = taggingFor(group, declared, runtime.clock.now());
+  const tagging = taggingStateFor(group, declared, runtime.clock.now());
   if (tagging === undefined) return [revision];
-  return (await withLaunchSets(runtime, group, tagging, revision)).map((it) => it.revision);
+  return (await revisionsWithTagSets(runtime, group, tagging, revision)).map((it) => it.revision);
 };
 
 /** A commit has validated a set only together with its own revision. */
-const fits = (runtime: Runtime, revision: Revision, tags: Tags): boolean => {
+const tagsFitRevision = (runtime: Runtime, revision: Revision, tags: ResourceTags): boolean => {
   const { allocation, instance, warm } = revision.spec;
   const slot = allocation.kind === 'logicalIds' ? allocation.logicalIds[0] : undefined;
-  const count = Object.keys({ ...baseTags(runtime, revision, slot), ...tags }).length;
+  const count = Object.keys({ ...instanceAndFlavorTags(runtime, revision, slot), ...tags }).length;
   return (
     count <= maxDeclaredTags((warm ?? revision.volumes) !== undefined) &&
-    (!hasMetadataTags(instance.properties) || Object.keys(tags).every(isMetadataKey))
+    (!hasMetadataTags(instance.properties) || Object.keys(tags).every(isMetadataSafeTagKey))
   );
 };

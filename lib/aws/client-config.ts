@@ -1,16 +1,16 @@
-import type { Patience } from '../core/base/patience.js';
-import { expiringAgent } from './expiring-agent.js';
+import type { ClientTimeouts } from '../core/base/patience.js';
+import { expiringKeepAliveAgent } from './expiring-agent.js';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** A client's region, retries and timeouts. */
-export const clientConfig = (environment: Environment, patience: Patience) => {
+export const awsClientConfig = (environment: EnvironmentVariables, patience: ClientTimeouts) => {
   const region = environment.AWS_REGION ?? environment.AWS_DEFAULT_REGION;
   return { ...(region ? { region } : {}), ...settings(patience) };
 };
 
 /** Adaptive retries are avoided, because they delay calls inside the client regardless of the handler's deadline. */
-const settings = ({ connectMs, answerMs, attempts }: Patience) => ({
+const settings = ({ connectMs, answerMs, attempts }: ClientTimeouts) => ({
   maxAttempts: attempts,
   retryMode: 'standard',
   requestHandler: {
@@ -22,6 +22,6 @@ const settings = ({ connectMs, answerMs, attempts }: Patience) => ({
     // A call that is never retried cannot risk a reused connection.
     ...(attempts === 1
       ? { httpAgent: { keepAlive: false }, httpsAgent: { keepAlive: false } }
-      : { httpsAgent: expiringAgent() }),
+      : { httpsAgent: expiringKeepAliveAgent() }),
   },
 });

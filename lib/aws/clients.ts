@@ -9,8 +9,14 @@ import { SFNClient } from '@aws-sdk/client-sfn';
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import { FLEET, FUNCTIONS, OTHERS, type Patience, TABLE } from '../core/base/patience.js';
-import { clientConfig, type Environment } from './client-config.js';
+import {
+  type ClientTimeouts,
+  DEFAULT_CLIENT_TIMEOUTS,
+  DYNAMODB_TIMEOUTS,
+  EC2_TIMEOUTS,
+  LAMBDA_TIMEOUTS,
+} from '../core/base/patience.js';
+import { awsClientConfig, type EnvironmentVariables } from './client-config.js';
 
 export interface AwsClients {
   readonly ec2: EC2Client;
@@ -29,20 +35,20 @@ export interface AwsClients {
  * Creates all clients. The SDK reads `AWS_ENDPOINT_URL` itself. With that variable, S3 uses path-style addresses,
  * because a local endpoint has no host name for each bucket.
  */
-export function awsClients(environment: Environment): AwsClients {
+export function awsClients(environment: EnvironmentVariables): AwsClients {
   const local = Boolean(environment.AWS_ENDPOINT_URL ?? environment.AWS_ENDPOINT_URL_S3);
-  const made = (patience: Patience) => clientConfig(environment, patience);
+  const made = (patience: ClientTimeouts) => awsClientConfig(environment, patience);
   return {
-    ec2: new EC2Client(made(FLEET)),
-    ssm: new SSMClient(made(OTHERS)),
-    dynamo: documentClient(new DynamoDBClient(made(TABLE))),
-    s3: new S3Client({ ...made(OTHERS), forcePathStyle: local }),
-    sqs: new SQSClient(made(OTHERS)),
-    events: new EventBridgeClient(made(OTHERS)),
-    cloudwatch: new CloudWatchClient(made(OTHERS)),
-    lambda: new LambdaClient(made(FUNCTIONS)),
-    sfn: new SFNClient(made(OTHERS)),
-    elb: new ElasticLoadBalancingV2Client(made(OTHERS)),
+    ec2: new EC2Client(made(EC2_TIMEOUTS)),
+    ssm: new SSMClient(made(DEFAULT_CLIENT_TIMEOUTS)),
+    dynamo: documentClient(new DynamoDBClient(made(DYNAMODB_TIMEOUTS))),
+    s3: new S3Client({ ...made(DEFAULT_CLIENT_TIMEOUTS), forcePathStyle: local }),
+    sqs: new SQSClient(made(DEFAULT_CLIENT_TIMEOUTS)),
+    events: new EventBridgeClient(made(DEFAULT_CLIENT_TIMEOUTS)),
+    cloudwatch: new CloudWatchClient(made(DEFAULT_CLIENT_TIMEOUTS)),
+    lambda: new LambdaClient(made(LAMBDA_TIMEOUTS)),
+    sfn: new SFNClient(made(DEFAULT_CLIENT_TIMEOUTS)),
+    elb: new ElasticLoadBalancingV2Client(made(DEFAULT_CLIENT_TIMEOUTS)),
   };
 }
 

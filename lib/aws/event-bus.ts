@@ -1,11 +1,11 @@
 import { type EventBridgeClient, PutEventsCommand } from '@aws-sdk/client-eventbridge';
-import { chunks, mapInFlight } from '../core/base/in-flight.js';
+import { mapConcurrently, splitIntoChunks } from '../core/base/in-flight.js';
 import { EVENT_SOURCE, isChatEvent } from '../core/deployment.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import { eventDetail } from '../core/group/group-event.js';
-import { chatText } from '../core/text/chat-text.js';
+import { escapeForChat } from '../core/text/chat-text.js';
 import { withReadableTimes } from '../core/text/readable-times.js';
-import type { EventBus, Log } from '../ports/outbox.js';
+import type { EventBus, StructuredLog } from '../ports/outbox.js';
 
 /** The batch limit of PutEvents, and the number of concurrent calls. */
 const BATCH = 10;
@@ -26,7 +26,7 @@ export function eventBridgeBus(options: {
   readonly client: EventBridgeClient;
   /** The control plane's name, on which rules filter. */
   readonly stack: string;
-  readonly log: Log;
+  readonly log: StructuredLog;
 }): EventBus {
   const { client, stack, log } = options;
   const entry = (told: GroupEvent) => {
@@ -38,7 +38,9 @@ export function eventBridgeBus(options: {
       Detail: JSON.stringify({
         ...eventDetail(stack, told),
         plainReason: withoutEscapes(reason),
-        ...(isChatEvent(event) ? { chatReason: chatText(withoutEscapes(withReadableTimes(reason))) } : {}),
+        ...(isChatEvent(event)
+          ? { chatReason: escapeForChat(withoutEscapes(withReadableTimes(reason))) }
+          : {}),
         ...(by ? { by } : {}),
       }),
     };
@@ -60,6 +62,6 @@ export function eventBridgeBus(options: {
     }
   };
   return {
-    publish: async (events) => (await mapInFlight(AT_ONCE, chunks(events, BATCH), put)).flat(),
+    publish: async (events) => (await mapConcurrently(AT_ONCE, splitIntoChunks(events, BATCH), put)).flat(),
   };
 }

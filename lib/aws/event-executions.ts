@@ -1,6 +1,6 @@
 import { type EventBridgeClient, PutEventsCommand } from '@aws-sdk/client-eventbridge';
-import { EVENT_SOURCE, EXECUTION_DUE } from '../core/deployment.js';
-import type { Log, RolloutExecutions } from '../ports/outbox.js';
+import { EVENT_SOURCE, EXECUTION_DUE_EVENT } from '../core/deployment.js';
+import type { RolloutExecutions, StructuredLog } from '../ports/outbox.js';
 
 /**
  * Requests executions with an event on the default bus, which a rule delivers to `start-rollout`. A failure is only
@@ -10,13 +10,13 @@ export function eventBridgeExecutions(options: {
   readonly client: EventBridgeClient;
   /** The control plane's name, on which its rule filters. */
   readonly stack: string;
-  readonly log: Log;
+  readonly log: StructuredLog;
 }): RolloutExecutions {
   const { client, stack, log } = options;
   return {
     start: async ({ group, rollout, execution, name }) => {
       const Detail = JSON.stringify({ stack, group, rollout, execution, name });
-      const entry = { Source: EVENT_SOURCE, DetailType: EXECUTION_DUE, Detail };
+      const entry = { Source: EVENT_SOURCE, DetailType: EXECUTION_DUE_EVENT, Detail };
       const refused = (error: unknown) =>
         log.warn('an execution was not requested', { group, rollout, execution, error });
       try {

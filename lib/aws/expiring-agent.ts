@@ -1,7 +1,7 @@
 import { Agent } from 'node:https';
 
 /** Node's global agent keeps an idle connection as long. */
-const LONGEST_IDLE_MS = 5_000;
+const MAX_SOCKET_IDLE_MS = 5_000;
 /** The SDK's default. */
 const MAX_SOCKETS = 50;
 
@@ -10,7 +10,7 @@ const MAX_SOCKETS = 50;
  * (Lambda Developer Guide, "Best practices"); a pool can hold more of them than a call has attempts. The agent compares timestamps
  * because no timer runs while a function is frozen.
  */
-export function expiringAgent(): Agent {
+export function expiringKeepAliveAgent(): Agent {
   const agent = new Agent({ keepAlive: true, maxSockets: MAX_SOCKETS });
   const idleSince = new WeakMap<object, number>();
   agent.on('free', (socket: object) => idleSince.set(socket, Date.now()));
@@ -19,7 +19,7 @@ export function expiringAgent(): Agent {
   return Object.assign(agent, {
     addRequest: (...request: unknown[]): void => {
       for (const socket of Object.values(agent.freeSockets).flatMap((sockets) => sockets ?? []))
-        if (Date.now() - (idleSince.get(socket) ?? 0) > LONGEST_IDLE_MS) socket.destroy();
+        if (Date.now() - (idleSince.get(socket) ?? 0) > MAX_SOCKET_IDLE_MS) socket.destroy();
       addRequest.apply(agent, request);
     },
   });

@@ -15,7 +15,7 @@ const WIRE: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether a failure leaves the outcome unknown: a network error, a timeout or a 5xx status. */
-export function isUnanswered(error: unknown): boolean {
+export function isOutcomeUnknownError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (WIRE.has(error.name) || ('code' in error && typeof error.code === 'string' && WIRE.has(error.code))) {
     return true;

@@ -1,5 +1,5 @@
 import { Logger, type LogItem } from '@aws-lambda-powertools/logger';
-import type { Log } from '../ports/outbox.js';
+import type { StructuredLog } from '../ports/outbox.js';
 import { writeLine } from './write-line.js';
 
 /** Powertools' logger, with a replaceable output. */
@@ -20,7 +20,7 @@ class LineLogger extends Logger {
 export function powertoolsLog(options: {
   readonly stack: string;
   readonly write?: (line: string) => void;
-}): Log {
+}): StructuredLog {
   const { stack, write = writeLine } = options;
   const logger = new LineLogger({ serviceName: 'holdfast', persistentKeys: { stack } }, write);
   return {

@@ -1,5 +1,10 @@
 import { LambdaClient } from '@aws-sdk/client-lambda';
-import { type CallerProof, DIGEST_HEADER, PROOF_SECONDS, stsEndpoint } from '../core/access/caller-proof.js';
+import {
+  CALLER_PROOF_TTL_SECONDS,
+  type CallerProof,
+  REQUEST_DIGEST_HEADER,
+  stsEndpoint,
+} from '../core/access/caller-proof.js';
 
 /** A method of the SDK's signer that its types omit. */
 interface Presigner {
@@ -31,9 +36,9 @@ export const proveCaller = async (
       hostname,
       path: '/',
       query: { Action: 'GetCallerIdentity', Version: '2011-06-15' },
-      headers: { host, [DIGEST_HEADER]: digest },
+      headers: { host, [REQUEST_DIGEST_HEADER]: digest },
     },
-    { expiresIn: PROOF_SECONDS },
+    { expiresIn: CALLER_PROOF_TTL_SECONDS },
   );
   const token = query['X-Amz-Security-Token'];
   return {

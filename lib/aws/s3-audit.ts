@@ -1,6 +1,6 @@
 import type { Clock } from '../ports/clock.js';
-import type { Audit, ConfigBucket, Log } from '../ports/outbox.js';
-import type { Random } from '../ports/random.js';
+import type { AuditLog, ConfigBucket, StructuredLog } from '../ports/outbox.js';
+import type { RandomSource } from '../ports/random.js';
 
 /**
  * Writes one object for each record, in a folder for each day. A failed write is logged with its key, and does not fail
@@ -9,9 +9,9 @@ import type { Random } from '../ports/random.js';
 export const s3Audit = (options: {
   readonly bucket: Pick<ConfigBucket, 'write'>;
   readonly clock: Pick<Clock, 'now'>;
-  readonly random: Pick<Random, 'id'>;
-  readonly log: Log;
-}): Audit => ({
+  readonly random: Pick<RandomSource, 'id'>;
+  readonly log: StructuredLog;
+}): AuditLog => ({
   keep: async (kind, record) => {
     const time = new Date(options.clock.now()).toISOString();
     const key = `${kind}/${time.slice(0, 10).replaceAll('-', '/')}/${time}-${options.random.id()}.json`;

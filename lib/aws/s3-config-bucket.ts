@@ -5,11 +5,11 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3';
 import { RefusedError } from '../core/base/errors.js';
-import { NOT_UTF8, utf8Text } from '../core/text/utf8-text.js';
+import { decodeUtf8, NOT_UTF8_MESSAGE } from '../core/text/utf8-text.js';
 import type { ConfigBucket } from '../ports/outbox.js';
 
 /** The maximum size of a config file, which is enough for a thousand groups. */
-const LARGEST_BYTES = 1024 * 1024;
+const MAX_CONFIG_OBJECT_BYTES = 1024 * 1024;
 
 /** The errors for a missing object or version. Reading a delete marker by its version gives 405. */
 const ABSENT: ReadonlySet<string> = new Set(['NoSuchKey', 'NoSuchVersion', 'NotFound', 'MethodNotAllowed']);
@@ -27,14 +27,14 @@ export function s3ConfigBucket(options: {
         ...(versionId ? { VersionId: versionId } : {}),
       });
       if (object?.Body === undefined) return undefined;
-      if ((object.ContentLength ?? 0) > LARGEST_BYTES) {
+      if ((object.ContentLength ?? 0) > MAX_CONFIG_OBJECT_BYTES) {
         if ('destroy' in object.Body) object.Body.destroy();
         throw tooLarge(key, object.ContentLength ?? 0);
       }
       const bytes = await object.Body.transformToByteArray();
-      if (bytes.length > LARGEST_BYTES) throw tooLarge(key, bytes.length);
-      const text = utf8Text(bytes);
-      if (text === undefined) throw new RefusedError(`"${key}" is ${NOT_UTF8}`);
+      if (bytes.length > MAX_CONFIG_OBJECT_BYTES) throw tooLarge(key, bytes.length);
+      const text = decodeUtf8(bytes);
+      if (text === undefined) throw new RefusedError(`"${key}" is ${NOT_UTF8_MESSAGE}`);
       return { text };
     },
     // S3 lists the newest version of a key first (S3 User Guide, "Listing objects in a versioning-enabled bucket"). Unlike
@@ -74,4 +74,6 @@ const asRefusal = (error: unknown, action: string): unknown =>
     : error;
 
 const tooLarge = (key: string, bytes: number) =>
-  new RefusedError(`"${key}" has ${bytes} bytes; a config file may have ${LARGEST_BYTES}: split it`);
+  new RefusedError(
+    `"${key}" has ${bytes} bytes; a config file may have ${MAX_CONFIG_OBJECT_BYTES}: split it`,
+  );

@@ -1,11 +1,11 @@
 import { GetQueueAttributesCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import { NotFoundError, RefusedError, ThrottledError, UnansweredError } from '../core/base/errors.js';
-import type { Queues } from '../ports/queues.js';
+import type { QueueDepthReader } from '../ports/queues.js';
 import { isThrottling } from './is-throttling.js';
-import { isUnanswered } from './lost-answer.js';
+import { isOutcomeUnknownError } from './lost-answer.js';
 
 /** Both counts are approximate for about a minute after a change (SQS Developer Guide, "Message metadata"). */
-export function sqsQueues(client: SQSClient): Queues {
+export function sqsQueues(client: SQSClient): QueueDepthReader {
   return {
     messages: async (QueueUrl) => {
       try {
@@ -42,5 +42,5 @@ const queueError = (url: string, error: unknown): unknown => {
   if (MISSING.has(error.name)) return new NotFoundError(`no queue ${url}`);
   if (DENIED.has(error.name)) return new RefusedError(words, { cause: error });
   if (isThrottling(error)) return new ThrottledError(words, { cause: error });
-  return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
+  return isOutcomeUnknownError(error) ? new UnansweredError(words, { cause: error }) : error;
 };

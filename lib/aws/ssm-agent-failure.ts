@@ -1,27 +1,27 @@
 /** Recognizes the SSM agent's own failures. The files named here are in github.com/aws/amazon-ssm-agent, at commit 1c217c8. */
 
-import { clipped } from '../core/text/issue-path.js';
+import { truncateText } from '../core/text/issue-path.js';
 import type { NodeOutput } from '../ports/flavor.js';
 import type { NodeAnswer } from '../ports/node-shell.js';
 
 /** The agent appends this line to the standard error of a script that failed (`runCommands` in `runscript.go`). */
-export const LAST_WORDS = /\n?failed to run commands: [^\n]{0,500}$/;
+export const AGENT_FAILURE_LINE = /\n?failed to run commands: [^\n]{0,500}$/;
 
 /** The errors of `runCommands` that precede the script. */
 const BEFORE_SCRIPT = /^failed to (?:create (?:script file|orchestrationDir)|run commands: fork\/exec)/;
 
 /** A script's standard error may lack `LAST_WORDS` too, if it was so long that it was truncated. */
-const LONGEST_AGENT_ERROR = 1_000;
-const LONGEST_MESSAGE = 200;
+const MAX_AGENT_ERROR_LENGTH = 1_000;
+const MAX_AGENT_MESSAGE_LENGTH = 200;
 
 /**
  * The agent reports its own failure as exit code 1 without `LAST_WORDS`. It collects both streams through files on the root disk, so on a
  * full disk they are empty (`commandoutput.go`). If its worker dies, only the step's `Output` has a message (`master.go`); pass that as `stdout`.
  */
-export function agentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnswer | undefined {
-  if (exitCode !== 1 || stderr.length > LONGEST_AGENT_ERROR) return undefined;
+export function detectSsmAgentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnswer | undefined {
+  if (exitCode !== 1 || stderr.length > MAX_AGENT_ERROR_LENGTH) return undefined;
   const isBeforeScript = BEFORE_SCRIPT.test(stderr) && !stderr.trim().includes('\n');
-  if (!isBeforeScript && LAST_WORDS.test(stderr.trimEnd())) return undefined;
+  if (!isBeforeScript && AGENT_FAILURE_LINE.test(stderr.trimEnd())) return undefined;
   const message = messageOf((stderr || stdout).trim());
   if (isBeforeScript)
     return {
@@ -40,10 +40,10 @@ export function agentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnsw
 const messageOf = (text: string): string =>
   text.includes('\n')
     ? ''
-    : clipped(
+    : truncateText(
         text
           .split(' ')
-          .map((word) => clipped(word, 50))
+          .map((word) => truncateText(word, 50))
           .join(' '),
-        LONGEST_MESSAGE,
+        MAX_AGENT_MESSAGE_LENGTH,
       );

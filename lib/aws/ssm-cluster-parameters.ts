@@ -1,14 +1,14 @@
 import { DeleteParametersCommand, paginateGetParametersByPath, type SSMClient } from '@aws-sdk/client-ssm';
 import { type InstanceId, instanceId } from '../core/base/ids.js';
-import { chunks } from '../core/base/in-flight.js';
+import { splitIntoChunks } from '../core/base/in-flight.js';
 import { isClusterParameter } from '../core/cluster/parameter-names.js';
 import type { ClusterParameters } from '../ports/cluster-parameters.js';
-import { ssmError } from './ssm-node-shell.js';
+import { translateSsmError } from './ssm-node-shell.js';
 
 /** GetParametersByPath's page, and DeleteParameters' limit of names. */
-const MOST_NAMES = 10;
+const MAX_PARAMETERS_PER_CALL = 10;
 /** Nodes write the ID, and the group's item stores it. */
-const LONGEST_ID = 100;
+const MAX_CLUSTER_ID_LENGTH = 100;
 
 /** A user's parameter directly below the path is the cluster's too. */
 const isOwn = (name: string): boolean => !name.includes('/') || isClusterParameter(name);
@@ -22,23 +22,26 @@ export const ssmClusterParameters = (client: SSMClient): ClusterParameters => {
     const found = new Map<string, string>();
     const request = { Path: path, Recursive: true, WithDecryption: false };
     try {
-      for await (const page of paginateGetParametersByPath({ client, pageSize: MOST_NAMES }, request))
+      for await (const page of paginateGetParametersByPath(
+        { client, pageSize: MAX_PARAMETERS_PER_CALL },
+        request,
+      ))
         for (const { Name = '', Value = '', LastModifiedDate } of page.Parameters ?? []) {
           const name = Name.slice(path.length + 1);
           if (name !== '' && isOwn(name) && (LastModifiedDate?.getTime() ?? 0) <= writtenBy)
             found.set(name, Value);
         }
     } catch (error) {
-      throw ssmError(error);
+      throw translateSsmError(error);
     }
     return found;
   };
   const remove = async (path: string, names: readonly string[]): Promise<void> => {
-    for (const some of chunks(names, MOST_NAMES)) {
+    for (const some of splitIntoChunks(names, MAX_PARAMETERS_PER_CALL)) {
       try {
         await client.send(new DeleteParametersCommand({ Names: some.map((name) => `${path}/${name}`) }));
       } catch (error) {
-        throw ssmError(error);
+        throw translateSsmError(error);
       }
     }
   };
@@ -52,7 +55,7 @@ export const ssmClusterParameters = (client: SSMClient): ClusterParameters => {
       const known = await under(path);
       const founder = known.get('first');
       // The flavor `cluster` appends its founding addresses, and a returning member writes the ID without them.
-      const id = known.get('cluster')?.split(',')[0]?.slice(0, LONGEST_ID);
+      const id = known.get('cluster')?.split(',')[0]?.slice(0, MAX_CLUSTER_ID_LENGTH);
       return { ...(id === undefined ? {} : { id }), ...(founder ? { founder: instanceId(founder) } : {}) };
     },
     releaseClaim: (path) => remove(path, ['first']),

@@ -1,9 +1,9 @@
 import { type SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
 import { ThrottledError, UnansweredError } from '../core/base/errors.js';
-import { ENVIRONMENT, TASK_VERSION } from '../core/deployment.js';
+import { ENVIRONMENT_VARIABLES, TASK_VERSION } from '../core/deployment.js';
 import type { RolloutExecutions } from '../ports/outbox.js';
 import { isThrottling } from './is-throttling.js';
-import { isUnanswered } from './lost-answer.js';
+import { isOutcomeUnknownError } from './lost-answer.js';
 
 /**
  * Starts executions of the rolling-update state machine. Reusing the name of an execution that is running, or ended
@@ -20,7 +20,7 @@ export function stepFunctionsExecutions(options: {
     start: async ({ name, group, rollout, execution }) => {
       if (stateMachineArn === undefined) {
         throw new UnansweredError(
-          `this function does not know the rolling-update machine: ${ENVIRONMENT.rollingUpdate} is not set`,
+          `this function does not know the rolling-update machine: ${ENVIRONMENT_VARIABLES.rollingUpdate} is not set`,
         );
       }
       const input = JSON.stringify({ version: TASK_VERSION, group, rollout, execution });
@@ -38,5 +38,5 @@ const startError = (error: unknown, name: string): unknown => {
   if (!(error instanceof Error)) return error;
   const words = `execution "${name}" was not started: ${error.name}: ${error.message}`;
   if (isThrottling(error)) return new ThrottledError(words, { cause: error });
-  return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
+  return isOutcomeUnknownError(error) ? new UnansweredError(words, { cause: error }) : error;
 };

@@ -1,27 +1,31 @@
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { SFNClient } from '@aws-sdk/client-sfn';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import { OTHERS, TABLE } from '../core/base/patience.js';
-import { ENVIRONMENT } from '../core/deployment.js';
+import { DEFAULT_CLIENT_TIMEOUTS, DYNAMODB_TIMEOUTS } from '../core/base/patience.js';
+import { ENVIRONMENT_VARIABLES } from '../core/deployment.js';
 import { SCHEMA_VERSION } from '../core/group/new-group.js';
 import type { TimerClock } from '../ports/clock.js';
 import { sdkFailureWatch } from './calls/sdk-failure-watch.js';
-import { clientConfig, type Environment } from './client-config.js';
-import { dynamoFailures } from './dynamo/dynamo-failures.js';
+import { awsClientConfig, type EnvironmentVariables } from './client-config.js';
+import { dynamoFailureStore } from './dynamo/dynamo-failures.js';
 import { dynamoTable } from './dynamo/dynamo-table.js';
 import { stepFunctionsExecutions } from './start-execution.js';
 
 /** The adapters of `start-rollout`, with the only two clients that it needs. */
-export const starterAdapters = (environment: Environment, clock: TimerClock) => {
-  const client = new SFNClient(clientConfig(environment, OTHERS));
-  const dynamo = DynamoDBDocumentClient.from(new DynamoDBClient(clientConfig(environment, TABLE)));
+export const startRolloutAdapters = (environment: EnvironmentVariables, clock: TimerClock) => {
+  const client = new SFNClient(awsClientConfig(environment, DEFAULT_CLIENT_TIMEOUTS));
+  const dynamo = DynamoDBDocumentClient.from(
+    new DynamoDBClient(awsClientConfig(environment, DYNAMODB_TIMEOUTS)),
+  );
   return {
     clock,
     failures: sdkFailureWatch([client], clock),
-    store: dynamoFailures(dynamoTable(dynamo, environment[ENVIRONMENT.table] ?? '', SCHEMA_VERSION)),
+    store: dynamoFailureStore(
+      dynamoTable(dynamo, environment[ENVIRONMENT_VARIABLES.table] ?? '', SCHEMA_VERSION),
+    ),
     machine: stepFunctionsExecutions({
       client,
-      machineArn: environment[ENVIRONMENT.rollingUpdate] || undefined,
+      machineArn: environment[ENVIRONMENT_VARIABLES.rollingUpdate] || undefined,
     }),
   };
 };

@@ -1,21 +1,21 @@
 import { SendMessageBatchCommand, SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
-import { chunks, inFlight } from '../core/base/in-flight.js';
-import type { Log, Wake, WakeQueue } from '../ports/outbox.js';
+import { forEachConcurrently, splitIntoChunks } from '../core/base/in-flight.js';
+import type { StructuredLog, WakeQueue, WakeRequest } from '../ports/outbox.js';
 
 /** The batch limit of SendMessageBatch, and the number of concurrent calls. */
 const BATCH = 10;
 const AT_ONCE = 10;
 /** DelaySeconds' limit. */
-const LONGEST_DELAY_SECONDS = 900;
+const MAX_SQS_DELAY_SECONDS = 900;
 
 /** Sends each wake as an SQS message with a JSON body. */
 export function sqsWakeQueue(options: {
   readonly client: SQSClient;
   readonly queueUrl: string;
-  readonly log: Log;
+  readonly log: StructuredLog;
 }): WakeQueue {
   const { client, queueUrl: QueueUrl, log } = options;
-  const sendBatch = async (wakes: readonly Wake[]): Promise<void> => {
+  const sendBatch = async (wakes: readonly WakeRequest[]): Promise<void> => {
     const Entries = wakes.map((wake, index) => ({ Id: String(index), MessageBody: JSON.stringify(wake) }));
     try {
       const { Failed } = await client.send(new SendMessageBatchCommand({ QueueUrl, Entries }));
@@ -29,12 +29,12 @@ export function sqsWakeQueue(options: {
   };
   return {
     send: async (wake, delaySeconds = 0) => {
-      const DelaySeconds = Math.min(Math.max(0, Math.ceil(delaySeconds)), LONGEST_DELAY_SECONDS);
+      const DelaySeconds = Math.min(Math.max(0, Math.ceil(delaySeconds)), MAX_SQS_DELAY_SECONDS);
       const MessageBody = JSON.stringify(wake);
       await client.send(
         new SendMessageCommand({ QueueUrl, MessageBody, ...(DelaySeconds > 0 ? { DelaySeconds } : {}) }),
       );
     },
-    sendAll: (wakes) => inFlight(AT_ONCE, chunks(wakes, BATCH), sendBatch),
+    sendAll: (wakes) => forEachConcurrently(AT_ONCE, splitIntoChunks(wakes, BATCH), sendBatch),
   };
 }

@@ -1,10 +1,10 @@
-import type { Params, Result } from '../app/api-types.js';
+import type { ApiParams, ApiResult } from '../app/api-types.js';
 
-type Described = Result<'Instance.DescribeInstances'>;
-type Asked = Params<'Instance.DescribeInstances'>;
+type Described = ApiResult<'Instance.DescribeInstances'>;
+type Asked = ApiParams<'Instance.DescribeInstances'>;
 
 /** Reads every page. */
-export const allInstances = async (
+export const describeAllInstances = async (
   ask: (params: Asked) => Promise<Described>,
   params: Asked,
 ): Promise<Described> => {

@@ -4,18 +4,18 @@ import type { Json, JsonObject } from '../core/base/json.js';
 const VERBATIM = new Set(['Spec', 'Tags', 'Properties', 'Rule', 'rule']);
 
 /** The API's PascalCase as `--json` prints it: `LogicalID` becomes `logicalId`. Absent fields stay absent. */
-export function camelDocument(value: unknown): Json {
-  if (Array.isArray(value)) return value.map(camelDocument);
+export function toCamelCaseJson(value: unknown): Json {
+  if (Array.isArray(value)) return value.map(toCamelCaseJson);
   if (typeof value !== 'object' || value === null) return value as Json;
-  return camelFields(value);
+  return toCamelCaseObject(value);
 }
 
 /** `camelDocument` for an object. */
-export function camelFields(value: object): JsonObject {
+export function toCamelCaseObject(value: object): JsonObject {
   const document: Record<string, Json> = {};
   for (const [key, field] of Object.entries(value)) {
     if (field !== undefined)
-      document[camelKey(key)] = VERBATIM.has(key) ? (field as Json) : camelDocument(field);
+      document[camelKey(key)] = VERBATIM.has(key) ? (field as Json) : toCamelCaseJson(field);
   }
   return document;
 }

@@ -1,15 +1,15 @@
 import type { SpecDocument } from '../app/api-types.js';
-import type { Issue } from '../core/base/issue.js';
+import type { InputIssue } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
 import type { Clock } from '../ports/clock.js';
-import type { Random } from '../ports/random.js';
+import type { RandomSource } from '../ports/random.js';
 import type { AsgAccount } from './asg/asg-facts.js';
 import type { accountClients } from './doctor/account.js';
 import type { ExitCode } from './exit-code.js';
-import type { Io } from './io.js';
-import type { Paint } from './render/paint.js';
+import type { ProcessIo } from './io.js';
+import type { Colorizer } from './render/paint.js';
 import type { CloudParams, CloudResult } from './target/cloud-api.js';
-import type { Member, Target, TargetChoice, Transport } from './target/target.js';
+import type { ControlPlaneClient, LabelledTarget, RpcTransport, TargetChoice } from './target/target.js';
 
 /** A command's output: text for people, and a document for `--json`. */
 export interface CommandResult {
@@ -24,7 +24,7 @@ export interface CommandResult {
 }
 
 /** The words and options that the user gave. */
-export interface Given {
+export interface CommandArguments {
   /** The command's name or alias, as typed. */
   readonly calledAs?: string;
   readonly words: readonly string[];
@@ -39,7 +39,7 @@ export interface Given {
 }
 
 /** A group of a config document. */
-export interface WrittenGroup {
+export interface DocumentGroup {
   readonly spec: SpecDocument;
   /** Probable mistakes, each with a suggested fix. */
   readonly warnings?: readonly string[];
@@ -51,7 +51,7 @@ export interface WrittenGroup {
 export type ParseGroups = (
   text: string,
   file: string,
-) => Promise<{ readonly groups: readonly WrittenGroup[] } | { readonly issues: readonly Issue[] }>;
+) => Promise<{ readonly groups: readonly DocumentGroup[] } | { readonly issues: readonly InputIssue[] }>;
 
 /** Holdfast's own plugin of that name, a module that exports `handler`, or the Unix socket of a running plugin; absolute paths. */
 export type InstancePluginSource =
@@ -90,7 +90,7 @@ export type RunLocalCloud = (options: {
   readonly signers?: { readonly threshold: number; readonly keys: readonly string[] };
   /** The state folder. */
   readonly directory: string;
-  readonly io: Io;
+  readonly io: ProcessIo;
   /** Called once, as soon as `url` accepts requests. It includes the key, if one is required. */
   readonly onServing: (url: string) => void;
 }) => Promise<ExitCode>;
@@ -127,11 +127,11 @@ export type ReadTemplate = (
   otherStacks?: ReadonlyMap<string, string>,
 ) => Promise<{
   readonly facts: readonly CloudParams<'Cloud.Add'>[];
-  readonly groups: readonly DeclaredInTemplate[];
+  readonly groups: readonly TemplateGroupResource[];
 }>;
 
 /** A group's resource in a template. */
-export interface DeclaredInTemplate {
+export interface TemplateGroupResource {
   readonly id: string;
   readonly properties: Json;
   readonly waits: boolean;
@@ -167,17 +167,17 @@ export type SignText = (options: {
 
 /** Serves the page of `holdfast console` on 127.0.0.1, until `io.signal`. */
 export type RunConsole = (options: {
-  readonly target: Target;
+  readonly target: ControlPlaneClient;
   readonly where: 'local' | 'aws';
   /** Name of the stack. */
   readonly stack: string;
   /** Lets the page suggest commands that reach the same control planes. */
-  readonly selection: Pick<Context, 'choices' | 'stacks' | 'io'>;
+  readonly selection: Pick<CommandContext, 'choices' | 'stacks' | 'io'>;
   /** Port 0 picks a free port. */
   readonly port: number;
   /** Why nothing can be changed from the page; absent when it can. */
   readonly readOnly?: string;
-  readonly io: Io;
+  readonly io: ProcessIo;
   /** Called once, with the address to open. */
   readonly onServing: (url: string) => void;
 }) => Promise<ExitCode>;
@@ -187,18 +187,18 @@ export type ServeMetrics = (options: {
   readonly port: number;
   readonly host: string;
   readonly read: () => Promise<string>;
-  readonly io: Io;
+  readonly io: ProcessIo;
   readonly onServing: (url: string) => void;
 }) => Promise<ExitCode>;
 
 /** The CLI's dependencies other than its streams. Tests supply fakes. */
-export interface CliWorld {
+export interface CliDependencies {
   readonly clock: Clock;
-  readonly random: Pick<Random, 'id'>;
+  readonly random: Pick<RandomSource, 'id'>;
   readonly version: string;
   /** The local user's name. */
   readonly user?: string | undefined;
-  readonly connect: (choice: TargetChoice) => Promise<Transport>;
+  readonly connect: (choice: TargetChoice) => Promise<RpcTransport>;
   /**
    * Looks up the resources that documents reference in an AWS account. Absent if there is no local cloud to copy them
    * to.
@@ -221,9 +221,9 @@ export interface CliWorld {
   readonly readTemplate?: ReadTemplate;
 }
 
-export interface Context {
-  readonly io: Io;
-  readonly world: CliWorld;
+export interface CommandContext {
+  readonly io: ProcessIo;
+  readonly world: CliDependencies;
   readonly json: boolean;
   /** Tables show all their columns. */
   readonly wide: boolean;
@@ -235,21 +235,21 @@ export interface Context {
   /** The labels of the selected stacks. */
   readonly stacks: readonly string[];
   /** A separate target for each selected stack. */
-  readonly members: () => Promise<readonly Member[]>;
+  readonly members: () => Promise<readonly LabelledTarget[]>;
   /** The output's width in columns. */
   readonly width: number;
   /** Standard output is not a terminal, so the rows of tables are not wrapped. */
   readonly piped: boolean;
-  readonly paint: Paint;
+  readonly paint: Colorizer;
   /** For commands that only read. */
-  target(): Promise<Target>;
+  target(): Promise<ControlPlaneClient>;
   /** For commands that change something: names the target on standard error first. */
-  targetToChange(): Promise<Target>;
+  targetToChange(): Promise<ControlPlaneClient>;
   /** Prints one of several results at once; with `--json` one document a line. */
   emit(result: { readonly text: string; readonly json: Json }): void;
 }
 
-export interface Word {
+export interface PositionalArgument {
   /** The name in help: `ID`, `FILE` or `INSTANCE`. */
   readonly name: string;
   readonly help: string;
@@ -260,7 +260,7 @@ export interface Word {
   readonly choices?: readonly string[];
 }
 
-export interface Flag {
+export interface CommandFlag {
   /** The flags in commander's syntax: `--yes`, `-f, --follow`, `--timeout <duration>`. */
   readonly flags: string;
   readonly help: string;
@@ -277,25 +277,25 @@ export interface Command {
   readonly heading?: string;
   /** One line, lower case, no full stop. */
   readonly summary: string;
-  readonly words?: readonly Word[];
-  readonly flags?: readonly Flag[];
+  readonly words?: readonly PositionalArgument[];
+  readonly flags?: readonly CommandFlag[];
   /** At least one complete command line. */
   readonly examples: readonly string[];
   /** Exit codes that not every command has, and what they mean here. */
   readonly exits?: Partial<Record<ExitCode, string>>;
   /** `--profile` and `--region` select an account to read, while the target stays the local cloud. */
   readonly readsAccount?: true;
-  run(context: Context, given: Given): Promise<CommandResult>;
+  run(context: CommandContext, given: CommandArguments): Promise<CommandResult>;
 }
 
 /** Commands under one noun, such as `group`. */
-export interface Family {
+export interface CommandFamily {
   readonly name: string;
   readonly summary: string;
   readonly examples: readonly string[];
   readonly commands: readonly Command[];
 }
 
-export type Entry = Command | Family;
+export type CommandOrFamily = Command | CommandFamily;
 
-export const isFamily = (entry: Entry): entry is Family => 'commands' in entry;
+export const isCommandFamily = (entry: CommandOrFamily): entry is CommandFamily => 'commands' in entry;

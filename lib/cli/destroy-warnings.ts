@@ -1,14 +1,14 @@
-import type { Result } from '../app/api-types.js';
+import type { ApiResult } from '../app/api-types.js';
 import type { Json } from '../core/base/json.js';
-import { getAt } from '../core/base/json-path.js';
+import { getAtPath } from '../core/base/json-path.js';
 import { declaredEncryption } from '../core/spec/encryption.js';
-import { Failure } from './failure.js';
-import type { Target } from './target/target.js';
+import { CommandFailure } from './failure.js';
+import type { ControlPlaneClient } from './target/target.js';
 
 const CA_STEPS = 'steps 3 and 5 of docs/tasks/backup.md#return-a-running-cluster-to-a-backup';
 
 /** The warning for a destroy of an encrypted cluster, whose parameters are deleted with its last member. */
-export const caWarning = (id: string): string =>
+export const caDeletionWarning = (id: string): string =>
   `destroying ${id} deletes its cluster's certificate authority (CA), and a new CA locks out every client. To keep the CA, follow ${CA_STEPS}`;
 
 export interface DestroyWarnings {
@@ -22,29 +22,29 @@ export interface DestroyWarnings {
  * @param stored its stored properties. Unlike a document, they always state an encryption.
  */
 export const destroyWarnings = async (
-  target: Target,
+  target: ControlPlaneClient,
   id: string,
   stored: Json,
   all: readonly string[],
 ): Promise<DestroyWarnings> => {
   const { Warnings = [], RisksQuorum = false, KeepsParameters } = await effectsOf(target, id, stored, all);
   const losesCa = !KeepsParameters && (declaredEncryption(stored) ?? 'none') !== 'none';
-  return { warnings: [...Warnings, ...(losesCa ? [caWarning(id)] : [])], risksQuorum: RisksQuorum };
+  return { warnings: [...Warnings, ...(losesCa ? [caDeletionWarning(id)] : [])], risksQuorum: RisksQuorum };
 };
 
 /** A plan that is refused is left to the destroy, which reports why. */
 const effectsOf = async (
-  target: Target,
+  target: ControlPlaneClient,
   ID: string,
   stored: Json,
   all: readonly string[],
-): Promise<Partial<Result<'Group.Destroy'>>> => {
-  if ((getAt(stored, ['Flavor', 'Plugin']) ?? 'vanilla') === 'vanilla') return {};
+): Promise<Partial<ApiResult<'Group.Destroy'>>> => {
+  if ((getAtPath(stored, ['Flavor', 'Plugin']) ?? 'vanilla') === 'vanilla') return {};
   const Together = all.filter((it) => it !== ID);
   return target
     .call('Group.Destroy', { ID, Pretend: true, ...(Together.length > 0 && { Together }) })
     .catch((error: unknown) => {
-      if (error instanceof Failure && error.code !== 'Interrupted') return {};
+      if (error instanceof CommandFailure && error.code !== 'Interrupted') return {};
       throw error;
     });
 };

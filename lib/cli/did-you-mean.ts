@@ -1,20 +1,20 @@
-import { nearest } from '../core/text/nearest.js';
-import type { Given } from './command.js';
-import { Failure } from './failure.js';
-import { isNamedBy } from './named-groups.js';
-import type { Target } from './target/target.js';
+import { nearestSpelling } from '../core/text/nearest.js';
+import type { CommandArguments } from './command.js';
+import { CommandFailure } from './failure.js';
+import { patternMatchesGroup } from './named-groups.js';
+import type { ControlPlaneClient } from './target/target.js';
 
 /** The errors that a misspelt name causes. */
 const UNKNOWN: ReadonlySet<string> = new Set(['NotFound', 'InvalidInput']);
 const INSTANCE = /^i-/;
 
 /** Adds a suggestion to a failure, if an argument is close to the name of a group or an instance. */
-export async function withMeantName(
+export async function withNameSuggestion(
   error: unknown,
-  target: () => Promise<Target>,
-  given: Given,
+  target: () => Promise<ControlPlaneClient>,
+  given: CommandArguments,
 ): Promise<unknown> {
-  if (!(error instanceof Failure) || !UNKNOWN.has(error.code)) return error;
+  if (!(error instanceof CommandFailure) || !UNKNOWN.has(error.code)) return error;
   const said = [error.message, ...error.issues.map(({ message }) => message)].join('\n');
   const named = given.words.filter(
     (word) => said.includes(word) && (error.code === 'NotFound' || INSTANCE.test(word)),
@@ -25,7 +25,7 @@ export async function withMeantName(
   const isAbsent = unknown.some(({ word }) => error.message === `Group '${word}' is not being watched`);
   if (meant.length === 0 && !isAbsent) return error;
   const hint = meant.length === 0 ? 'holdfast group ls lists them' : `did you mean ${meant.join(', ')}?`;
-  return new Failure(
+  return new CommandFailure(
     error.code,
     `${error.message}${isAbsent ? ', because no group has this ID' : ''}; ${hint}`,
     {
@@ -39,12 +39,14 @@ export async function withMeantName(
 }
 
 /** The words that name no group or instance, each with the closest name. */
-async function unknownNames(target: Target, words: readonly string[]) {
+async function unknownNames(target: ControlPlaneClient, words: readonly string[]) {
   const groups = words.filter((word) => !INSTANCE.test(word));
   const instances = words.filter((word) => INSTANCE.test(word));
   const near = (given: readonly string[], known: readonly string[]) =>
     given.flatMap((word) =>
-      known.some((name) => isNamedBy(word, name)) ? [] : { word, near: nearest(word, known) },
+      known.some((name) => patternMatchesGroup(word, name))
+        ? []
+        : { word, near: nearestSpelling(word, known) },
     );
   return [
     ...(groups.length === 0

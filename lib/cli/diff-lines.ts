@@ -9,7 +9,7 @@ export type DiffLine =
  * The search takes at most (lines × edits) steps. When it would need more, everything between the first and the last change is shown
  * as removed and added.
  */
-const MOST_STEPS = 4_000_000;
+const MAX_DIFF_STEPS = 4_000_000;
 
 /** The shortest difference of two texts by lines, with `context` unchanged lines around each change. */
 export const diffLines = (before: string, after: string, context = 3): readonly DiffLine[] => {
@@ -36,7 +36,7 @@ const sharedStart = (a: readonly string[], b: readonly string[]): number => {
 };
 
 const changes = (from: string[], to: string[]): readonly Whole[] => {
-  const maxEditLength = Math.floor(MOST_STEPS / Math.max(1, from.length + to.length));
+  const maxEditLength = Math.floor(MAX_DIFF_STEPS / Math.max(1, from.length + to.length));
   const runs = diffArrays(from, to, { maxEditLength }) ?? [
     { removed: true, added: false, value: from },
     { removed: false, added: true, value: to },

@@ -1,14 +1,14 @@
 import { join, resolve } from 'node:path';
-import { firstOf } from '../core/text/first-of.js';
-import type { Context, Flag, Given } from './command.js';
+import { truncatedListText } from '../core/text/first-of.js';
+import type { CommandArguments, CommandContext, CommandFlag } from './command.js';
 import { listFolder } from './documents.js';
-import { usage } from './failure.js';
-import { oneLine } from './render/terminal-text.js';
+import { usageError } from './failure.js';
+import { escapeToOneLine } from './render/terminal-text.js';
 
 const DOCUMENT_NAME = /\.(?:json|ya?ml)$/i;
 const MAX_LISTED = 20;
 
-export const RECURSIVE: Flag = { flags: '-R, --recursive', help: 'also read subfolders' };
+export const RECURSIVE_FLAG: CommandFlag = { flags: '-R, --recursive', help: 'also read subfolders' };
 
 interface SkippedFolders {
   readonly skippedFolders: readonly string[];
@@ -21,18 +21,18 @@ export interface DocumentPaths extends SkippedFolders {
   readonly hasFolder: boolean;
 }
 
-export const skippedNotes = ({ skippedFolders, linkedFolders }: SkippedFolders): readonly string[] => [
+export const skippedFolderNotes = ({ skippedFolders, linkedFolders }: SkippedFolders): readonly string[] => [
   ...note('Skipped subfolders, which --recursive reads', skippedFolders),
   ...note('Skipped links to folders, which are read only if you name them', linkedFolders),
 ];
 
 const note = (title: string, folders: readonly string[]): readonly string[] =>
-  folders.length === 0 ? [] : [oneLine(`${title}: ${firstOf(folders, MAX_LISTED)}`)];
+  folders.length === 0 ? [] : [escapeToOneLine(`${title}: ${truncatedListText(folders, MAX_LISTED)}`)];
 
 /** Expands the folders among `words`, and names skipped subfolders on standard error. Hidden names and `node_modules` are ignored. */
 export async function documentPaths(
-  context: Context,
-  given: Given,
+  context: CommandContext,
+  given: CommandArguments,
   words = given.words,
 ): Promise<DocumentPaths> {
   const keyOf = (path: string) => (path === '-' ? path : resolve(context.io.directory, path));
@@ -41,7 +41,9 @@ export async function documentPaths(
   for (const word of words) {
     const inside = word === '-' ? undefined : await documentsIn(context, word, given.flag('recursive'));
     if (inside?.files.length === 0)
-      throw usage([`folder "${word}" has no .json, .yaml or .yml file`, ...skippedNotes(inside)].join('. '));
+      throw usageError(
+        [`folder "${word}" has no .json, .yaml or .yml file`, ...skippedFolderNotes(inside)].join('. '),
+      );
     if (inside !== undefined) folders.push(inside);
     for (const path of inside?.files ?? [word]) if (!paths.has(keyOf(path))) paths.set(keyOf(path), path);
   }
@@ -49,12 +51,12 @@ export async function documentPaths(
   const unnamed = (kind: keyof SkippedFolders) =>
     [...new Set(folders.flatMap((it) => it[kind]))].filter((folder) => !named.has(keyOf(folder)));
   const skipped = { skippedFolders: unnamed('skippedFolders'), linkedFolders: unnamed('linkedFolders') };
-  for (const line of skippedNotes(skipped)) context.io.stderr.write(`${line}\n`);
+  for (const line of skippedFolderNotes(skipped)) context.io.stderr.write(`${line}\n`);
   return { paths: [...paths.values()], hasFolder: folders.length > 0, ...skipped };
 }
 
 async function documentsIn(
-  context: Context,
+  context: CommandContext,
   folder: string,
   recursive: boolean,
 ): Promise<(SkippedFolders & { readonly files: readonly string[] }) | undefined> {
@@ -63,7 +65,7 @@ async function documentsIn(
   // The CDK writes both files into each cloud assembly.
   if (['cdk.out', 'manifest.json'].every((name) => listed.files.includes(name))) {
     const template = listed.files.toSorted().find((name) => /(?<!\.nested)\.template\.json$/.test(name));
-    throw usage(
+    throw usageError(
       `folder "${folder}" was written by cdk synth, and has no config documents: give one of its templates, such as ${join(folder, template ?? 'STACK.template.json')}, to "group diff" or "cloud deploy"`,
     );
   }

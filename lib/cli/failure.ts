@@ -1,27 +1,27 @@
 import { HoldfastError, InvalidInputError } from '../core/base/errors.js';
-import { type Issue, issueText } from '../core/base/issue.js';
+import { type InputIssue, issueText } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
-import type { BasedOn } from '../core/revision/based-on.js';
+import type { BaseRevisionsByGroup } from '../core/revision/based-on.js';
 import type { ExitCode } from './exit-code.js';
-import { oneLine } from './render/terminal-text.js';
+import { escapeToOneLine } from './render/terminal-text.js';
 
 /** Why a command did not do what it was asked. `code` is for machines. */
-export class Failure extends Error {
+export class CommandFailure extends Error {
   readonly code: string;
   readonly exitCode: ExitCode;
-  readonly issues: readonly Issue[];
+  readonly issues: readonly InputIssue[];
   /** A longer text for people, which replaces the message. */
   readonly text: string | undefined;
   /** The revisions of the plan that the control plane wants confirmed. */
-  readonly basedOn: BasedOn | undefined;
+  readonly basedOn: BaseRevisionsByGroup | undefined;
   constructor(
     code: string,
     message: string,
     more: {
       readonly exitCode?: ExitCode;
-      readonly issues?: readonly Issue[];
+      readonly issues?: readonly InputIssue[];
       readonly text?: string;
-      readonly basedOn?: BasedOn;
+      readonly basedOn?: BaseRevisionsByGroup;
       readonly cause?: unknown;
     } = {},
   ) {
@@ -36,34 +36,35 @@ export class Failure extends Error {
 }
 
 /** The command line is wrong. */
-export const usage = (message: string): Failure => new Failure('Usage', message, { exitCode: 2 });
+export const usageError = (message: string): CommandFailure =>
+  new CommandFailure('Usage', message, { exitCode: 2 });
 
 /** Reports all errors in the user's input. `exitCode` is 2 if the CLI found them itself. */
-export const invalid = (issues: readonly Issue[], exitCode: ExitCode = 2): Failure =>
-  new Failure('InvalidInput', mistakes(issues), { exitCode, issues });
+export const invalidInputFailure = (issues: readonly InputIssue[], exitCode: ExitCode = 2): CommandFailure =>
+  new CommandFailure('InvalidInput', mistakes(issues), { exitCode, issues });
 
-const mistakes = (issues: readonly Issue[]): string => {
+const mistakes = (issues: readonly InputIssue[]): string => {
   const [first] = issues;
   if (first === undefined) return 'invalid input';
   return issues.length === 1 ? issueText(first) : `${issues.length} mistakes, the first: ${issueText(first)}`;
 };
 
 /** Converts any error to a failure. An unexpected error is a bug, and is reported under its own name. */
-export function asFailure(error: unknown): Failure {
-  if (error instanceof Failure) return error;
-  if (error instanceof InvalidInputError) return invalid(error.issues);
-  if (error instanceof HoldfastError) return new Failure(error.name, error.message, { cause: error });
-  if (error instanceof Error) return new Failure(error.name, error.message, { cause: error });
-  return new Failure('Internal', String(error));
+export function toCommandFailure(error: unknown): CommandFailure {
+  if (error instanceof CommandFailure) return error;
+  if (error instanceof InvalidInputError) return invalidInputFailure(error.issues);
+  if (error instanceof HoldfastError) return new CommandFailure(error.name, error.message, { cause: error });
+  if (error instanceof Error) return new CommandFailure(error.name, error.message, { cause: error });
+  return new CommandFailure('Internal', String(error));
 }
 
 /** For people: one line for each mistake, or the message. */
-export const failureText = (failure: Failure): string =>
+export const commandFailureText = (failure: CommandFailure): string =>
   failure.issues.length > 0
-    ? failure.issues.map((issue) => oneLine(issueText(issue))).join('\n')
-    : (failure.text ?? `error: ${oneLine(failure.message)}`);
+    ? failure.issues.map((issue) => escapeToOneLine(issueText(issue))).join('\n')
+    : (failure.text ?? `error: ${escapeToOneLine(failure.message)}`);
 
-export const failureDocument = (failure: Failure): Json => ({
+export const commandFailureJson = (failure: CommandFailure): Json => ({
   error: {
     code: failure.code,
     message: failure.message,

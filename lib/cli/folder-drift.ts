@@ -1,7 +1,7 @@
 import { isJsonObject } from '../core/base/json.js';
-import { firstOf } from '../core/text/first-of.js';
-import type { CommandResult, Context } from './command.js';
-import { Failure } from './failure.js';
+import { truncatedListText } from '../core/text/first-of.js';
+import type { CommandContext, CommandResult } from './command.js';
+import { CommandFailure } from './failure.js';
 import type { GroupFiles } from './group-files.js';
 
 const MAX_LISTED = 50;
@@ -13,7 +13,7 @@ interface FolderDrift {
 }
 
 export async function folderDrift(
-  context: Context,
+  context: CommandContext,
   { hasFolder, specs, ...skipped }: GroupFiles,
 ): Promise<FolderDrift> {
   const skippedFolders = [...skipped.skippedFolders, ...skipped.linkedFolders];
@@ -26,15 +26,15 @@ export async function folderDrift(
       ({ ID }) => ID,
     );
     if (withoutFile.length === 0) return { notes: [], json };
-    const note = `Watched groups without a file here, which keep running: ${firstOf(withoutFile, MAX_LISTED)}`;
+    const note = `Watched groups without a file here, which keep running: ${truncatedListText(withoutFile, MAX_LISTED)}`;
     return { notes: [note], json: { ...json, withoutFile } };
   } catch (error) {
-    if (!(error instanceof Failure) || error.exitCode === 130) throw error;
+    if (!(error instanceof CommandFailure) || error.exitCode === 130) throw error;
     return { notes: [`The watched groups could not be compared with the folder (${error.code})`], json };
   }
 }
 
-export const withDrift = <Result extends CommandResult>(
+export const withFolderDrift = <Result extends CommandResult>(
   result: Result,
   { notes, json }: FolderDrift,
 ): Result => ({

@@ -1,16 +1,16 @@
 /** A stream to write to. */
-export interface Output {
+export interface OutputStream {
   write(text: string): void;
   readonly isTTY: boolean;
   readonly columns?: number;
 }
 
 /** The process as the CLI sees it; only `bin/` makes a real one. */
-export interface Io {
+export interface ProcessIo {
   /** Only results are written here. */
-  readonly stdout: Output;
+  readonly stdout: OutputStream;
   /** Progress, questions, warnings and errors. */
-  readonly stderr: Output;
+  readonly stderr: OutputStream;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The working directory. */
   readonly directory: string;

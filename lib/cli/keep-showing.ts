@@ -1,19 +1,22 @@
-import type { CommandResult, Context, Flag } from './command.js';
-import { Failure } from './failure.js';
+import type { CommandContext, CommandFlag, CommandResult } from './command.js';
+import { CommandFailure } from './failure.js';
 
-const LOOK_EVERY_MS = 2_000;
+const WATCH_POLL_MS = 2_000;
 
-export const WATCH: Flag = { flags: '-w, --watch', help: 'show it again whenever it changes, until stopped' };
+export const WATCH_FLAG: CommandFlag = {
+  flags: '-w, --watch',
+  help: 'show it again whenever it changes, until stopped',
+};
 
 /** Emits a result, and again whenever its JSON changes. The text is not compared, because it contains ages. */
-export async function keepShowing(
-  context: Context,
+export async function watchAndPrint(
+  context: CommandContext,
   look: () => Promise<CommandResult>,
 ): Promise<CommandResult> {
   const { clock } = context.world;
   let shown: string | undefined;
   while (!context.io.signal.aborted) {
-    const result = await lookAgain(look, shown !== undefined);
+    const result = await pollToleratingOutage(look, shown !== undefined);
     const document = result && JSON.stringify(result.json);
     if (result !== undefined && document !== shown) {
       // An empty line separates results.
@@ -23,13 +26,13 @@ export async function keepShowing(
       });
       shown = document;
     }
-    await clock.sleep(LOOK_EVERY_MS);
+    await clock.sleep(WATCH_POLL_MS);
   }
   return { text: '' };
 }
 
 /** After the first result, a brief outage of the target is tolerated. */
-async function lookAgain(
+async function pollToleratingOutage(
   look: () => Promise<CommandResult>,
   wasShown: boolean,
 ): Promise<CommandResult | undefined> {
@@ -37,7 +40,7 @@ async function lookAgain(
     return await look();
   } catch (error) {
     const passing =
-      error instanceof Failure && ['Unanswered', 'Throttled', 'Interrupted'].includes(error.code);
+      error instanceof CommandFailure && ['Unanswered', 'Throttled', 'Interrupted'].includes(error.code);
     if (wasShown && passing) return undefined;
     throw error;
   }

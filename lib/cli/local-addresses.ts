@@ -1,7 +1,7 @@
 import type { Json } from '../core/base/json.js';
 import type { CloudParams } from './target/cloud-api.js';
-import type { Target } from './target/target.js';
-import { objectOf } from './template/template.js';
+import type { ControlPlaneClient } from './target/target.js';
+import { asObjectOrEmpty } from './template/template.js';
 
 type Fact = CloudParams<'Cloud.Add'>;
 
@@ -9,7 +9,10 @@ type Fact = CloudParams<'Cloud.Add'>;
  * The addresses of a template's network interfaces that EC2 would find in use. The local cloud deletes no interface, so another
  * one counts only while it is attached, or a watched group or the template names it.
  */
-export async function addressesInUse(target: Target, facts: readonly Fact[]): Promise<readonly string[]> {
+export async function addressesInUse(
+  target: ControlPlaneClient,
+  facts: readonly Fact[],
+): Promise<readonly string[]> {
   const wanted = facts.flatMap(({ Kind, ID, Fields: { subnet, address } }) =>
     Kind === 'network-interfaces' && typeof address === 'string'
       ? { id: ID, address, place: `${subnet} ${address}`, isHeld: true }
@@ -17,7 +20,7 @@ export async function addressesInUse(target: Target, facts: readonly Fact[]): Pr
   );
   if (wanted.length === 0) return [];
   const addresses = [...new Set(wanted.map(({ address }) => address))];
-  const existing = (await interfacesAt(target, addresses)).map(objectOf).map((it) => ({
+  const existing = (await interfacesAt(target, addresses)).map(asObjectOrEmpty).map((it) => ({
     id: String(it.NetworkInterfaceId),
     place: `${it.SubnetId} ${it.PrivateIpAddress}`,
     isHeld: it.Attachment !== undefined,
@@ -34,7 +37,10 @@ export async function addressesInUse(target: Target, facts: readonly Fact[]): Pr
   return [...new Set(held.map(({ address }) => address))];
 }
 
-async function interfacesAt(target: Target, addresses: readonly string[]): Promise<readonly Json[]> {
+async function interfacesAt(
+  target: ControlPlaneClient,
+  addresses: readonly string[],
+): Promise<readonly Json[]> {
   const Filters = [{ Name: 'private-ip-address', Values: [...addresses] }];
   const found: Json[] = [];
   let NextToken: Json | undefined;

@@ -1,15 +1,15 @@
 import { canChangeStack, isProtectedInStack } from '../config/declared-data.js';
-import { droppedGroups, droppedGroupsText } from '../core/group/group-listing.js';
+import { droppedGroupsText, droppedProtectedGroups } from '../core/group/group-listing.js';
 import { flavorRegistry } from '../flavors/index.js';
-import type { DeclaredInTemplate } from './command.js';
-import { Failure } from './failure.js';
-import type { Target } from './target/target.js';
+import type { TemplateGroupResource } from './command.js';
+import { CommandFailure } from './failure.js';
+import type { ControlPlaneClient } from './target/target.js';
 
 /** The local cloud has no CloudFormation, so `cloud deploy` keeps its record in the config bucket. */
 const KEY = 'stacks/groups.json';
 
 /** A group as its last deployment declared it. */
-export interface DeployedGroup extends Pick<DeclaredInTemplate, 'id' | 'onRemoval'> {
+export interface DeployedGroup extends Pick<TemplateGroupResource, 'id' | 'onRemoval'> {
   readonly stack: string;
   readonly isProtected: boolean;
   readonly canMove: boolean;
@@ -17,30 +17,30 @@ export interface DeployedGroup extends Pick<DeclaredInTemplate, 'id' | 'onRemova
 
 /** The stacks that `cloud deploy` has deployed. A group belongs to the last stack that declared it. */
 export class LocalStacks {
-  readonly #target: Target;
+  readonly #target: ControlPlaneClient;
   readonly #groups: Map<string, DeployedGroup>;
 
-  private constructor(target: Target, groups: readonly DeployedGroup[]) {
+  private constructor(target: ControlPlaneClient, groups: readonly DeployedGroup[]) {
     this.#target = target;
     this.#groups = new Map(groups.map((it) => [it.id, it]));
   }
 
-  static async read(target: Target): Promise<LocalStacks> {
+  static async read(target: ControlPlaneClient): Promise<LocalStacks> {
     const { Text } = await target.cloud('Cloud.Get', { Key: KEY }).catch((error: unknown) => {
-      if (error instanceof Failure && error.code === 'NotFound') return { Text: '[]' };
+      if (error instanceof CommandFailure && error.code === 'NotFound') return { Text: '[]' };
       throw error;
     });
     return new LocalStacks(target, JSON.parse(Text));
   }
 
   /** The stack's groups that its next template lacks, in the order of their deletion. */
-  removedFrom(stack: string, next: readonly DeclaredInTemplate[]): readonly DeployedGroup[] {
+  removedFrom(stack: string, next: readonly TemplateGroupResource[]): readonly DeployedGroup[] {
     return [...this.#groups.values()]
       .filter((it) => it.stack === stack && !next.some(({ id }) => id === it.id))
       .reverse();
   }
 
-  add(stack: string, { id, onRemoval, properties }: DeclaredInTemplate): Promise<void> {
+  add(stack: string, { id, onRemoval, properties }: TemplateGroupResource): Promise<void> {
     const isProtected = onRemoval === 'destroy' && isProtectedInStack(properties, flavorRegistry());
     this.#groups.set(id, { id, stack, onRemoval, isProtected, canMove: canChangeStack(properties) });
     return this.#write();
@@ -57,13 +57,16 @@ export class LocalStacks {
 }
 
 /** @throws {Failure} as the control plane's list of groups would. `elsewhere` has the groups of the app's other stacks. */
-export function requireNoneDropped(removed: readonly DeployedGroup[], elsewhere: readonly string[]): void {
-  const dropped = droppedGroups(
+export function requireNoProtectedGroupDropped(
+  removed: readonly DeployedGroup[],
+  elsewhere: readonly string[],
+): void {
+  const dropped = droppedProtectedGroups(
     { Protected: removed.filter((it) => it.isProtected).map(({ stack, id }) => `${stack}/${id}`) },
     {
       Stacks: removed.map(({ stack }) => stack),
       Groups: removed.filter((it) => it.canMove && elsewhere.includes(it.id)).map(({ id }) => id),
     },
   );
-  if (dropped.length > 0) throw new Failure('Refused', droppedGroupsText(dropped));
+  if (dropped.length > 0) throw new CommandFailure('Refused', droppedGroupsText(dropped));
 }

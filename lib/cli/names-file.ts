@@ -1,11 +1,11 @@
 import { GROUP_ID_PATTERN } from '../core/base/ids.js';
-import type { Context } from './command.js';
-import { Failure } from './failure.js';
+import type { CommandContext } from './command.js';
+import { CommandFailure } from './failure.js';
 
 const NO_FILE = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
 
 /** Whether a word that can be either names a file or folder and not a group: it exists, and no group has that name. */
-export async function namesFile(context: Context, word: string): Promise<boolean> {
+export async function isFileArgument(context: CommandContext, word: string): Promise<boolean> {
   if (word === '-') return true;
   // A file that cannot be read still exists, and the command that reads it reports why.
   const code: string = await context.io.readFile(word).then(
@@ -19,12 +19,12 @@ export async function namesFile(context: Context, word: string): Promise<boolean
 }
 
 /** A folder often has the name of its group, which the list omits while it is unwatched. */
-async function isUnknown(context: Context, ID: string): Promise<boolean> {
+async function isUnknown(context: CommandContext, ID: string): Promise<boolean> {
   try {
     await (await context.target()).call('Group.History', { ID });
     return false;
   } catch (error) {
-    if (error instanceof Failure && error.code === 'NotFound') return true;
+    if (error instanceof CommandFailure && error.code === 'NotFound') return true;
     throw error;
   }
 }

@@ -1,12 +1,12 @@
 import type { EventView } from '../app/api-types.js';
-import { Failure } from './failure.js';
-import type { Target } from './target/target.js';
+import { CommandFailure } from './failure.js';
+import type { ControlPlaneClient } from './target/target.js';
 
 const PASSING: ReadonlySet<string> = new Set(['Unanswered', 'Throttled', 'Interrupted']);
 
 /** A group's events after the given key, or its newest ones. A brief outage of the target gives an empty list. */
-export async function newEvents(
-  target: Target,
+export async function readNewEvents(
+  target: ControlPlaneClient,
   id: string,
   after: string | undefined,
 ): Promise<readonly EventView[]> {
@@ -17,7 +17,7 @@ export async function newEvents(
     });
     return Events;
   } catch (error) {
-    if (error instanceof Failure && PASSING.has(error.code)) return [];
+    if (error instanceof CommandFailure && PASSING.has(error.code)) return [];
     throw error;
   }
 }

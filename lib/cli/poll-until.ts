@@ -1,9 +1,9 @@
-import type { Context } from './command.js';
-import { Failure } from './failure.js';
+import type { CommandContext } from './command.js';
+import { CommandFailure } from './failure.js';
 import { startProgress } from './progress.js';
-import { durationText } from './render/time.js';
+import { compactDurationText } from './render/time.js';
 
-const LOOK_EVERY_MS = 2_000;
+const RESULT_POLL_MS = 2_000;
 
 /** These errors say nothing about the work, which goes on in the control plane. */
 const TRANSIENT = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
@@ -14,7 +14,7 @@ const TRANSIENT = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']
  * @throws {Failure} with the exit code 4 after the timeout.
  */
 export const pollUntil = async <T extends object>(
-  { io, quiet, world: { clock } }: Context,
+  { io, quiet, world: { clock } }: CommandContext,
   { timeout, unfinished }: { readonly timeout: number; readonly unfinished: string },
   look: () => Promise<T | string>,
 ): Promise<T> => {
@@ -23,18 +23,22 @@ export const pollUntil = async <T extends object>(
   try {
     for (;;) {
       const found = await look().catch((error: unknown) => {
-        if (error instanceof Failure && TRANSIENT.has(error.code)) return error.message;
+        if (error instanceof CommandFailure && TRANSIENT.has(error.code)) return error.message;
         throw error;
       });
       if (typeof found !== 'string') return found;
       progress.update(found);
-      if (clock.now() - began + LOOK_EVERY_MS > timeout)
-        throw new Failure('TimedOut', `${unfinished} after ${durationText(timeout)}, and goes on: ${found}`, {
-          exitCode: 4,
-        });
-      await clock.sleep(LOOK_EVERY_MS);
+      if (clock.now() - began + RESULT_POLL_MS > timeout)
+        throw new CommandFailure(
+          'TimedOut',
+          `${unfinished} after ${compactDurationText(timeout)}, and goes on: ${found}`,
+          {
+            exitCode: 4,
+          },
+        );
+      await clock.sleep(RESULT_POLL_MS);
       if (io.signal.aborted)
-        throw new Failure('Interrupted', 'interrupted; the work goes on', { exitCode: 130 });
+        throw new CommandFailure('Interrupted', 'interrupted; the work goes on', { exitCode: 130 });
     }
   } finally {
     progress.stop();

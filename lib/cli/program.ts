@@ -1,23 +1,23 @@
 import { type Argument, Command as Commander, CommanderError, type Help, Option } from 'commander';
-import { type Command, type Entry, type Given, isFamily } from './command.js';
+import { type Command, type CommandArguments, type CommandOrFamily, isCommandFamily } from './command.js';
 import type { ExitCode } from './exit-code.js';
 import { EXIT_CODES, GLOBAL_FLAGS } from './options/global-options.js';
-import { wrap } from './render/wrap.js';
-import { usageFailure } from './usage-failure.js';
+import { wrapText } from './render/wrap.js';
+import { failureFromCommanderError } from './usage-failure.js';
 
 /** A command line, read but not yet run. */
-export type Reading =
-  | { readonly kind: 'run'; readonly command: Command; readonly given: Given }
+export type ParsedCommandLine =
+  | { readonly kind: 'run'; readonly command: Command; readonly given: CommandArguments }
   /** Help or the version was asked for. */
   | { readonly kind: 'show'; readonly text: string };
 
 /** Reads a command line. @throws {Failure} with all that is known about how it is wrong. */
 export function readCommandLine(
   argv: readonly string[],
-  entries: readonly Entry[],
+  entries: readonly CommandOrFamily[],
   { version, width }: { readonly version: string; readonly width: number },
-): Reading {
-  let picked: Reading | undefined;
+): ParsedCommandLine {
+  let picked: ParsedCommandLine | undefined;
   let shown = '';
   let complained = '';
   const program = buildProgram(entries, version, (command, given) => {
@@ -40,7 +40,9 @@ export function readCommandLine(
       getErrHasColors: () => false,
     });
     command.exitOverride((error) => {
-      throw error.exitCode === 0 ? error : usageFailure(error, command, entries, complained.trimEnd());
+      throw error.exitCode === 0
+        ? error
+        : failureFromCommanderError(error, command, entries, complained.trimEnd());
     });
   });
   try {
@@ -54,9 +56,9 @@ export function readCommandLine(
 
 /** The tree as commander knows it: for parsing, help, completion and the tests that walk it. */
 export function buildProgram(
-  entries: readonly Entry[],
+  entries: readonly CommandOrFamily[],
   version: string,
-  pick: (command: Command, given: Given) => void,
+  pick: (command: Command, given: CommandArguments) => void,
 ): Commander {
   const program = new Commander('holdfast');
   program
@@ -69,7 +71,7 @@ export function buildProgram(
   exampleText(program, ['holdfast up', 'holdfast group commit web.json', 'holdfast group describe web']);
   exitText(program, EXIT_CODES);
   for (const entry of entries) {
-    if (isFamily(entry)) {
+    if (isCommandFamily(entry)) {
       const family = program.command(entry.name).description(entry.summary);
       exampleText(family, entry.examples);
       for (const command of entry.commands) addCommand(family, command, pick);
@@ -87,7 +89,7 @@ export function buildProgram(
 function addCommand(
   parent: Commander,
   command: Command,
-  pick: (command: Command, given: Given) => void,
+  pick: (command: Command, given: CommandArguments) => void,
 ): void {
   const aliases = command.aliases ?? [];
   const also = aliases.length === 0 ? '' : ` (also ${aliases.join(', ')})`;
@@ -122,12 +124,12 @@ function formatItem(this: Help, term: string, termWidth: number, words: string):
   const width = this.helpWidth ?? 80;
   const left = width - termWidth - 4;
   if (left >= ROOM || words === '') {
-    const lines = words === '' ? [''] : wrap(words, left);
+    const lines = words === '' ? [''] : wrapText(words, left);
     return lines
       .map((line, index) => `  ${(index === 0 ? term : '').padEnd(termWidth)}  ${line}`.trimEnd())
       .join('\n');
   }
-  return [`  ${term}`, ...wrap(words, Math.max(1, width - 6)).map((line) => `      ${line}`)].join('\n');
+  return [`  ${term}`, ...wrapText(words, Math.max(1, width - 6)).map((line) => `      ${line}`)].join('\n');
 }
 
 /** Omits the options, so that the descriptions fit beside the commands. */
@@ -152,7 +154,7 @@ const exampleText = (command: Commander, examples: readonly string[]): void => {
   command.addHelpText('after', ['', title, ...examples.map((example) => `  $ ${example}`)].join('\n'));
 };
 
-function givenBy(command: Commander): Given {
+function givenBy(command: Commander): CommandArguments {
   const options = command.optsWithGlobals<Record<string, unknown>>();
   return {
     calledAs: command.parent?.args[0],

@@ -1,7 +1,7 @@
-import type { Io, Spinner } from './io.js';
+import type { ProcessIo, Spinner } from './io.js';
 
 /** Shows progress on standard error. */
-export interface Progress {
+export interface ProgressReporter {
   /** A line that says the same as the one before is not repeated. */
   update(text: string): void;
   stop(): void;
@@ -16,7 +16,7 @@ const WIDTH = 80;
 const BESIDE = 3;
 
 /** Shows a spinner on a terminal, plain lines elsewhere, and nothing with `quiet`. */
-export function startProgress(io: Io, quiet: boolean): Progress {
+export function startProgress(io: ProcessIo, quiet: boolean): ProgressReporter {
   let last: string | undefined;
   let spinner: Spinner | undefined;
   return {

@@ -1,4 +1,4 @@
-import { type Command, type Entry, type Flag, isFamily } from './command.js';
+import { type Command, type CommandFlag, type CommandOrFamily, isCommandFamily } from './command.js';
 import { EXIT_CODES, GLOBAL_FLAGS } from './options/global-options.js';
 
 const HEAD = `# Command line
@@ -24,7 +24,7 @@ const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${tex
 const item = ([name, help]: Term): string => `- ${code(name)}: ${help}`;
 const list = (terms: Iterable<Term>): string => [...terms].map(item).join('\n');
 
-const flagTerm = ({ flags, help, required, fallback }: Flag): Term => [
+const flagTerm = ({ flags, help, required, fallback }: CommandFlag): Term => [
   flags,
   `${help}${required ? ' (required)' : ''}${fallback === undefined ? '' : ` (default: ${fallback})`}`,
 ];
@@ -56,7 +56,7 @@ const commandTable = (commands: readonly Command[], prefix: string): string =>
   );
 
 /** Generates docs/reference/cli.md, which lists every command with its arguments and options. */
-export const referencePage = (entries: readonly Entry[]): string =>
+export const cliReferencePage = (entries: readonly CommandOrFamily[]): string =>
   `${[
     HEAD,
     '## Exit codes',
@@ -65,10 +65,10 @@ export const referencePage = (entries: readonly Entry[]): string =>
     list(GLOBAL_FLAGS.map(flagTerm)),
     '## holdfast',
     commandTable(
-      entries.flatMap((entry) => (isFamily(entry) ? [] : [entry])),
+      entries.flatMap((entry) => (isCommandFamily(entry) ? [] : [entry])),
       '',
     ),
     ...entries
-      .filter(isFamily)
+      .filter(isCommandFamily)
       .flatMap(({ name, commands }) => [`## holdfast ${name}`, commandTable(commands, `${name} `)]),
   ].join('\n\n')}\n`;

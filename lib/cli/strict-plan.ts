@@ -1,6 +1,6 @@
 import { isJsonObject } from '../core/base/json.js';
-import type { CommandResult, Context, Given } from './command.js';
-import { asFailure, failureDocument, failureText } from './failure.js';
+import type { CommandArguments, CommandContext, CommandResult } from './command.js';
+import { commandFailureJson, commandFailureText, toCommandFailure } from './failure.js';
 import { type GroupFiles, readGroupFiles } from './group-files.js';
 import { markdownRefusal } from './render/markdown-plan.js';
 
@@ -11,10 +11,10 @@ const REFUSALS: ReadonlySet<string> = new Set(['InvalidInput', 'NotSigned']);
  * Reads the files and plans their commit. If `--strict` refuses it, the plan is still printed, so that a pipeline can post it with
  * the error.
  */
-export async function strictPlan(
-  context: Context,
-  given: Given,
-  plan: (files: GroupFiles, given: Given, refusal?: string) => Promise<CommandResult>,
+export async function planEvenIfStrictRefuses(
+  context: CommandContext,
+  given: CommandArguments,
+  plan: (files: GroupFiles, given: CommandArguments, refusal?: string) => Promise<CommandResult>,
 ): Promise<CommandResult> {
   let files: GroupFiles | undefined;
   try {
@@ -22,9 +22,9 @@ export async function strictPlan(
     return await plan(files, given);
   } catch (error) {
     if (!given.flag('strict')) throw error;
-    const failure = asFailure(error);
-    const why = failureText(failure);
-    const lenient: Given = { ...given, flag: (name) => name !== 'strict' && given.flag(name) };
+    const failure = toCommandFailure(error);
+    const why = commandFailureText(failure);
+    const lenient: CommandArguments = { ...given, flag: (name) => name !== 'strict' && given.flag(name) };
     // The first error is the one to report.
     const rest =
       files !== undefined && REFUSALS.has(failure.code)
@@ -34,7 +34,7 @@ export async function strictPlan(
     if (!context.json) context.io.stderr.write(`${why}\n`);
     return {
       text: [given.flag('markdown') && markdownRefusal(why), rest?.text].filter(Boolean).join('\n\n'),
-      json: { ...(isJsonObject(rest?.json) && rest.json), ...Object(failureDocument(failure)) },
+      json: { ...(isJsonObject(rest?.json) && rest.json), ...Object(commandFailureJson(failure)) },
       exitCode: failure.exitCode,
     };
   }

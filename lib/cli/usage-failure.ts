@@ -1,29 +1,29 @@
 import type { Command as Commander, CommanderError } from 'commander';
-import { nearest } from '../core/text/nearest.js';
-import { type Entry, isFamily } from './command.js';
-import { Failure, usage } from './failure.js';
+import { nearestSpelling } from '../core/text/nearest.js';
+import { type CommandOrFamily, isCommandFamily } from './command.js';
+import { CommandFailure, usageError } from './failure.js';
 
 /** Rewords commander's error to name the mistake and its fix. */
-export function usageFailure(
+export function failureFromCommanderError(
   error: CommanderError,
   command: Commander,
-  entries: readonly Entry[],
+  entries: readonly CommandOrFamily[],
   help: string,
-): Failure {
+): CommandFailure {
   const path = pathOf(command);
   const see = `see ${path} --help`;
   if (error.code === 'commander.help') {
-    return new Failure('Usage', `say what to do; ${see}`, { exitCode: 2, text: help });
+    return new CommandFailure('Usage', `say what to do; ${see}`, { exitCode: 2, text: help });
   }
   const message = error.message
     .replace(/^error: /, '')
     .replace(/\s?\(Did you mean (.{1,500})\?\)$/s, '; did you mean $1?');
   const unknown = error.code === 'commander.unknownCommand' ? /'([^'\n]*)'/.exec(message)?.[1] : undefined;
   if (unknown === undefined)
-    return usage(`${lowerFirst(message)}; ${see}`.replace(/\.;/, ';').replace('?;', '?'));
+    return usageError(`${lowerFirst(message)}; ${see}`.replace(/\.;/, ';').replace('?;', '?'));
   const meant = didYouMean(unknown, command, entries);
   const hint = meant === undefined ? see : `did you mean "${meant}"?`;
-  return usage(`no command "${`${path} ${unknown}`.replace(/^holdfast /, '')}"; ${hint}`);
+  return usageError(`no command "${`${path} ${unknown}`.replace(/^holdfast /, '')}"; ${hint}`);
 }
 
 /** Verbs of kubectl, docker and terraform, and the commands that do the same here. */
@@ -43,28 +43,32 @@ const OTHER_VERBS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The command that was meant: misspelt, named as in another tool, or given in the wrong family or without one. */
-function didYouMean(word: string, parent: Commander, entries: readonly Entry[]): string | undefined {
+function didYouMean(
+  word: string,
+  parent: Commander,
+  entries: readonly CommandOrFamily[],
+): string | undefined {
   const path = pathOf(parent);
   const here = parent.commands.flatMap((child) => [child.name(), ...child.aliases()]);
   // `holdfast group freeze` for `holdfast freeze`.
-  if (entries.some((entry) => !isFamily(entry) && entry.name === word)) return `holdfast ${word}`;
+  if (entries.some((entry) => !isCommandFamily(entry) && entry.name === word)) return `holdfast ${word}`;
   const verb = OTHER_VERBS.get(word) ?? word;
   if (here.includes(verb)) return `${path} ${verb}`;
-  for (const family of entries.filter(isFamily)) {
+  for (const family of entries.filter(isCommandFamily)) {
     const exact = family.commands.find(({ name, aliases }) => name === verb || aliases?.includes(verb));
     // A guess that leads from another noun to destroying a group would be dangerous.
     if (exact && (path === 'holdfast' || exact.name !== 'destroy'))
       return `holdfast ${family.name} ${exact.name}`;
   }
-  const near = nearest(word, here);
+  const near = nearestSpelling(word, here);
   if (near !== undefined) return `${path} ${near}`;
   if (path !== 'holdfast') return undefined;
   const all = entries
-    .filter(isFamily)
+    .filter(isCommandFamily)
     .flatMap((family) =>
       family.commands.map(({ name }) => ({ name, full: `holdfast ${family.name} ${name}` })),
     );
-  const elsewhere = nearest(
+  const elsewhere = nearestSpelling(
     word,
     all.map(({ name }) => name),
   );

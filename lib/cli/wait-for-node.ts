@@ -1,10 +1,10 @@
-import type { Params, Result } from '../app/api-types.js';
+import type { ApiParams, ApiResult } from '../app/api-types.js';
 import { plural } from '../core/text/plural.js';
-import type { Context } from './command.js';
+import type { CommandContext } from './command.js';
 import type { ExitCode } from './exit-code.js';
-import { Failure } from './failure.js';
+import { CommandFailure } from './failure.js';
 import { startProgress } from './progress.js';
-import type { Target } from './target/target.js';
+import type { ControlPlaneClient } from './target/target.js';
 
 /** Each health check runs a command on every member. */
 const POLL_MS = 10_000;
@@ -12,7 +12,7 @@ const POLL_MS = 10_000;
 /** The node goes on whether or not the control plane answers, so these do not end the wait. */
 const PASSING = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
 
-type Answer = Pick<Result<'Flavor.Restore'>, 'ID' | 'Reason' | 'Resume' | 'Failed'>;
+type Answer = Pick<ApiResult<'Flavor.Restore'>, 'ID' | 'Reason' | 'Resume' | 'Failed'>;
 
 interface Wait<A extends Answer> {
   /** The first answer to the request. */
@@ -38,9 +38,9 @@ interface Waited<A> {
  * Waits until the node of a recovery or restore has finished and nothing is missing, or until the time is over or the user interrupts.
  * @returns the last answer, and what is still missing. @throws {Failure} when the node fails.
  */
-export async function waitForNode<A extends Answer>(
-  context: Context,
-  target: Target,
+export async function waitForNodeOperation<A extends Answer>(
+  context: CommandContext,
+  target: ControlPlaneClient,
   { begun, timeout, failure, resume, working, missing }: Wait<A>,
 ): Promise<Waited<A>> {
   const { clock } = context.world;
@@ -50,13 +50,14 @@ export async function waitForNode<A extends Answer>(
   const check = async (): Promise<readonly string[]> => {
     if (result.Resume !== undefined) result = await resume(result.Resume);
     if (result.Resume !== undefined) return [await working(result)];
-    if (result.Failed) throw new Failure(failure, result.Reason);
+    if (result.Failed) throw new CommandFailure(failure, result.Reason);
     return (await missing?.()) ?? [];
   };
   try {
     for (;;) {
       const waitsFor = await check().catch((error: unknown) => {
-        if (error instanceof Failure && PASSING.has(error.code)) return [`an answer from ${target.name}`];
+        if (error instanceof CommandFailure && PASSING.has(error.code))
+          return [`an answer from ${target.name}`];
         throw error;
       });
       if (waitsFor.length === 0 || (timeout === 0 && result.Resume === undefined))
@@ -71,18 +72,18 @@ export async function waitForNode<A extends Answer>(
   }
 }
 
-interface Restore extends Pick<Wait<Result<'Flavor.Restore'>>, 'begun' | 'timeout'> {
-  readonly request: Params<'Flavor.Restore'>;
+interface Restore extends Pick<Wait<ApiResult<'Flavor.Restore'>>, 'begun' | 'timeout'> {
+  readonly request: ApiParams<'Flavor.Restore'>;
   readonly declared: number;
 }
 
 /** Also waits until all declared members are healthy. It checks the nodes themselves, because the stored status is from before the restore. */
 export const waitForRestore = (
-  context: Context,
-  target: Target,
+  context: CommandContext,
+  target: ControlPlaneClient,
   { request, declared, ...wait }: Restore,
-): Promise<Waited<Result<'Flavor.Restore'>>> =>
-  waitForNode(context, target, {
+): Promise<Waited<ApiResult<'Flavor.Restore'>>> =>
+  waitForNodeOperation(context, target, {
     ...wait,
     failure: 'RestoreFailed',
     resume: (Resume) => target.call('Flavor.Restore', { ...request, Resume }),
@@ -91,7 +92,10 @@ export const waitForRestore = (
   });
 
 /** A Galera member finishes its running backup before the load (`lib/flavors/mysql/restore.sh`). */
-async function loadText(target: Target, { ID, Instance }: Result<'Flavor.Restore'>): Promise<string> {
+async function loadText(
+  target: ControlPlaneClient,
+  { ID, Instance }: ApiResult<'Flavor.Restore'>,
+): Promise<string> {
   const running = (await target.call('Group.DescribeGroup', { ID })).Backup?.Running;
   return running?.Instance === Instance
     ? `${Instance} to finish its own backup, which began at ${running.Since}, and to load the backup`
@@ -99,7 +103,7 @@ async function loadText(target: Target, { ID, Instance }: Result<'Flavor.Restore
 }
 
 function missingMembers(
-  { Instances, Cluster }: Result<'Flavor.Healthy'>,
+  { Instances, Cluster }: ApiResult<'Flavor.Healthy'>,
   declared: number,
 ): readonly string[] {
   const absent = declared - Instances.length;

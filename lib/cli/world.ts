@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
-import type { CliWorld } from './command.js';
+import type { CliDependencies } from './command.js';
 import { parseGroupFile } from './parse-group-file.js';
 import { localTransport } from './target/local-target.js';
 import { stackClients, stackTransport } from './target/stack-target.js';
 
 /** The real world: real time, HTTP and AWS. */
-export const realWorld = (
-  { version, schemaFile }: Pick<CliWorld, 'version' | 'schemaFile'>,
+export const realCliDependencies = (
+  { version, schemaFile }: Pick<CliDependencies, 'version' | 'schemaFile'>,
   programs: Pick<
-    CliWorld,
+    CliDependencies,
     | 'runLocalCloud'
     | 'runConsole'
     | 'serveMetrics'
@@ -19,7 +19,7 @@ export const realWorld = (
     | 'readTemplate'
     | 'signText'
   > = {},
-): CliWorld => ({
+): CliDependencies => ({
   clock: {
     now: () => Date.now(),
     sleep: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),

@@ -1,5 +1,5 @@
-import { bootText, firstLine } from '../core/spec/boot-text.js';
-import { quoted } from '../core/text/schema-issues.js';
+import { firstNonBlankLine, runnableScriptText } from '../core/spec/boot-text.js';
+import { quotedValue } from '../core/text/schema-issues.js';
 
 /**
  * The headers of user data that a boot agent runs: cloud-init (`INCLUSION_TYPES_MAP` in its `handlers`, and MIME),
@@ -23,9 +23,9 @@ const ACTION =
  * Warnings about user data that may not run, each with a suggested fix. Only EC2 needs a header: an instance plugin
  * decides itself how to run a script without one.
  */
-export const bootWarnings = (text: string, isOnEc2: boolean): readonly string[] => {
+export const userDataWarnings = (text: string, isOnEc2: boolean): readonly string[] => {
   if (text.trim() === '') return [];
-  const mended = bootText(text);
+  const mended = runnableScriptText(text);
   const start = isOnEc2 || mended.startsWith('#!') ? startWarning(mended) : undefined;
   return [start, templateWarning(mended)].filter((warning) => warning !== undefined);
 };
@@ -34,11 +34,11 @@ const startWarning = (text: string): string | undefined => {
   if (text.startsWith('#!')) {
     return /^#!\s*\//.test(text)
       ? undefined
-      : `begins with ${quoted(firstLine(text))}, which names no path: write "#!/bin/sh"`;
+      : `begins with ${quotedValue(firstNonBlankLine(text))}, which names no path: write "#!/bin/sh"`;
   }
   if (/^\s+#!/.test(text)) return 'has something blank before "#!", so nothing runs it: remove that';
   if (!UNDERSTOOD.some((start) => start.test(text))) {
-    return `begins with ${quoted(firstLine(text))}, which cloud-init does not run: write "#!/bin/sh" as its first line`;
+    return `begins with ${quotedValue(firstNonBlankLine(text))}, which cloud-init does not run: write "#!/bin/sh" as its first line`;
   }
   return /^\s*#cloud-config/i.test(text) && /\n#!\//.test(text)
     ? 'begins with "#cloud-config", and the script that follows is no part of that: cloud-init does not run it'
@@ -49,5 +49,5 @@ const templateWarning = (text: string): string | undefined => {
   const action = ACTION.exec(text)?.[0];
   return action === undefined
     ? undefined
-    : `holds ${quoted(action)}: templates are not evaluated, render it first`;
+    : `holds ${quotedValue(action)}: templates are not evaluated, render it first`;
 };

@@ -1,16 +1,16 @@
 import { issueText } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
-import { type Path, pathText } from '../core/text/issue-path.js';
-import type { Mistake } from '../core/text/schema-issues.js';
+import { type DocumentPath, pathText } from '../core/text/issue-path.js';
+import type { DocumentMistake } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
-import { MAX_DEPTH } from './limits.js';
-import { examineGroup, type GroupOutcome } from './parse-group.js';
+import { MAX_NESTING_DEPTH } from './limits.js';
+import { type GroupParseOutcome, parseGroupWithMistakes } from './parse-group.js';
 import {
-  BASIC_SAMPLES,
-  LONGEST_LIST,
-  type Samples,
-  type Unresolved,
-  variedSamples,
+  BASIC_TOKEN_SAMPLES,
+  MAX_SAMPLE_LIST_LENGTH,
+  type TokenSamples,
+  type UnresolvedToken,
+  variedTokenSamples,
 } from './token-samples.js';
 
 /** A group that is declared in code. */
@@ -20,30 +20,30 @@ export interface DeclaredGroup {
 }
 
 /** The literal parts of an unresolved value, or `undefined` for a known one. */
-type LiteralParts = (value: unknown) => Unresolved['literals'] | undefined;
+type LiteralParts = (value: unknown) => UnresolvedToken['literals'] | undefined;
 
 /**
  * Validates a group with unresolved values, such as the ID of a subnet that does not exist yet. It tries samples for
  * them, and reports only the errors and warnings that every sample causes.
  */
-export const checkDeclared = (
+export const validateDeclaredGroup = (
   { id, properties }: DeclaredGroup,
   flavors: FlavorRegistry,
   literalParts: LiteralParts,
 ): { readonly mistakes: readonly string[]; readonly warnings: readonly string[] } => {
   const unknown: Unknown[] = [];
   const found = find(properties, literalParts, [], unknown);
-  const outcomes = new Map<string, GroupOutcome>();
-  const examine = (values: readonly Json[]): GroupOutcome => {
+  const outcomes = new Map<string, GroupParseOutcome>();
+  const examine = (values: readonly Json[]): GroupParseOutcome => {
     const key = JSON.stringify(values);
     const chosen = new Map(unknown.map((it, index) => [it, values[index]]));
-    const outcome = outcomes.get(key) ?? examineGroup(id, standIn(found, chosen), flavors);
+    const outcome = outcomes.get(key) ?? parseGroupWithMistakes(id, standIn(found, chosen), flavors);
     outcomes.set(key, outcome);
     return outcome;
   };
   const { Allocation, Scaling } = Object(found);
-  const varied = variedSamples([Allocation?.Size, Scaling?.Min, Scaling?.Max].filter(Number.isInteger));
-  const mistakes = common([...BASIC_SAMPLES, ...varied], (samples) =>
+  const varied = variedTokenSamples([Allocation?.Size, Scaling?.Min, Scaling?.Max].filter(Number.isInteger));
+  const mistakes = common([...BASIC_TOKEN_SAMPLES, ...varied], (samples) =>
     trial(samples, unknown, examine).mistakes.map(({ path, message }) =>
       issueText({ path: placeOf(id, path), message }),
     ),
@@ -53,8 +53,8 @@ export const checkDeclared = (
 
 /** The messages that every trial with a result has. A script that is always too long counts, although its length varies. */
 const common = (
-  trials: readonly Samples[],
-  messagesOf: (samples: Samples) => readonly string[] | undefined,
+  trials: readonly TokenSamples[],
+  messagesOf: (samples: TokenSamples) => readonly string[] | undefined,
 ): readonly string[] => {
   const gist = (message: string) => message.replace(/(?<=bytes, not )\d+(?:; remove \d+)?/, '');
   let kept: readonly string[] | undefined;
@@ -70,10 +70,10 @@ const common = (
 
 /** Advances each unresolved value to a sample that its schema accepts. Only a valid group has `warnings`. */
 const trial = (
-  samples: Samples,
+  samples: TokenSamples,
   unknown: readonly Unknown[],
-  examine: (values: readonly Json[]) => GroupOutcome,
-): { readonly mistakes: readonly Mistake[]; readonly warnings?: readonly string[] } => {
+  examine: (values: readonly Json[]) => GroupParseOutcome,
+): { readonly mistakes: readonly DocumentMistake[]; readonly warnings?: readonly string[] } => {
   const searches = unknown.map((it): Search => ({ path: it.path, left: candidatesOf(it, samples) }));
   for (;;) {
     const outcome = examine(searches.map(({ left }) => left[0] ?? null));
@@ -92,20 +92,20 @@ const trial = (
   }
 };
 
-interface Unknown extends Unresolved {
-  readonly path: Path;
+interface Unknown extends UnresolvedToken {
+  readonly path: DocumentPath;
   readonly isList: boolean;
 }
 
 interface Search {
-  readonly path: Path;
+  readonly path: DocumentPath;
   /** The current sample, followed by those not tried yet. */
   readonly left: Json[];
   /** The errors that every sample caused, which therefore do not depend on the value. */
-  always?: readonly Mistake[];
+  always?: readonly DocumentMistake[];
 }
 
-const candidatesOf = (value: Unknown, samples: Samples): Json[] => {
+const candidatesOf = (value: Unknown, samples: TokenSamples): Json[] => {
   if (!value.isList) return [...samples.of(value)];
   const items = Array.from({ length: samples.listLength }, (_, offset) =>
     samples.of({ ...value, number: value.number + offset }),
@@ -113,23 +113,28 @@ const candidatesOf = (value: Unknown, samples: Samples): Json[] => {
   return samples.of(value).map((_, index) => items.map((item) => item[index] ?? null));
 };
 
-const find = (value: unknown, literalParts: LiteralParts, path: Path, unknown: Unknown[]): unknown => {
+const find = (
+  value: unknown,
+  literalParts: LiteralParts,
+  path: DocumentPath,
+  unknown: Unknown[],
+): unknown => {
   const literals = literalParts(value);
   if (literals !== undefined) {
     const place = {
       path,
-      number: unknown.length * LONGEST_LIST,
+      number: unknown.length * MAX_SAMPLE_LIST_LENGTH,
       isList: Array.isArray(value),
       literals,
     };
     unknown.push(place);
     return place;
   }
-  if (path.length > MAX_DEPTH) return value;
+  if (path.length > MAX_NESTING_DEPTH) return value;
   if (Array.isArray(value)) {
     return value.map((item: unknown, index) => find(item, literalParts, [...path, index], unknown));
   }
-  if (!isPlain(value)) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [key, find(item, literalParts, [...path, key], unknown)]),
   );
@@ -138,7 +143,7 @@ const find = (value: unknown, literalParts: LiteralParts, path: Path, unknown: U
 const standIn = (value: unknown, chosen: ReadonlyMap<unknown, unknown>): unknown => {
   if (chosen.has(value)) return chosen.get(value);
   if (Array.isArray(value)) return value.map((item) => standIn(item, chosen));
-  if (!isPlain(value)) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, standIn(item, chosen)]));
 };
 
@@ -146,18 +151,22 @@ const standIn = (value: unknown, chosen: ReadonlyMap<unknown, unknown>): unknown
  * Other objects, such as constructs, are no part of a document and may refer to themselves. A plain object may have the
  * `Object.prototype` of another realm, as a result of `structuredClone` has under Jest.
  */
-export const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' &&
   value !== null &&
   Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
 
-const inBoth = (some: readonly Mistake[], others: readonly Mistake[]): readonly Mistake[] =>
+const inBoth = (
+  some: readonly DocumentMistake[],
+  others: readonly DocumentMistake[],
+): readonly DocumentMistake[] =>
   some.filter((it) =>
     others.some((other) => other.message === it.message && pathText(other.path) === pathText(it.path)),
   );
 
-const isWithin = (path: Path, place: Path): boolean => place.every((part, index) => path[index] === part);
+const isWithin = (path: DocumentPath, place: DocumentPath): boolean =>
+  place.every((part, index) => path[index] === part);
 
 /** Uses the path of the main document format, so that an error reads the same everywhere. */
-const placeOf = (id: string, path: Path): string =>
+const placeOf = (id: string, path: DocumentPath): string =>
   path[0] === 'ID' ? pathText(['groups', id]) : pathText(['groups', id, 'Properties', ...path]);

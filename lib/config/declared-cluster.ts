@@ -1,5 +1,5 @@
 import { groupId, logicalId } from '../core/base/ids.js';
-import { declaredEncryption, type Encryption } from '../core/spec/encryption.js';
+import { declaredEncryption, type EncryptionStep } from '../core/spec/encryption.js';
 import { type Allocation, declaredSize } from '../core/spec/group-spec.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import type { DeclaredGroup } from './check-declared.js';
@@ -16,7 +16,7 @@ export interface DeclaredCluster {
   /** Below 1 if the size is a token. */
   readonly members: number;
   readonly needsMajority: boolean;
-  readonly encryption: Encryption | undefined;
+  readonly encryption: EncryptionStep | undefined;
 }
 
 /** @returns `undefined` if the flavor has no cluster, or refuses its properties, as it does a token for the cluster's name. */

@@ -1,5 +1,5 @@
 /** The defaults of omitted keys, by their parent key. Both the schema and the parser use them. */
-export const DEFAULTS = {
+export const KEY_DEFAULTS = {
   Allocation: { Size: 0 },
   Canary: { Bake: '0s' },
   Updating: {

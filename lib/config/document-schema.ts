@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { isJsonObject, type JsonObject } from '../core/base/json.js';
-import { INSTANCE_PLUGIN_NAME } from '../core/spec/instance-plugin.js';
+import { INSTANCE_PLUGIN_NAME_PATTERN } from '../core/spec/instance-plugin.js';
 import { EC2_INSTANCE_NAMES, ec2PropertiesSchema } from './ec2/ec2-instance.js';
-import { groupFields } from './group-schema.js';
+import { groupKeySchemas } from './group-schema.js';
 import { leafKeys } from './reference/leaf-keys.js';
-import { inWords } from './reference/schema-words.js';
+import { toEditorSchema } from './reference/schema-words.js';
 
 /** A flavor's names and the schema of its properties. */
 export interface FlavorSchema {
@@ -88,7 +88,7 @@ const pluginInstance = () =>
   z.strictObject({
     Plugin: z
       .string()
-      .regex(INSTANCE_PLUGIN_NAME)
+      .regex(INSTANCE_PLUGIN_NAME_PATTERN)
       .meta({ description: 'An instance plugin of the control plane', examples: ['acme/proxmox'] }),
     Properties: z
       .record(z.string(), z.unknown())
@@ -106,7 +106,7 @@ export const groupPropertiesSchema = (
 ) =>
   z
     .strictObject({
-      ...groupFields,
+      ...groupKeySchemas,
       Instance: instance.meta({
         description: 'How instances are launched',
         examples: [GROUP_EXAMPLE.Instance],
@@ -140,11 +140,11 @@ export const documentJsonSchema = (flavors: readonly FlavorSchema[]): JsonObject
   return {
     title: 'Holdfast config document',
     description: 'Groups of instances, in any Holdfast or InfraKit format',
-    ...inWords(raw),
+    ...toEditorSchema(raw),
     $defs: Object.fromEntries(
       definitions.map(([name, schema]) => [
         name,
-        isJsonObject(schema) ? inWords(schema, PLACES[name]) : (schema ?? null),
+        isJsonObject(schema) ? toEditorSchema(schema, PLACES[name]) : (schema ?? null),
       ]),
     ),
   };

@@ -1,8 +1,8 @@
 import type { EC2_INSTANCE_NAMES, Ec2Properties } from './ec2/ec2-instance.js';
-import type { Properties } from './group-schema.js';
+import type { GroupKeyValues } from './group-schema.js';
 
 /** A group's `Properties`, with the same keys as in a config document. */
-export interface GroupProperties extends Unchanging<Omit<Properties, 'Instance' | 'Flavor'>> {
+export interface GroupProperties extends Unchanging<Omit<GroupKeyValues, 'Instance' | 'Flavor'>> {
   /** How instances are launched on EC2. */
   readonly Instance: {
     readonly Plugin: (typeof EC2_INSTANCE_NAMES)[number];

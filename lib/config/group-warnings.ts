@@ -1,17 +1,17 @@
 import { isJsonObject } from '../core/base/json.js';
-import { budgetOf } from '../core/spec/amount.js';
+import { disruptionBudgetOf } from '../core/spec/amount.js';
 import { declaredSize, type GroupSpec, type MaintenanceWindow } from '../core/spec/group-spec.js';
 import { instancePluginOf } from '../core/spec/instance-plugin.js';
 import { userDataOf } from '../core/spec/user-data.js';
 import { pathText } from '../core/text/issue-path.js';
-import { quoted } from '../core/text/schema-issues.js';
+import { quotedValue } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
-import { bootWarnings } from './boot-warnings.js';
-import { bootObstacles, pluginsOf } from './ec2/boot-obstacles.js';
+import { userDataWarnings } from './boot-warnings.js';
+import { bootObstacles, pluginSectionsOf } from './ec2/boot-obstacles.js';
 import { requirementWarnings } from './ec2/instance-requirements.js';
 import { scalingWarnings } from './keys/scaling.js';
 import { spotWarnings } from './keys/spot.js';
-import { zoneWarning } from './keys/time-zone.js';
+import { timeZoneWarning } from './keys/time-zone.js';
 import { volumeWarnings } from './keys/volumes.js';
 import { flavorScripts, scriptWarnings } from './script-findings.js';
 
@@ -36,7 +36,7 @@ export const groupWarnings = (
         ...volumeWarnings(spec.instance.properties),
       ]
     : []),
-  ...bootObstacles(pluginsOf(spec), flavors).map(({ message }) => message),
+  ...bootObstacles(pluginSectionsOf(spec), flavors).map(({ message }) => message),
 ];
 
 /** EC2 User Guide, "Enable stop protection for your EC2 instances". The key is not refused, because the user sets it on purpose. */
@@ -64,7 +64,7 @@ const bootScriptWarnings = (
   if (init === '') {
     const all = [
       ...scriptWarnings({ kind: 'user data', text: userData }),
-      ...bootWarnings(userData, isOnEc2),
+      ...userDataWarnings(userData, isOnEc2),
     ];
     return all.map((message) => `${USER_DATA}: ${message}`);
   }
@@ -73,7 +73,7 @@ const bootScriptWarnings = (
   const isEncoded = isJsonObject(instance.properties) && Boolean(instance.properties.UserDataBase64);
   const replaced = isEncoded ? ['Instance.Properties.UserDataBase64'] : userData === '' ? [] : [USER_DATA];
   return [
-    ...bootWarnings(init, isOnEc2).map((message) => `${path}: ${message}`),
+    ...userDataWarnings(init, isOnEc2).map((message) => `${path}: ${message}`),
     ...replaced.map((key) => `${key}: the flavor's boot script replaces it; remove one of the two`),
   ];
 };
@@ -85,13 +85,13 @@ const windowWarnings = ({ updating, scaling }: Omit<GroupSpec, 'configHash'>): r
 
 const zoneWarnings = (windows: readonly MaintenanceWindow[], path: string): readonly string[] =>
   windows.flatMap(({ timeZone }, index) => {
-    const message = zoneWarning(timeZone);
+    const message = timeZoneWarning(timeZone);
     return message === undefined ? [] : [`${path}[${index}].TimeZone: ${message}`];
   });
 
 const budgetWarnings = (spec: Omit<GroupSpec, 'configHash'>): readonly string[] => {
   const size = declaredSize(spec.allocation);
-  const { maxUnavailable } = budgetOf(spec);
+  const { maxUnavailable } = disruptionBudgetOf(spec);
   if (size < 2 || maxUnavailable < size) return [];
   return [
     `Updating.MaxUnavailable: lets all ${size} instances be terminated at once, leaving none in service: write less than the size`,
@@ -105,6 +105,8 @@ const tagWarnings = ({ instance }: Omit<GroupSpec, 'configHash'>): readonly stri
     const control = /[^\P{Cc}\t\n\r]/u.exec(`${key}${String(value)}`)?.[0];
     if (control === undefined) return [];
     const code = control.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
-    return [`Instance.Properties.Tags: ${quoted(key)} holds a control character (U+${code}): take it out`];
+    return [
+      `Instance.Properties.Tags: ${quotedValue(key)} holds a control character (U+${code}): take it out`,
+    ];
   });
 };

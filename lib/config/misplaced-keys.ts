@@ -1,37 +1,37 @@
 import { DOCUMENT_KEYS } from '../core/access/document-keys.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { type Path, pathText } from '../core/text/issue-path.js';
-import { type Mistake, quoted, valueAt } from '../core/text/schema-issues.js';
+import { type DocumentPath, pathText } from '../core/text/issue-path.js';
+import { type DocumentMistake, quotedValue, valueAtPath } from '../core/text/schema-issues.js';
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
 import { namedInstancePlugin } from './plugin-instance.js';
 
 /** The most places that one message names. A key that has more is too common for a guess. */
-const MOST_PLACES = 3;
+const MAX_SUGGESTED_PATHS = 3;
 
 /**
  * Rewrites the mistake of an unknown key that exists elsewhere in a group's Properties, so that it names the nearest such place
  * before a similar key. That the key is missing there is not reported again.
  */
-export const withPlaces = (
-  mistakes: readonly Mistake[],
+export const withMisplacedKeyHints = (
+  mistakes: readonly DocumentMistake[],
   properties: JsonObject,
   flavors: FlavorRegistry,
-): readonly Mistake[] => {
-  const known = new Map<string, readonly Path[]>();
+): readonly DocumentMistake[] => {
+  const known = new Map<string, readonly DocumentPath[]>();
   const misplaced = new Set<string>();
-  const rewritten = mistakes.map((mistake): Mistake => {
+  const rewritten = mistakes.map((mistake): DocumentMistake => {
     const { path, message } = mistake;
     const key = String(path.at(-1));
-    const start = `unknown key ${quoted(key)}; `;
+    const start = `unknown key ${quotedValue(key)}; `;
     if (!message.startsWith(start)) return mistake;
     const all = known.get(key) ?? placesOf(key, properties, flavors);
     known.set(key, all);
     const steps = all.map((place) => stepsBetween(path.slice(0, -1), place));
     const fewest = Math.min(...steps);
     const places = all.filter((_, index) => steps[index] === fewest);
-    if (places.length === 0 || places.length > MOST_PLACES) return mistake;
+    if (places.length === 0 || places.length > MAX_SUGGESTED_PATHS) return mistake;
     for (const place of places)
-      if (valueAt(properties, [...place, key]) === undefined) misplaced.add(pathText([...place, key]));
+      if (valueAtPath(properties, [...place, key]) === undefined) misplaced.add(pathText([...place, key]));
     const where = places.map((place) => pathText(place) || "the group's Properties").join(' or ');
     const hint = message.slice(start.length);
     const isCertain = fewest <= 1 || (all.length === 1 && !hint.startsWith('did you mean'));
@@ -62,8 +62,8 @@ const parentsOf = (key: string): readonly string[] => {
 export const isGroupKey = (key: string): boolean => parentsOf(key).includes('');
 
 /** The places of a key in this group, with its flavors and its instance plugin. */
-const placesOf = (key: string, properties: JsonObject, flavors: FlavorRegistry): readonly Path[] =>
-  parentsOf(key).flatMap((parent): readonly Path[] => {
+const placesOf = (key: string, properties: JsonObject, flavors: FlavorRegistry): readonly DocumentPath[] =>
+  parentsOf(key).flatMap((parent): readonly DocumentPath[] => {
     const place = parent === '' ? [] : parent.split('.');
     const [top, second, ...below] = place;
     if (second !== 'Properties') return [place];
@@ -77,15 +77,15 @@ const placesOf = (key: string, properties: JsonObject, flavors: FlavorRegistry):
 /** The built-in flavors of a group, or of the first parts of its combo, each with the path of its properties. */
 const flavorsIn = (
   written: Json | undefined,
-  path: Path,
+  path: DocumentPath,
   flavors: FlavorRegistry,
-): readonly { readonly flavor: Flavor; readonly path: Path }[] => {
+): readonly { readonly flavor: Flavor; readonly path: DocumentPath }[] => {
   const { Plugin, Properties } = isJsonObject(written) ? written : {};
   const flavor = typeof Plugin === 'string' ? flavors.find(Plugin) : undefined;
   if (flavor === undefined || !flavors.known.includes(flavor.name)) return [];
   if (flavor.name !== 'combo') return [{ flavor, path }];
-  const list = valueAt(Properties, ['Flavors']) === undefined ? [] : ['Flavors'];
-  const parts = valueAt(Properties, list);
+  const list = valueAtPath(Properties, ['Flavors']) === undefined ? [] : ['Flavors'];
+  const parts = valueAtPath(Properties, list);
   return (Array.isArray(parts) && path.length === 2 ? parts.slice(0, 10) : []).flatMap((part, index) =>
     flavorsIn(part, [...path, ...list, index, 'Properties'], flavors),
   );
@@ -101,7 +101,7 @@ const hasKey = (flavor: Flavor, path: readonly string[]): boolean =>
     .some(({ message }) => message.startsWith('unknown key'));
 
 /** The levels up and down from one object to another. Lists are no level, and `<name>` stands for any key. */
-const stepsBetween = (from: Path, to: Path): number => {
+const stepsBetween = (from: DocumentPath, to: DocumentPath): number => {
   const [a = [], b = []] = [from, to].map((path) => path.filter((part) => typeof part === 'string'));
   const differs = a.findIndex((part, depth) => part !== b[depth] && b[depth] !== '<name>');
   return a.length + b.length - 2 * (differs < 0 ? a.length : differs);

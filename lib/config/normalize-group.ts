@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject, withoutNulls } from '../core/base/json.js';
 import { mapFlavorParts, withNumericVersion } from '../core/spec/flavor-parts.js';
-import { ec2Meant } from './ec2/ec2-meant.js';
+import { normalizeEc2Properties } from './ec2/ec2-meant.js';
 import { propertiesSchema } from './group-schema.js';
-import { asMeant } from './read/as-meant.js';
+import { coerceToSchema } from './read/as-meant.js';
 
 let jsonSchema: Json | undefined;
 /** The JSON Schema of a group's Properties, without its plugins. */
@@ -13,43 +13,43 @@ export const propertiesJsonSchema = (): Json => {
 };
 
 /** Normalizes a group's Properties. The config hash still uses them as written. */
-export const groupMeant = (properties: Json): JsonObject => {
+export const normalizeGroupProperties = (properties: Json): JsonObject => {
   const set = withoutNulls(properties);
   if (!isJsonObject(set)) return {};
   const { Instance, Flavor, ...ours } = set;
-  const said = asMeant(ours, propertiesJsonSchema());
+  const said = coerceToSchema(ours, propertiesJsonSchema());
   const instance =
     isJsonObject(Instance) && Instance.Properties !== undefined
-      ? { ...Instance, Properties: ec2Meant(Instance.Properties) }
+      ? { ...Instance, Properties: normalizeEc2Properties(Instance.Properties) }
       : Instance;
   return {
     ...(isJsonObject(said) ? said : {}),
     ...(instance === undefined ? {} : { Instance: instance }),
-    ...(Flavor === undefined ? {} : { Flavor: flavorMeant(Flavor) }),
+    ...(Flavor === undefined ? {} : { Flavor: normalizeFlavor(Flavor) }),
   };
 };
 
 /** The config hash makes the same change. */
-const flavorMeant = (flavor: Json): Json =>
+const normalizeFlavor = (flavor: Json): Json =>
   isJsonObject(flavor) ? mapFlavorParts(flavor, withNumericVersion) : flavor;
 
 /**
  * The form that is stored. The plugins stay as written, because they are hashed. The rest is normalized, so that
  * equal documents are stored alike.
  */
-export const groupToStore = (properties: Json): Json => {
+export const propertiesToStore = (properties: Json): Json => {
   if (!isJsonObject(properties)) return properties;
-  const { Instance, Flavor, ...said } = groupMeant(properties);
+  const { Instance, Flavor, ...said } = normalizeGroupProperties(properties);
   const kept = Object.entries(properties).map(([key, value]): [string, Json | undefined] => [
     key,
-    key === 'Instance' ? value : key === 'Flavor' ? flavorMeant(value ?? null) : said[key],
+    key === 'Instance' ? value : key === 'Flavor' ? normalizeFlavor(value ?? null) : said[key],
   ]);
   return Object.fromEntries(kept.filter(([, value]) => value !== undefined));
 };
 
 /** Normalizes an Allocation. */
-export const allocationMeant = (allocation: Json): Json =>
-  groupMeant({ Allocation: allocation }).Allocation ?? null;
+export const normalizeAllocation = (allocation: Json): Json =>
+  normalizeGroupProperties({ Allocation: allocation }).Allocation ?? null;
 
 export const hasNull = (value: Json | undefined): boolean => {
   if (Array.isArray(value)) return value.some(hasNull);

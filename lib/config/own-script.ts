@@ -1,12 +1,12 @@
 import type { LogicalId, VolumeId } from '../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { bootText } from '../core/spec/boot-text.js';
+import { runnableScriptText } from '../core/spec/boot-text.js';
 import type { GroupSpec } from '../core/spec/group-spec.js';
 import { userDataOf } from '../core/spec/user-data.js';
 import type { Flavor } from '../ports/flavor.js';
 
 /** The boot script that a document gives an instance, or `undefined` if only a launch template could supply one. */
-export const ownScript = (
+export const declaredBootScript = (
   flavor: Flavor,
   properties: Json,
   allocation: GroupSpec['allocation'],
@@ -22,5 +22,5 @@ export const ownScript = (
   };
   const script = flavor.prepare(properties, context, slot).init || userDataOf(instance);
   const input = isJsonObject(instance.RunInstancesInput) ? instance.RunInstancesInput : {};
-  return script === '' && input.LaunchTemplate !== undefined ? undefined : bootText(script);
+  return script === '' && input.LaunchTemplate !== undefined ? undefined : runnableScriptText(script);
 };

@@ -1,21 +1,21 @@
 import type { GroupId } from '../core/base/ids.js';
-import type { Issue } from '../core/base/issue.js';
+import type { InputIssue } from '../core/base/issue.js';
 import { isJsonObject, type Json } from '../core/base/json.js';
 import type { GroupSpec } from '../core/spec/group-spec.js';
-import { inFigures } from '../core/text/in-figures.js';
-import { type Path, parsePath, pathText } from '../core/text/issue-path.js';
-import { quoted, valueAt } from '../core/text/schema-issues.js';
+import { withThousandsSeparators } from '../core/text/in-figures.js';
+import { type DocumentPath, parsePath, pathText } from '../core/text/issue-path.js';
+import { quotedValue, valueAtPath } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import { MAX_GROUPS, MAX_GROUPS_BYTES } from './limits.js';
-import { boundedIssues, examineGroup } from './parse-group.js';
-import { declaredGroups } from './read/document-formats.js';
-import { TEMPLATE, templateValue } from './read/form-mistakes.js';
+import { parseGroupWithMistakes, truncateIssues } from './parse-group.js';
+import { extractGroups } from './read/document-formats.js';
+import { UNRENDERED_TEMPLATE_TEXT, unrenderedTemplateError } from './read/form-mistakes.js';
 import {
-  type PlacedRemark,
-  type Position,
-  type ReadText,
-  readText,
+  type ParsedText,
+  type PositionedWarning,
+  parseJsonOrYaml,
   type TextDocument,
+  type TextPosition,
 } from './read/read-text.js';
 
 /** One group of a document. */
@@ -27,12 +27,12 @@ export interface ParsedGroup {
   /** Probable mistakes, each with a suggested fix. */
   readonly warnings: readonly string[];
   /** The position of a path of the Properties in the file, or of its nearest existing ancestor. */
-  at(path: string): Position;
+  at(path: string): TextPosition;
 }
 
 export type ParsedDocument =
   | { readonly ok: true; readonly groups: readonly ParsedGroup[] }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | { readonly ok: false; readonly issues: readonly InputIssue[] };
 
 export interface ParseOptions {
   /** The file name that issues show. */
@@ -45,13 +45,13 @@ export interface ParseOptions {
  * once, each with its position, and never throws for bad input.
  */
 export const parseDocument = (text: string, { file, flavors }: ParseOptions): ParsedDocument => {
-  const read = readText(text, file);
+  const read = parseJsonOrYaml(text, file);
   const length = read.documents.reduce((sum, { value }) => sum + textLength(value), 0);
   if (length > MAX_TEXT_LENGTH) {
-    const message = `has ${inFigures(length)} characters of text after its anchors are expanded, and a commit can have ${inFigures(MAX_GROUPS_BYTES)} bytes: split it into several files`;
+    const message = `has ${withThousandsSeparators(length)} characters of text after its anchors are expanded, and a commit can have ${withThousandsSeparators(MAX_GROUPS_BYTES)} bytes: split it into several files`;
     return { ok: false, issues: [{ path: '', message, at: { file, line: 1, column: 1 } }] };
   }
-  const issues: Issue[] = read.mistakes.map(({ path, message, at }) => ({
+  const issues: InputIssue[] = read.mistakes.map(({ path, message, at }) => ({
     path: pathText(path),
     message,
     at: { file, ...at },
@@ -60,24 +60,24 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
     issues.push({ path: '', message: 'is empty; it names no group', at: { file, line: 1, column: 1 } });
   }
   const groups: ParsedGroup[] = [];
-  const seen = new Map<string, Position>();
+  const seen = new Map<string, TextPosition>();
   // An unreadable value is replaced with null, and the errors that this causes are suppressed.
   const unread = new Set(read.mistakes.map(({ path }) => pathText(path)));
   for (const document of read.documents) {
-    const report = (path: Path, message: string) => {
+    const report = (path: DocumentPath, message: string) => {
       if (unread.has(pathText(path))) return;
       const at = document.at(path, /^(?:unknown|duplicate|the key) /.test(message) ? 'key' : 'value');
-      const value = valueAt(document.value, path);
-      const template = typeof value === 'string' ? templateValue(value) : undefined;
+      const value = valueAtPath(document.value, path);
+      const template = typeof value === 'string' ? unrenderedTemplateError(value) : undefined;
       issues.push({ path: pathText(path), message: template ?? message, at: { file, ...at } });
     };
-    const declared = declaredGroups(document.value);
+    const declared = extractGroups(document.value);
     for (const { path, message } of declared.mistakes) report(path, message);
     for (const group of declared.groups) {
-      const outcome = examineGroup(group.id, group.properties, flavors);
+      const outcome = parseGroupWithMistakes(group.id, group.properties, flavors);
       const first = typeof group.id === 'string' ? seen.get(group.id) : undefined;
       if (first !== undefined) {
-        report(group.idPath, `duplicate group ${quoted(group.id)}; the first is on line ${first.line}`);
+        report(group.idPath, `duplicate group ${quotedValue(group.id)}; the first is on line ${first.line}`);
       } else if (typeof group.id === 'string') seen.set(group.id, document.at(group.idPath, 'key'));
       if (outcome.ok) {
         const warnings = [...(group.warnings ?? []), ...outcome.warnings];
@@ -89,7 +89,7 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
     }
   }
   if (seen.size > MAX_GROUPS) {
-    const message = `has ${inFigures(seen.size)} groups; a document can have ${inFigures(MAX_GROUPS)}: split it into several files`;
+    const message = `has ${withThousandsSeparators(seen.size)} groups; a document can have ${withThousandsSeparators(MAX_GROUPS)}: split it into several files`;
     issues.unshift({ path: '', message, at: { file, line: 1, column: 1 } });
   }
   const bytes = groups.reduce(
@@ -97,11 +97,11 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
     0,
   );
   if (bytes > MAX_GROUPS_BYTES) {
-    const message = `has groups of ${inFigures(bytes)} bytes after its anchors are expanded, and a commit can have ${inFigures(MAX_GROUPS_BYTES)}: split it into several files`;
+    const message = `has groups of ${withThousandsSeparators(bytes)} bytes after its anchors are expanded, and a commit can have ${withThousandsSeparators(MAX_GROUPS_BYTES)}: split it into several files`;
     issues.unshift({ path: '', message, at: { file, line: 1, column: 1 } });
   }
   if (issues.length === 0) return { ok: true, groups: withRemarks(groups, read.warnings) };
-  return { ok: false, issues: boundedIssues(causes(issues, read), { file, line: 1, column: 1 }) };
+  return { ok: false, issues: truncateIssues(causes(issues, read), { file, line: 1, column: 1 }) };
 };
 
 /**
@@ -119,8 +119,8 @@ const textLength = (value: Json | undefined): number => {
 };
 
 /** An unrendered template gets a single error, because rendering will change the others. */
-const causes = (issues: readonly Issue[], read: ReadText): readonly Issue[] => {
-  const template = issues.find(({ message }) => message === TEMPLATE);
+const causes = (issues: readonly InputIssue[], read: ParsedText): readonly InputIssue[] => {
+  const template = issues.find(({ message }) => message === UNRENDERED_TEMPLATE_TEXT);
   if (template !== undefined) return [template];
   return issues.map((issue) => {
     const invisible = issue.at && read.invisibleIn(issue.at.line);
@@ -133,10 +133,10 @@ const causes = (issues: readonly Issue[], read: ReadText): readonly Issue[] => {
 /** Assigns each warning about the text to the group that contains its line. */
 const withRemarks = (
   groups: readonly ParsedGroup[],
-  remarks: readonly PlacedRemark[],
+  remarks: readonly PositionedWarning[],
 ): readonly ParsedGroup[] => {
   const starts = groups.map((group) => group.at('').line);
-  const groupOf = ({ at }: PlacedRemark): number =>
+  const groupOf = ({ at }: PositionedWarning): number =>
     Math.max(
       0,
       starts.findLastIndex((line) => line <= at.line),
@@ -151,7 +151,7 @@ const withRemarks = (
 const placed = (
   group: Pick<ParsedGroup, 'id' | 'properties' | 'spec' | 'warnings'>,
   document: TextDocument,
-  path: Path,
+  path: DocumentPath,
 ): ParsedGroup => ({
   id: group.id,
   properties: group.properties,

@@ -1,52 +1,53 @@
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { ORDER_TAG, ORDERED_AT_TAG, OWN_TAGS, WARM_TAG } from '../core/member/tags.js';
-import { EC2_ONLY_KEYS, needsEc2 } from '../core/spec/ec2-only.js';
+import { ORDER_TAG, ORDERED_AT_TAG, RESERVED_TAGS, WARM_TAG } from '../core/member/tags.js';
+import { EC2_ONLY_KEYS, needsEc2Text } from '../core/spec/ec2-only.js';
 import { isInstancePluginName } from '../core/spec/instance-plugin.js';
-import type { Path } from '../core/text/issue-path.js';
-import { nearest } from '../core/text/nearest.js';
-import { type Mistake, quoted } from '../core/text/schema-issues.js';
+import type { DocumentPath } from '../core/text/issue-path.js';
+import { nearestSpelling } from '../core/text/nearest.js';
+import { type DocumentMistake, quotedValue } from '../core/text/schema-issues.js';
 import { EC2_INSTANCE_NAMES } from './ec2/ec2-instance.js';
 
 /** The plugin that a group's Properties name, unless it is EC2 or a misspelling of EC2. Only a control plane knows whether it exists. */
 export const namedInstancePlugin = ({ Instance }: JsonObject): string | undefined => {
   const name = isJsonObject(Instance) ? Instance.Plugin : undefined;
   if (typeof name !== 'string' || !isInstancePluginName(name)) return undefined;
-  return name.includes('aws') && nearest(name, EC2_INSTANCE_NAMES) !== undefined ? undefined : name;
+  return name.includes('aws') && nearestSpelling(name, EC2_INSTANCE_NAMES) !== undefined ? undefined : name;
 };
 
-const WRITTEN_TAGS: readonly string[] = [...OWN_TAGS, ORDER_TAG, ORDERED_AT_TAG, WARM_TAG];
+const WRITTEN_TAGS: readonly string[] = [...RESERVED_TAGS, ORDER_TAG, ORDERED_AT_TAG, WARM_TAG];
 
 /** Checks only `Tags`, because the plugin validates the rest. Paths are relative to the plugin's properties. */
-export const pluginPropertyMistakes = (properties: Json): readonly Mistake[] => {
+export const pluginPropertyMistakes = (properties: Json): readonly DocumentMistake[] => {
   if (properties === null) return [];
   if (!isJsonObject(properties))
-    return [{ path: [], message: `must be an object, not ${quoted(properties)}` }];
+    return [{ path: [], message: `must be an object, not ${quotedValue(properties)}` }];
   const { Tags = {} } = properties;
-  if (!isJsonObject(Tags)) return [{ path: ['Tags'], message: `must be an object, not ${quoted(Tags)}` }];
+  if (!isJsonObject(Tags))
+    return [{ path: ['Tags'], message: `must be an object, not ${quotedValue(Tags)}` }];
   return Object.entries(Tags).flatMap(([key, value = null]) => {
     const path = ['Tags', key];
     if (WRITTEN_TAGS.includes(key))
-      return [{ path, message: `tag ${quoted(key)} is written by Holdfast; remove it` }];
-    return typeof value === 'string' ? [] : [{ path, message: `must be text, not ${quoted(value)}` }];
+      return [{ path, message: `tag ${quotedValue(key)} is written by Holdfast; remove it` }];
+    return typeof value === 'string' ? [] : [{ path, message: `must be text, not ${quotedValue(value)}` }];
   });
 };
 
 /** The keys of a plugin's group that need EC2. */
-export const ec2OnlyMistakes = (plugin: string, properties: JsonObject): readonly Mistake[] =>
+export const ec2OnlyMistakes = (plugin: string, properties: JsonObject): readonly DocumentMistake[] =>
   Object.entries(EC2_ONLY_KEYS).flatMap(([key, rule]) => {
     const [first = '', ...rest] = key.split('.');
     const top = { path: [first], value: properties[first] };
     return rest
       .reduce(
         (found, name) => found.flatMap((it) => below(it, name)),
-        first === 'Flavor' ? flavorsIn(top) : [top],
+        first === 'Flavor' ? flavorAndComboParts(top) : [top],
       )
       .filter(({ value }) => value !== undefined && (rule.applies?.(value) ?? true))
-      .map(({ path }) => ({ path, message: needsEc2(plugin, rule) }));
+      .map(({ path }) => ({ path, message: needsEc2Text(plugin, rule) }));
   });
 
 interface Found {
-  readonly path: Path;
+  readonly path: DocumentPath;
   readonly value: Json | undefined;
 }
 
@@ -62,7 +63,7 @@ const itemsOf = ({ path, value }: Found): readonly Found[] =>
     : [{ path, value }];
 
 /** A flavor, and the parts of a combo in either of its forms. */
-export const flavorsIn = (flavor: Found): readonly Found[] => {
+export const flavorAndComboParts = (flavor: Found): readonly Found[] => {
   const lists = below(flavor, 'Properties').flatMap((it) =>
     Array.isArray(it.value) ? it : below(it, 'Flavors'),
   );

@@ -1,7 +1,12 @@
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
 import { LOCAL_INSTANCE_PLUGINS } from '../core/spec/instance-plugin.js';
-import { nearest } from '../core/text/nearest.js';
-import { listed, type Mistake, quoted, schemaMistakes } from '../core/text/schema-issues.js';
+import { nearestSpelling } from '../core/text/nearest.js';
+import {
+  commaListText,
+  type DocumentMistake,
+  quotedValue,
+  schemaMistakes,
+} from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import { pluginSchema } from './group-schema.js';
 
@@ -9,10 +14,10 @@ import { pluginSchema } from './group-schema.js';
 export const pluginMistakes = (
   key: 'Instance' | 'Flavor',
   value: Json | undefined,
-): { readonly name?: string; readonly mistakes: readonly Mistake[] } => {
+): { readonly name?: string; readonly mistakes: readonly DocumentMistake[] } => {
   if (value === undefined) return { name: '', mistakes: [] };
   if (!isJsonObject(value)) {
-    return { mistakes: [{ path: [key], message: `must be an object, not ${quoted(value)}` }] };
+    return { mistakes: [{ path: [key], message: `must be an object, not ${quotedValue(value)}` }] };
   }
   const parsed = pluginSchema.safeParse(value);
   const wrong = (parsed.success ? [] : parsed.error.issues).filter(
@@ -29,15 +34,19 @@ export const pluginMistakes = (
 const PLUGIN_KEYS: Json = { properties: { Plugin: {}, Properties: {} } };
 
 /** The message is InfraKit's up to the colon. */
-export const notFound = (kind: 'Instance' | 'Flavor', name: string, known: readonly string[]): Mistake => {
-  const local = kind === 'Instance' ? nearest(`instance-${name}`, LOCAL_INSTANCE_PLUGINS) : undefined;
-  const meant = name === '' ? undefined : (nearest(name, known) ?? local);
-  const hint = meant === undefined ? '' : `did you mean ${quoted(meant)}? `;
-  const problem = name === '' ? 'no plugin is named' : `no ${kind.toLowerCase()} plugin ${quoted(name)}`;
-  const shown = quoted(name).slice(1, -1);
+export const pluginNotFoundMistake = (
+  kind: 'Instance' | 'Flavor',
+  name: string,
+  known: readonly string[],
+): DocumentMistake => {
+  const local = kind === 'Instance' ? nearestSpelling(`instance-${name}`, LOCAL_INSTANCE_PLUGINS) : undefined;
+  const meant = name === '' ? undefined : (nearestSpelling(name, known) ?? local);
+  const hint = meant === undefined ? '' : `did you mean ${quotedValue(meant)}? `;
+  const problem = name === '' ? 'no plugin is named' : `no ${kind.toLowerCase()} plugin ${quotedValue(name)}`;
+  const shown = quotedValue(name).slice(1, -1);
   return {
     path: [kind, 'Plugin'],
-    message: `Failed to find ${kind} plugin '${shown}':${problem}; ${hint}known: ${listed(known)}`,
+    message: `Failed to find ${kind} plugin '${shown}':${problem}; ${hint}known: ${commaListText(known)}`,
   };
 };
 
@@ -45,13 +54,13 @@ export const notFound = (kind: 'Instance' | 'Flavor', name: string, known: reado
  * Reports a name that is close to a built-in flavor's. It would otherwise pass as a plugin, which only a control plane
  * can check.
  */
-export const misspelledPlugin = (
+export const misspelledFlavorMistakes = (
   { Flavor }: JsonObject,
   { known, find }: Pick<FlavorRegistry, 'known' | 'find'>,
-): readonly Mistake[] => {
+): readonly DocumentMistake[] => {
   const { name = '' } = pluginMistakes('Flavor', Flavor);
-  return isFlavorPlugin(name, { known, find }) && nearest(name, known) !== undefined
-    ? [notFound('Flavor', name, known)]
+  return isFlavorPlugin(name, { known, find }) && nearestSpelling(name, known) !== undefined
+    ? [pluginNotFoundMistake('Flavor', name, known)]
     : [];
 };
 

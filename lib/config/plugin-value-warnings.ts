@@ -1,7 +1,7 @@
 import { isJsonObject, type Json } from '../core/base/json.js';
-import { type Path, pathText } from '../core/text/issue-path.js';
+import { type DocumentPath, pathText } from '../core/text/issue-path.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
-import { flavorsIn, namedInstancePlugin } from './plugin-instance.js';
+import { flavorAndComboParts, namedInstancePlugin } from './plugin-instance.js';
 import { isFlavorPlugin } from './plugin-mistakes.js';
 
 const MAX_LISTED = 3;
@@ -11,7 +11,7 @@ export const pluginValueWarnings = (written: Json, flavors: FlavorRegistry): rea
   if (!isJsonObject(written)) return [];
   const plugins = [
     ...(namedInstancePlugin(written) === undefined ? [] : [{ path: ['Instance'], value: written.Instance }]),
-    ...flavorsIn({ path: ['Flavor'], value: written.Flavor }).filter(
+    ...flavorAndComboParts({ path: ['Flavor'], value: written.Flavor }).filter(
       ({ value }) =>
         isJsonObject(value) && typeof value.Plugin === 'string' && isFlavorPlugin(value.Plugin, flavors),
     ),
@@ -33,11 +33,11 @@ export const pluginValueWarnings = (written: Json, flavors: FlavorRegistry): rea
 };
 
 interface Leaf {
-  readonly path: Path;
+  readonly path: DocumentPath;
   readonly value: Json | undefined;
 }
 
-const leavesOf = (value: Json | undefined, path: Path): readonly Leaf[] => {
+const leavesOf = (value: Json | undefined, path: DocumentPath): readonly Leaf[] => {
   if (Array.isArray(value)) return value.flatMap((item: Json, index) => leavesOf(item, [...path, index]));
   if (!isJsonObject(value)) return [{ path, value }];
   return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));

@@ -1,46 +1,46 @@
 import { groupId } from '../core/base/ids.js';
-import type { Issue } from '../core/base/issue.js';
+import type { InputIssue } from '../core/base/issue.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
 import { ORDER_TAG, VOLUME_TAG, WARM_TAG } from '../core/member/tags.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import { pathText } from '../core/text/issue-path.js';
-import { type Mistake, quoted } from '../core/text/schema-issues.js';
+import { type DocumentMistake, quotedValue } from '../core/text/schema-issues.js';
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
-import { MAX_TAGS, tagMistakes } from './ec2/ec2-instance.js';
+import { MAX_USER_TAGS, tagMistakes } from './ec2/ec2-instance.js';
 import { KEY_RULES } from './keys/index.js';
-import type { ValidFlavor } from './keys/key-rules.js';
-import { groupMeant } from './normalize-group.js';
+import type { ValidatedFlavorConfig } from './keys/key-rules.js';
+import { normalizeGroupProperties } from './normalize-group.js';
 import { namedInstancePlugin } from './plugin-instance.js';
-import { sizeRule } from './script-size.js';
+import { scriptSizeRule } from './script-size.js';
 
 /** The longest possible names, for measuring a boot script. */
-const LONGEST_NAMES = { stack: 's'.repeat(128), group: groupId('g'.repeat(128)) };
+const MAX_LENGTH_NAMES = { stack: 's'.repeat(128), group: groupId('g'.repeat(128)) };
 
 const PATH = ['Flavor', 'Properties'];
 
 /** Checks that the tags and the boot script that a flavor prepares are within an instance's limits. */
-export const preparedMistakes = (
-  { flavor, properties, allocation, sizeIssue }: ValidFlavor,
+export const preparedBootMistakes = (
+  { flavor, properties, allocation, sizeIssue }: ValidatedFlavorConfig,
   group: JsonObject,
   differsByPet = false,
-): readonly Mistake[] => {
+): readonly DocumentMistake[] => {
   const otherTags = tagKeysOf(group.Instance);
   // An instance plugin has a limit of its own, which the commit checks.
   const isOnEc2 = namedInstancePlugin(group) === undefined;
   const slots = allocation.kind === 'size' ? [undefined] : allocation.logicalIds;
   // Only a plugin's output differs between pets. Checking each pet is costly, because a script can have a megabyte.
   for (const slot of differsByPet ? slots : slots.slice(0, 1)) {
-    const prepared = flavor.prepare(properties, { ...LONGEST_NAMES, allocation }, slot);
+    const prepared = flavor.prepare(properties, { ...MAX_LENGTH_NAMES, allocation }, slot);
     const tags = tagMistakes(prepared.tags).map((mistake) => ({
       ...mistake,
       path: [...PATH, ...mistake.path],
     }));
     const tooLong = isOnEc2 ? sizeIssue(prepared.init) : undefined;
     const count = new Set([...otherTags, ...Object.keys(prepared.tags)]).size;
-    const tooMany = `must add fewer tags: ${count} with those of the instance, of at most ${MAX_TAGS}`;
+    const tooMany = `must add fewer tags: ${count} with those of the instance, of at most ${MAX_USER_TAGS}`;
     const mistakes = [
       ...tags,
-      ...(tags.length === 0 && otherTags.length <= MAX_TAGS && count > MAX_TAGS
+      ...(tags.length === 0 && otherTags.length <= MAX_USER_TAGS && count > MAX_USER_TAGS
         ? [{ path: [...PATH, 'Tags'], message: tooMany }]
         : []),
       ...(tooLong === undefined ? [] : [{ path: PATH, message: tooLong }]),
@@ -58,7 +58,7 @@ const tagKeysOf = (plugin: Json | undefined): readonly string[] => {
 };
 
 /** The plugins' output for a revision is stored with the document in one item, which holds 400 KB. */
-const MOST_PREPARED = 200_000;
+const MAX_PREPARED_BYTES = 200_000;
 
 /** The tags that Holdfast writes on only some resources. */
 const LATER_TAGS: readonly string[] = [WARM_TAG, VOLUME_TAG, ORDER_TAG];
@@ -67,11 +67,11 @@ const LATER_TAGS: readonly string[] = [WARM_TAG, VOLUME_TAG, ORDER_TAG];
  * Applies the rules for boot scripts and tags to the output of flavor plugins, which exists only after they have been
  * called.
  */
-export const preparedIssues = (
+export const flavorPluginOutputIssues = (
   { spec, pins: { prepared }, properties }: Revision,
   flavors: FlavorRegistry,
   stored = false,
-): readonly Issue[] => {
+): readonly InputIssue[] => {
   const flavor = flavors.find(spec.flavor.plugin);
   const parts = flavor?.plugins?.(spec.flavor.properties) ?? [];
   if (flavor === undefined || prepared === undefined || parts.length === 0) return [];
@@ -80,45 +80,45 @@ export const preparedIssues = (
     ...flavor,
     prepare: (own, context, slot) => flavor.prepare(own, { ...context, prepared }, slot),
   };
-  const meant = groupMeant(properties as JsonObject);
+  const meant = normalizeGroupProperties(properties as JsonObject);
   const valid = {
     flavor: pinned,
     properties: spec.flavor.properties,
     allocation,
     flavors,
-    sizeIssue: sizeRule(stored),
+    sizeIssue: scriptSizeRule(stored),
   };
   const bytes = JSON.stringify(prepared).length;
   return [
-    ...preparedMistakes(valid, meant, true),
+    ...preparedBootMistakes(valid, meant, true),
     ...ownTagMistakes(Object.values(prepared.by).flatMap(({ tags }) => Object.keys(tags))),
     ...(parts.some(({ path }) => path !== '') ? shellMistakes(Object.values(prepared.inits)) : []),
     ...KEY_RULES.flatMap((rules) => rules.flavorMistakes?.(meant, valid) ?? []),
-    ...(bytes > MOST_PREPARED
+    ...(bytes > MAX_PREPARED_BYTES
       ? [
           {
             path: PATH,
-            message: `has ${bytes} bytes of boot scripts for all places together, of at most ${MOST_PREPARED}: what they share must be the same for all, or be fetched at boot`,
+            message: `has ${bytes} bytes of boot scripts for all places together, of at most ${MAX_PREPARED_BYTES}: what they share must be the same for all, or be fetched at boot`,
           },
         ]
       : []),
   ].map(({ path, message }) => ({ path: pathText(['Properties', ...path]), message }));
 };
 
-const ownTagMistakes = (keys: readonly string[]): readonly Mistake[] =>
+const ownTagMistakes = (keys: readonly string[]): readonly DocumentMistake[] =>
   [...new Set(keys)]
     .filter((key) => LATER_TAGS.includes(key))
     .map((key) => ({
       path: [...PATH, 'Tags', key],
-      message: `tag ${quoted(key)} is written by Holdfast; remove it`,
+      message: `tag ${quotedValue(key)} is written by Holdfast; remove it`,
     }));
 
 /** All scripts of a combo run in one shell, which is bash if any part is built in. */
-const shellMistakes = (inits: readonly string[]): readonly Mistake[] => {
+const shellMistakes = (inits: readonly string[]): readonly DocumentMistake[] => {
   const other = inits
     .map((init) => /^#(?:!.*|cloud-config)/.exec(init)?.[0])
     .find((line) => line && !/\bbash\b/.test(line));
   if (other === undefined) return [];
-  const message = `has a boot script that begins with ${quoted(other)}, and in a combo all run in the same shell: begin it with "#!/bin/bash"`;
+  const message = `has a boot script that begins with ${quotedValue(other)}, and in a combo all run in the same shell: begin it with "#!/bin/bash"`;
   return [{ path: PATH, message }];
 };

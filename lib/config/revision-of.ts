@@ -1,7 +1,7 @@
 import { InvalidInputError } from '../core/base/errors.js';
 import type { LogicalId, SpecHash } from '../core/base/ids.js';
-import { inRange, isIpv4, isReserved } from '../core/base/ip-range.js';
-import type { Issue } from '../core/base/issue.js';
+import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../core/base/ip-range.js';
+import type { InputIssue } from '../core/base/issue.js';
 import { isJsonObject } from '../core/base/json.js';
 import {
   type Allocation,
@@ -11,10 +11,10 @@ import {
   type Subnet,
 } from '../core/spec/group-spec.js';
 import { instancePluginOf } from '../core/spec/instance-plugin.js';
-import { quoted } from '../core/text/schema-issues.js';
+import { quotedValue } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
-import { ec2Pools, ec2TargetGroups } from './ec2/ec2-instance.js';
-import { interfacesOf } from './ec2/interface-rules.js';
+import { ec2CapacityPools, ec2TargetGroups } from './ec2/ec2-instance.js';
+import { pinnedInterfacesOf } from './ec2/interface-rules.js';
 import { declaredVolumes } from './keys/volumes.js';
 import { parseGroup } from './parse-group.js';
 
@@ -22,7 +22,7 @@ import { parseGroup } from './parse-group.js';
  * Parses a stored spec again, and adds everything that plans and launches need.
  * @throws {InvalidInputError} when this version of the code no longer accepts the spec.
  */
-export const revisionOf = (
+export const revisionFromStoredSpec = (
   stored: StoredSpec,
   identity: { readonly number: number; readonly specHash: SpecHash },
   flavors: FlavorRegistry,
@@ -36,14 +36,15 @@ export const revisionOf = (
   const quorum = quorumOf(allocation) ?? (isEmptied ? quorumOf({ kind: 'size', size: 1 }) : undefined);
   const targetGroups = ec2TargetGroups(instance.properties);
   const volumes = declaredVolumes(instance.properties);
-  const interfaces = interfacesOf(instance.properties, allocation, stored.pins);
+  const interfaces = pinnedInterfacesOf(instance.properties, allocation, stored.pins);
   return {
     number: identity.number,
     specHash: identity.specHash,
     spec: parsed.spec,
     properties: stored.properties,
     pins: stored.pins,
-    pools: instancePluginOf(parsed.spec) === undefined ? ec2Pools(instance.properties, stored.pins) : [{}],
+    pools:
+      instancePluginOf(parsed.spec) === undefined ? ec2CapacityPools(instance.properties, stored.pins) : [{}],
     ...(quorum === undefined ? {} : { quorum }),
     ...(targetGroups.length === 0 ? {} : { targetGroups }),
     ...(volumes.length === 0 ? {} : { volumes }),
@@ -58,14 +59,14 @@ export const revisionOf = (
 export const subnetIssues = (
   logicalIds: readonly LogicalId[],
   { pools, spec }: Pick<Revision, 'pools' | 'spec'>,
-): readonly Issue[] => {
+): readonly InputIssue[] => {
   const address = logicalIds.find(isIpv4);
   const { properties } = spec.instance;
   const input = isJsonObject(properties) ? properties.RunInstancesInput : undefined;
   const isPlaced = pools.some(({ subnet }) => subnet !== undefined);
   if (address === undefined || isPlaced || (isJsonObject(input) && input.LaunchTemplate !== undefined))
     return [];
-  const message = `must name the subnet that holds the address ${quoted(address)}, as "Subnets": ["subnet-…"]`;
+  const message = `must name the subnet that holds the address ${quotedValue(address)}, as "Subnets": ["subnet-…"]`;
   return [{ path: 'Instance.Properties.Subnets', message }];
 };
 
@@ -76,21 +77,27 @@ export const subnetIssues = (
 export const addressIssues = (
   logicalIds: readonly LogicalId[],
   subnets: readonly Subnet[],
-): readonly Issue[] => {
+): readonly InputIssue[] => {
   if (subnets.length === 0) return [];
-  return logicalIds.flatMap((id, index): readonly Issue[] => {
+  return logicalIds.flatMap((id, index): readonly InputIssue[] => {
     if (!isIpv4(id)) return [];
     const path = `Allocation.LogicalIDs[${index}]`;
-    const holder = subnets.find(({ cidr }) => inRange(id, cidr));
+    const holder = subnets.find(({ cidr }) => isIpInCidr(id, cidr));
     if (holder === undefined) {
       const ranges = subnets.map((subnet) => `${subnet.id} ${subnet.cidr}`).join(', ');
       return [
-        { path, message: `must be an address in one of the group's subnets (${ranges}), not ${quoted(id)}` },
+        {
+          path,
+          message: `must be an address in one of the group's subnets (${ranges}), not ${quotedValue(id)}`,
+        },
       ];
     }
-    if (!isReserved(id, holder.cidr)) return [];
+    if (!isAwsReservedIp(id, holder.cidr)) return [];
     return [
-      { path, message: `AWS reserves ${quoted(id)} in ${holder.id} (${holder.cidr}); take another address` },
+      {
+        path,
+        message: `AWS reserves ${quotedValue(id)} in ${holder.id} (${holder.cidr}); take another address`,
+      },
     ];
   });
 };

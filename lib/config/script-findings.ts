@@ -1,6 +1,11 @@
-import { bootText, firstLine, namesOtherInterpreter, type UserScript } from '../core/spec/boot-text.js';
+import {
+  firstNonBlankLine,
+  namesOtherInterpreter,
+  runnableScriptText,
+  type UserScript,
+} from '../core/spec/boot-text.js';
 import type { GroupSpec } from '../core/spec/group-spec.js';
-import { type Mistake, quoted } from '../core/text/schema-issues.js';
+import { type DocumentMistake, quotedValue } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 
 /** The scripts and commands in a valid group's flavor, with paths in the group's Properties. */
@@ -27,14 +32,14 @@ const AGENT_DOCUMENTS = [
 ];
 
 const agentDocumentProblem = (text: string): string | undefined => {
-  const start = bootText(text).trimStart();
+  const start = runnableScriptText(text).trimStart();
   return AGENT_DOCUMENTS.some((header) => header.test(start))
-    ? `begins with ${quoted(firstLine(start))}, but cloud-init does not get it, and bash cannot run it: needs a script that begins with "#!", such as "#!/bin/bash"`
+    ? `begins with ${quotedValue(firstNonBlankLine(start))}, but cloud-init does not get it, and bash cannot run it: needs a script that begins with "#!", such as "#!/bin/bash"`
     : undefined;
 };
 
 /** Refuses a cloud-init document where a flavor runs a file. Stored groups are not checked, because they must still load. */
-export const scriptMistakes = (scripts: readonly UserScript[]): readonly Mistake[] =>
+export const scriptMistakes = (scripts: readonly UserScript[]): readonly DocumentMistake[] =>
   scripts.flatMap(({ path, kind, text }) => {
     const message = kind === 'file' ? agentDocumentProblem(text) : undefined;
     return message === undefined ? [] : [{ path, message }];
@@ -43,7 +48,7 @@ export const scriptMistakes = (scripts: readonly UserScript[]): readonly Mistake
 /** Warnings about how a script was saved, and about a first line that has no effect. */
 export const scriptWarnings = ({ kind, text }: Pick<UserScript, 'kind' | 'text'>): readonly string[] => {
   if (text.trim() === '') return [];
-  const unix = bootText(text);
+  const unix = runnableScriptText(text);
   const effect =
     kind === 'bash' ? 'it would fail: Holdfast removes that' : 'it would not start: the launch removes that';
   const saved = text.startsWith('\ufeff') ? 'a byte order mark' : "Windows' line ends";
@@ -71,5 +76,5 @@ const blankWarning = (text: string, effect: string): string | undefined => {
 
 const interpreterWarning = (text: string): string | undefined =>
   namesOtherInterpreter(text)
-    ? `begins with ${quoted(firstLine(text))}, but bash runs it: write it to a file at boot, and call that`
+    ? `begins with ${quotedValue(firstNonBlankLine(text))}, but bash runs it: write it to a file at boot, and call that`
     : undefined;

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { reservedUserDataBytes } from '../core/spec/user-data.js';
-import { userDataIssue } from './ec2/ec2-instance.js';
+import { userDataSizeIssue } from './ec2/ec2-instance.js';
 
-const KEPT = 2_000;
+const MAX_CACHED_SIZES = 2_000;
 /**
  * A cache by script hash. Compression takes most of the time for parsing a cluster's spec, and revisions share scripts.
  */
@@ -12,11 +12,11 @@ const sizes = new Map<string, number>();
 const scriptSizeIssue = (script: string): string | undefined => {
   const key = hash('sha256', script);
   const size = sizes.get(key) ?? reservedUserDataBytes(script);
-  if (sizes.size >= KEPT) sizes.clear();
+  if (sizes.size >= MAX_CACHED_SIZES) sizes.clear();
   sizes.set(key, size);
-  return userDataIssue(size);
+  return userDataSizeIssue(size);
 };
 
 /** A stored spec is not measured: a flavor's part of the script may have grown since the commit, and the group must still load. */
-export const sizeRule = (stored: boolean): typeof scriptSizeIssue =>
+export const scriptSizeRule = (stored: boolean): typeof scriptSizeIssue =>
   stored ? () => undefined : scriptSizeIssue;

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
 import { type FlavorSchema, groupJsonSchema, rawJsonSchema } from './document-schema.js';
-import { STARTS, type StartingGroup, type StartingKind } from './init-templates.js';
-import { branchesOf, membersOf } from './reference/leaf-keys.js';
+import { INIT_TEMPLATES, type InitTemplateGroup, type InitTemplateName } from './init-templates.js';
+import { schemaBranchesOf, schemaPropertiesOf } from './reference/leaf-keys.js';
 
 const WIDTH = 100;
 
@@ -10,12 +10,12 @@ const WIDTH = 100;
  * A starter document in YAML, with the schema's description above each key. It converges on the local cloud unchanged.
  * `schema` is the schema's location, relative to the document.
  */
-export const startingDocument = (
-  kind: StartingKind,
+export const renderStarterDocument = (
+  kind: InitTemplateName,
   flavors: readonly FlavorSchema[],
   schema: string,
 ): string => {
-  const { about, groups } = STARTS[kind];
+  const { about, groups } = INIT_TEMPLATES[kind];
   const told = new Set<string>();
   const written = groups.flatMap((group) => [
     ...comment(group.about, 2),
@@ -32,12 +32,12 @@ export const startingDocument = (
 
 /** Writes one group, and explains each key at its first occurrence in the document. */
 class GroupWriter {
-  readonly #group: StartingGroup;
+  readonly #group: InitTemplateGroup;
   readonly #told: Set<string>;
   readonly #schema: JsonObject;
   readonly #flavor: JsonObject;
 
-  constructor(group: StartingGroup, flavors: readonly FlavorSchema[], told: Set<string>) {
+  constructor(group: InitTemplateGroup, flavors: readonly FlavorSchema[], told: Set<string>) {
     this.#group = group;
     this.#told = told;
     this.#schema = groupJsonSchema(flavors);
@@ -89,11 +89,13 @@ class GroupWriter {
 const FLAT = new Set(['Tags', 'EngineLabels']);
 
 const memberOf = (schema: JsonObject, key: string): JsonObject => {
-  const own = new Map(membersOf(schema)).get(key);
+  const own = new Map(schemaPropertiesOf(schema)).get(key);
   if (own !== undefined) return own;
   // A name that the user chooses, such as a volume's.
   if (isJsonObject(schema.additionalProperties)) return schema.additionalProperties;
-  const branch = branchesOf(schema).find((each) => isJsonObject(each) && new Map(membersOf(each)).has(key));
+  const branch = schemaBranchesOf(schema).find(
+    (each) => isJsonObject(each) && new Map(schemaPropertiesOf(each)).has(key),
+  );
   return isJsonObject(branch) ? memberOf(branch, key) : {};
 };
 

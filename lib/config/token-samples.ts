@@ -1,7 +1,7 @@
 import type { Json } from '../core/base/json.js';
 
 /** A value that only the deployment knows. */
-export interface Unresolved {
+export interface UnresolvedToken {
   /** Distinguishes its samples from those of other values. */
   readonly number: number;
   /** The literal parts before, between and after the tokens of a text. Empty for other types. */
@@ -9,15 +9,15 @@ export interface Unresolved {
 }
 
 /** One set of assumptions about a group's unresolved values. */
-export interface Samples {
+export interface TokenSamples {
   /** Candidates for a value. The first that its schema accepts is used. */
-  readonly of: (value: Unresolved) => readonly Json[];
+  readonly of: (value: UnresolvedToken) => readonly Json[];
   /** The length of an unresolved list. */
   readonly listLength: number;
 }
 
 /** A list may have at most five target groups, and a quorum needs an odd number of logical IDs. */
-export const LONGEST_LIST = 5;
+export const MAX_SAMPLE_LIST_LENGTH = 5;
 
 const textOf = (number: number): string => `text-${number}`;
 const addressOf = (number: number): string => `10.0.${Math.floor(number / 200)}.${(number % 200) + 10}`;
@@ -35,7 +35,7 @@ const AMOUNTS = ['1h', '50%', 3, 1, true];
  * The samples that find errors. An unresolved logical ID may be an address or a name, and a group cannot mix the two.
  * Add none here: a further sample reaches further rules, and could fail the synth of an unchanged app.
  */
-export const BASIC_SAMPLES: readonly Samples[] = [
+export const BASIC_TOKEN_SAMPLES: readonly TokenSamples[] = [
   { of: ({ number }) => [addressOf(number), textOf(number), ...idsOf(number), ...AMOUNTS], listLength: 3 },
   { of: ({ number }) => [textOf(number), addressOf(number), ...idsOf(number), ...AMOUNTS], listLength: 3 },
 ];
@@ -57,7 +57,7 @@ const rareTextsOf = (number: number): readonly string[] => [
 ];
 
 /** Fills in the tokens of a text. A token at the start of a text may complete a script's first line. */
-const withLiterals = ({ number, literals }: Unresolved, isScript: boolean): readonly string[] => {
+const withLiterals = ({ number, literals }: UnresolvedToken, isScript: boolean): readonly string[] => {
   const [first = '', ...rest] = literals;
   if (isScript && SHEBANG.startsWith(first)) return [`${SHEBANG}${rest.join(`token-${number}`)}`];
   return literals.join('') === '' ? [] : [literals.join(`token-${number}`)];
@@ -68,11 +68,11 @@ const withLiterals = ({ number, literals }: Unresolved, isScript: boolean): read
  * on a sample.
  * @param sizes the group's literal sizes, since an unresolved size may have to lie between two of them.
  */
-export const variedSamples = (sizes: readonly number[]): readonly Samples[] =>
+export const variedTokenSamples = (sizes: readonly number[]): readonly TokenSamples[] =>
   [[], LARGE, SMALL, ...sizes.map((size) => [size])].flatMap((amounts) =>
     (['address', 'name', 'script'] as const).flatMap((kind) =>
-      [3, 1, LONGEST_LIST].map(
-        (listLength): Samples => ({
+      [3, 1, MAX_SAMPLE_LIST_LENGTH].map(
+        (listLength): TokenSamples => ({
           listLength,
           of: (value) => [
             ...withLiterals(value, kind === 'script'),

@@ -1,5 +1,5 @@
-import type { Target } from '../cli/target/target.js';
-import type { Action, FaultAction } from './protocol.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
+import type { ConsoleAction, FaultAction } from './protocol.js';
 
 const FAULT_KINDS: Readonly<Record<FaultAction['kind'], true>> = {
   kill: true,
@@ -16,11 +16,11 @@ const FAULT_KINDS: Readonly<Record<FaultAction['kind'], true>> = {
   clock: true,
 };
 
-export const isFaultAction = (action: Action): action is FaultAction =>
+export const isFaultAction = (action: ConsoleAction): action is FaultAction =>
   Object.hasOwn(FAULT_KINDS, action.kind);
 
 /** Injects or removes a fault in the local cloud. @returns a message for the user. */
-export const actOnCloud = async (target: Target, action: FaultAction): Promise<string> => {
+export const runFaultAction = async (target: ControlPlaneClient, action: FaultAction): Promise<string> => {
   switch (action.kind) {
     case 'kill':
       await target.cloud('Cloud.Kill', { ID: action.instance });

@@ -1,16 +1,16 @@
-import type { Params } from '../app/api-types.js';
-import { Failure } from '../cli/failure.js';
-import type { Target } from '../cli/target/target.js';
-import type { Action, Result } from './protocol.js';
+import type { ApiParams } from '../app/api-types.js';
+import { CommandFailure } from '../cli/failure.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
+import type { ActionResult, ConsoleAction } from './protocol.js';
 
-type Request = Pick<Params<'Volume.Restore'>, 'RequestId' | 'BasedOn'>;
+type Request = Pick<ApiParams<'Volume.Restore'>, 'RequestId' | 'BasedOn'>;
 
 /** Plans a restore in the words of the CLI's question, or begins it. */
 export const restorePet = async (
-  target: Target,
-  { group: ID, from: From, only, pretend }: Extract<Action, { kind: 'restore' }>,
+  target: ControlPlaneClient,
+  { group: ID, from: From, only, pretend }: Extract<ConsoleAction, { kind: 'restore' }>,
   request: Request,
-): Promise<Result> => {
+): Promise<ActionResult> => {
   const answer = await target.call('Volume.Restore', {
     ID,
     From,
@@ -29,9 +29,14 @@ export const restorePet = async (
 };
 
 /** How many pets have begun the set that a user has ordered. @throws {Failure} if EC2 has refused one. */
-export const setProgress = async (target: Target, ID: string, set: string): Promise<Result> => {
+export const readSnapshotSetProgress = async (
+  target: ControlPlaneClient,
+  ID: string,
+  set: string,
+): Promise<ActionResult> => {
   const { Sets, Refused = [] } = await target.call('Volume.Snapshots', { ID, Set: set });
   const failures = Refused.map(({ LogicalID, Reason }) => `${LogicalID}: ${Reason}`);
-  if (failures.length > 0) throw new Failure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
+  if (failures.length > 0)
+    throw new CommandFailure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
   return { kind: 'set', set, pets: new Set(Sets.map(({ LogicalID }) => LogicalID)).size };
 };

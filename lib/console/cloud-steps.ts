@@ -1,10 +1,10 @@
-import type { StateView } from '../app/api-types.js';
-import type { Problem } from './protocol.js';
+import type { GroupStateView } from '../app/api-types.js';
+import type { ProblemCard } from './protocol.js';
 
 const EC2_COMMAND = /^aws ec2 (start|stop|terminate)-instances --instance-ids (.+)$/;
 
 /** The AWS CLI cannot reach the local cloud, so a step loses such a command there. It gets a button instead. `state` has the commands. */
-export const withCloudSteps = (problem: Problem, state: StateView): Problem => ({
+export const withLocalCloudButtons = (problem: ProblemCard, state: GroupStateView): ProblemCard => ({
   ...problem,
   next: problem.next.map((step) => {
     const original = state.Problems.flatMap(({ Steps = [] }) => Steps).find(({ Does }) => Does === step.does);

@@ -1,12 +1,12 @@
-import type { GroupView, Result } from '../app/api-types.js';
-import type { Target } from '../cli/target/target.js';
+import type { ApiResult, GroupView } from '../app/api-types.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
 
 /** The result of a health check that the console has run, and its time. */
-export interface Check extends Result<'Flavor.Healthy'> {
+export interface ClusterHealthCheck extends ApiResult<'Flavor.Healthy'> {
   readonly at: number;
 }
 
-export interface CheckOptions {
+export interface ClusterCheckOptions {
   /** The real time, which paces the health checks of a cluster. */
   readonly now: () => number;
   /** The local cloud's clock is stopped, so no health check would finish. */
@@ -23,11 +23,11 @@ const DOUBT_MS = 10_000;
 const storedQuorum = ({ State }: GroupView) => (State.NoQuorum || State.NoLeader ? 'lost' : 'kept');
 
 /** A check that no member answered contradicts nothing. */
-const contradicts = (check: Check | undefined, view: GroupView): boolean =>
+const contradicts = (check: ClusterHealthCheck | undefined, view: GroupView): boolean =>
   ![storedQuorum(view), 'unknown'].includes(check?.Cluster?.Quorum ?? 'unknown');
 
 /** The findings of a check that the control plane does not have yet; empty if there are none. */
-const newsOf = (check: Check, view: GroupView): string =>
+const unreportedFindingsOf = (check: ClusterHealthCheck, view: GroupView): string =>
   [
     ...(contradicts(check, view) ? [check.Cluster?.Quorum] : []),
     ...check.Instances.filter(
@@ -41,8 +41,12 @@ const newsOf = (check: Check, view: GroupView): string =>
  * Checks a group's cluster in the background, because nodes are slow, and wakes the group if a check has news.
  * @returns a function that takes the latest view, and returns the last check unless the view has overtaken it.
  */
-export const clusterChecks = (target: Target, id: string, options: CheckOptions) => {
-  let check: Check | undefined;
+export const createClusterChecker = (
+  target: ControlPlaneClient,
+  id: string,
+  options: ClusterCheckOptions,
+) => {
+  let check: ClusterHealthCheck | undefined;
   let latest: GroupView | undefined;
   /** The revision whose members form no cluster. */
   let without: number | undefined;
@@ -59,12 +63,12 @@ export const clusterChecks = (target: Target, id: string, options: CheckOptions)
     if (isOvertaken || hasFailed) return;
     check = answer.Cluster && answer;
     options.onAnswer();
-    const news = newsOf(answer, view);
+    const news = unreportedFindingsOf(answer, view);
     if (news !== '' && news !== reported) await target.call('Group.DescribeGroup', { ID: id, Fresh: true });
     reported = news;
   };
 
-  return (view: GroupView, now: number): Check | undefined => {
+  return (view: GroupView, now: number): ClusterHealthCheck | undefined => {
     if (latest !== undefined && storedQuorum(latest) !== storedQuorum(view)) {
       if (contradicts(check, view)) check = undefined;
       askedAt = undefined;

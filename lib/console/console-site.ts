@@ -1,21 +1,27 @@
 import { randomBytes, randomUUID, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
-import type { Target } from '../cli/target/target.js';
-import { act } from './act.js';
-import { cookieOf, HEADERS, isForeign } from './headers.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
+import { runConsoleAction } from './act.js';
+import { cookieOf, isCrossSiteRequest, SECURITY_HEADERS } from './headers.js';
 import { pageFile } from './page-files.js';
 import { parseAction } from './parse-action.js';
-import { ACT_PATH, type Answer, type Hello, STREAM_PATH, TOKEN_HEADER } from './protocol.js';
-import { streamTo } from './stream.js';
-import { type WatchOptions, watchFleet } from './watch-fleet.js';
+import {
+  type ActionResponse,
+  CONSOLE_ACTION_PATH,
+  CONSOLE_STREAM_PATH,
+  type HelloMessage,
+  TOKEN_HEADER,
+} from './protocol.js';
+import { openSseStream } from './stream.js';
+import { type FleetWatchOptions, watchFleet } from './watch-fleet.js';
 
 export interface ConsoleOptions {
-  readonly target: Target;
+  readonly target: ControlPlaneClient;
   readonly where: 'local' | 'aws';
   /** Name of the stack. */
   readonly stack: string;
-  readonly selection?: WatchOptions['selection'];
+  readonly selection?: FleetWatchOptions['selection'];
   readonly version: string;
   /** The folder of the built page. */
   readonly page: () => Promise<string>;
@@ -26,7 +32,7 @@ export interface ConsoleOptions {
    * Without a key, every user of the machine can read and act.
    */
   readonly key?: string;
-  readonly everyMs?: WatchOptions['everyMs'];
+  readonly everyMs?: FleetWatchOptions['everyMs'];
 }
 
 /** Answers the console's HTTP requests. The server has already checked their Host and Origin. */
@@ -42,7 +48,7 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
   const { target, where, key } = options;
   const token = randomBytes(24).toString('base64url');
   const watch = watchFleet({ target, where, selection: options.selection, everyMs: options.everyMs });
-  const hello: Hello = {
+  const hello: HelloMessage = {
     kind: 'hello',
     token,
     version: options.version,
@@ -54,12 +60,12 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
   };
 
   const refuse = (response: ServerResponse, status: number, message: string) => {
-    response.writeHead(status, { ...HEADERS, 'content-type': 'text/plain; charset=utf-8' });
+    response.writeHead(status, { ...SECURITY_HEADERS, 'content-type': 'text/plain; charset=utf-8' });
     response.end(`${message}\n`);
   };
 
   const stream = (response: ServerResponse, groups: readonly string[]) => {
-    const page = streamTo(response);
+    const page = openSseStream(response);
     page.send([hello]);
     page.onClose(watch.listen(groups, page));
   };
@@ -72,11 +78,14 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
       return refuse(response, 415, 'the content type must be application/json');
     }
     const parsed = parseAction(parseJson(await textOf(request)));
-    const answered: Answer =
+    const answered: ActionResponse =
       'action' in parsed
-        ? await act({ target, where, requestId: randomUUID, readOnly: options.readOnly }, parsed.action)
+        ? await runConsoleAction(
+            { target, where, requestId: randomUUID, readOnly: options.readOnly },
+            parsed.action,
+          )
         : { ok: false, error: { code: 'InvalidInput', message: 'no such action', issues: parsed.issues } };
-    response.writeHead(200, { ...HEADERS, 'content-type': 'application/json' });
+    response.writeHead(200, { ...SECURITY_HEADERS, 'content-type': 'application/json' });
     response.end(JSON.stringify(answered));
     watch.hurry();
   };
@@ -84,14 +93,14 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
   const file = async (response: ServerResponse, path: string): Promise<void> => {
     const found = await pageFile(await options.page(), path);
     if (found === undefined) return refuse(response, 404, `no "${path}" here; the console is at /`);
-    response.writeHead(200, { ...HEADERS, 'content-type': found.type });
+    response.writeHead(200, { ...SECURITY_HEADERS, 'content-type': found.type });
     response.end(found.content);
   };
 
   /** Moves the key from the URL into a cookie that scripts cannot read and other sites do not send. */
   const admit = (response: ServerResponse, port: number | undefined) => {
     response.writeHead(303, {
-      ...HEADERS,
+      ...SECURITY_HEADERS,
       location: '/',
       'set-cookie': `${COOKIE}-${port}=${key}; HttpOnly; SameSite=Strict; Path=/`,
     });
@@ -106,20 +115,22 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
         return refuse(response, 401, 'open the address that holdfast printed at its start, with its key');
       }
     }
-    if (url.pathname === ACT_PATH) {
+    if (url.pathname === CONSOLE_ACTION_PATH) {
       if (request.method !== 'POST') return refuse(response, 405, 'POST an action');
-      return isForeign(request) ? refuse(response, 403, 'not from another site') : answer(request, response);
+      return isCrossSiteRequest(request)
+        ? refuse(response, 403, 'not from another site')
+        : answer(request, response);
     }
     if (request.method !== 'GET') return refuse(response, 405, 'GET the page');
-    if (url.pathname !== STREAM_PATH) return file(response, url.pathname);
-    if (isForeign(request)) return refuse(response, 403, 'not from another site');
+    if (url.pathname !== CONSOLE_STREAM_PATH) return file(response, url.pathname);
+    if (isCrossSiteRequest(request)) return refuse(response, 403, 'not from another site');
     stream(response, url.searchParams.getAll('group'));
   };
 
   return {
     handle: (request, response) => {
       const url = new URL(request.url ?? '/', 'http://console');
-      if (request.method !== 'GET' && url.pathname !== ACT_PATH) return false;
+      if (request.method !== 'GET' && url.pathname !== CONSOLE_ACTION_PATH) return false;
       route(request, response, url).catch((error: unknown) => {
         if (!response.headersSent)
           refuse(response, 500, error instanceof Error ? error.message : String(error));

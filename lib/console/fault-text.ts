@@ -17,7 +17,7 @@ export const faultText = (rule: Json): string => {
 };
 
 /** The panel's switch for this fault, if it has one. */
-export const switchOf = (rule: Json): { readonly by?: FaultSwitch } => {
+export const faultSwitchOf = (rule: Json): { readonly by?: FaultSwitch } => {
   if (!isJsonObject(rule)) return {};
   const { kind, zone, how, market } = rule;
   if (kind === 'no-capacity' && typeof zone === 'string' && market === undefined)

@@ -4,12 +4,12 @@ import type {
   FaultsView,
   GroupDetail,
   GroupSummary,
-  Message,
+  StreamMessage,
   TimelineEvent,
 } from './protocol.js';
 
 /** The data of a group whose page is open. */
-export interface LookedAt {
+export interface OpenGroupState {
   readonly detail?: GroupDetail;
   /** The reason why `detail` is absent. */
   readonly absent?: string;
@@ -23,37 +23,37 @@ export interface FleetState {
   /** Absent until the first answer. */
   readonly groups?: ReadonlyMap<string, GroupSummary>;
   readonly attention?: readonly AttentionItem[];
-  readonly lookedAt: ReadonlyMap<string, LookedAt>;
+  readonly lookedAt: ReadonlyMap<string, OpenGroupState>;
   readonly faults?: FaultsView;
   readonly trouble?: string;
 }
 
 /** Tracks what one listener has received, so that it is sent only changes. */
 export interface ChangeTracker {
-  readonly messages: (state: FleetState) => readonly Message[];
+  readonly messages: (state: FleetState) => readonly StreamMessage[];
 }
 
 /** Creates the tracker for one listener, which follows the fleet and the open groups. */
-export const teller = (...open: readonly string[]): ChangeTracker => {
+export const createChangeTracker = (...open: readonly string[]): ChangeTracker => {
   const texts = new Map<string, string>();
   let groups: ReadonlyMap<string, string> | undefined;
   const events = new Map<string, ReadonlySet<string>>();
 
   /** Returns the message unless it equals the last one of this name. */
-  const once = (name: string, message: Message): readonly Message[] => {
+  const once = (name: string, message: StreamMessage): readonly StreamMessage[] => {
     const text = JSON.stringify(message);
     if (texts.get(name) === text) return [];
     texts.set(name, text);
     return [message];
   };
 
-  const clock = ({ clock: { now, speed } }: FleetState): readonly Message[] => {
+  const clock = ({ clock: { now, speed } }: FleetState): readonly StreamMessage[] => {
     if (texts.get('speed') === String(speed)) return [];
     texts.set('speed', String(speed));
     return [{ kind: 'clock', clock: { now, speed } }];
   };
 
-  const list = (state: FleetState): readonly Message[] => {
+  const list = (state: FleetState): readonly StreamMessage[] => {
     if (state.groups === undefined) return [];
     const before = groups;
     const now = new Map([...state.groups].map(([id, summary]) => [id, JSON.stringify(summary)]));
@@ -64,7 +64,7 @@ export const teller = (...open: readonly string[]): ChangeTracker => {
     return [{ kind: 'groups', changed, gone, all: before === undefined }];
   };
 
-  const detail = (state: FleetState, group: string): readonly Message[] => {
+  const detail = (state: FleetState, group: string): readonly StreamMessage[] => {
     const seen = state.lookedAt.get(group);
     if (seen === undefined) return [];
     if (seen.absent !== undefined)
@@ -76,7 +76,7 @@ export const teller = (...open: readonly string[]): ChangeTracker => {
     ];
   };
 
-  const timeline = (id: string, all: readonly TimelineEvent[]): readonly Message[] => {
+  const timeline = (id: string, all: readonly TimelineEvent[]): readonly StreamMessage[] => {
     const before = events.get(id);
     events.set(id, new Set(all.map(({ key }) => key)));
     if (before === undefined) return [{ kind: 'events', group: id, events: all, reset: true }];
@@ -100,7 +100,7 @@ export const teller = (...open: readonly string[]): ChangeTracker => {
     ],
   };
 
-  function trouble(state: FleetState): readonly Message[] {
+  function trouble(state: FleetState): readonly StreamMessage[] {
     if (state.trouble === undefined && !texts.has('trouble')) return [];
     return once('trouble', {
       kind: 'trouble',

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
 /** The page loads nothing from other origins, cannot be framed, and is not cached. */
-export const HEADERS: Readonly<Record<string, string>> = {
+export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -14,7 +14,7 @@ export const HEADERS: Readonly<Record<string, string>> = {
 };
 
 /** Whether the browser reports that another site made the request. */
-export const isForeign = ({ headers }: IncomingMessage): boolean => {
+export const isCrossSiteRequest = ({ headers }: IncomingMessage): boolean => {
   const site = headers['sec-fetch-site'];
   return site !== undefined && site !== 'same-origin' && site !== 'none';
 };

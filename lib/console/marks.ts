@@ -1,8 +1,8 @@
-import type { Asker, Mark, RevisionView, TimelineEvent } from './protocol.js';
+import type { AuthorInfo, HistoryMark, RevisionView, TimelineEvent } from './protocol.js';
 
 /** The number of marks that a group has in the list of all groups. */
-export const FEW_MARKS = 12;
-const MOST_FAILURES = 30;
+export const MAX_LIST_MARKS = 12;
+const MAX_FAILURE_MARKS = 30;
 
 const FAILURES: ReadonlySet<string> = new Set([
   'instance.unhealthy',
@@ -14,16 +14,23 @@ const FAILURES: ReadonlySet<string> = new Set([
 ]);
 
 /** A group's commits, rollouts and failures for the history chart, oldest first. */
-export const marksOf = (
+export const historyMarksOf = (
   revisions: readonly RevisionView[],
   events: readonly TimelineEvent[],
-): readonly Mark[] =>
+): readonly HistoryMark[] =>
   [
     ...revisions.flatMap(commitAndRollout),
-    ...failuresAmong(events).slice(-MOST_FAILURES).map(failureMark),
+    ...failuresAmong(events).slice(-MAX_FAILURE_MARKS).map(failureMark),
   ].sort((a, b) => a.time - b.time);
 
-const commitAndRollout = ({ revision, at, origin, by, rollout, failure }: RevisionView): readonly Mark[] => [
+const commitAndRollout = ({
+  revision,
+  at,
+  origin,
+  by,
+  rollout,
+  failure,
+}: RevisionView): readonly HistoryMark[] => [
   { kind: 'commit', time: at, text: `revision ${revision}, ${committedBy(by, origin)}` },
   ...(rollout === undefined
     ? []
@@ -39,7 +46,7 @@ const commitAndRollout = ({ revision, at, origin, by, rollout, failure }: Revisi
 ];
 
 /** The name comes last: the caller chose it, so it could claim to be verified. */
-const committedBy = (by: Asker | undefined, origin: string): string => {
+const committedBy = (by: AuthorInfo | undefined, origin: string): string => {
   if (by === undefined || by.kind === 'upload') return `committed by ${origin}`;
   return `committed by ${by.kind === 'proved' ? 'the verified caller' : 'an unverified caller named'} ${by.name}`;
 };
@@ -53,7 +60,7 @@ const failuresAmong = (events: readonly TimelineEvent[]): readonly TimelineEvent
   });
 };
 
-const failureMark = ({ time, event, instance, reason }: TimelineEvent): Mark => ({
+const failureMark = ({ time, event, instance, reason }: TimelineEvent): HistoryMark => ({
   kind: 'failure',
   time,
   text: [event, instance, reason].filter(Boolean).join(' '),

@@ -1,15 +1,15 @@
 import type { GroupView } from '../app/api-types.js';
 import type { ProblemName } from '../core/problem/problem.js';
-import { firstOf } from '../core/text/first-of.js';
-import type { Bucket, Cell, Problem } from './protocol.js';
+import { truncatedListText } from '../core/text/first-of.js';
+import type { CellBucket, InstanceCell, ProblemCard } from './protocol.js';
 
 const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
 
 /** These members have not caused the outage. */
-const UNAFFECTED: readonly Bucket[] = ['healthy', 'outdated', 'surplus', 'no-quorum', 'warm', 'later'];
+const UNAFFECTED: readonly CellBucket[] = ['healthy', 'outdated', 'surplus', 'no-quorum', 'warm', 'later'];
 
 /** The card of a cluster without a quorum, until the control plane reports the outage with its own steps. */
-export const outageCard = (view: GroupView, cells: readonly Cell[]): readonly Problem[] => {
+export const outageCard = (view: GroupView, cells: readonly InstanceCell[]): readonly ProblemCard[] => {
   const { NoQuorum, Problems } = view.State;
   if (!NoQuorum || Problems.some(({ Name }) => OUTAGES.some((it) => it === Name))) return [];
   const failed = cells
@@ -23,7 +23,10 @@ export const outageCard = (view: GroupView, cells: readonly Cell[]): readonly Pr
     {
       level: 'blocked',
       name: 'cluster down',
-      cause: failed.length === 0 ? 'its members have no quorum' : `no quorum without ${firstOf(failed, 5)}`,
+      cause:
+        failed.length === 0
+          ? 'its members have no quorum'
+          : `no quorum without ${truncatedListText(failed, 5)}`,
       next: [
         {
           wait: {},

@@ -1,17 +1,17 @@
 import * as z from 'zod';
-import { ASIDE_AS } from '../core/member/set-aside.js';
-import { type Action, FASTEST } from './protocol.js';
+import { SET_ASIDE_KINDS } from '../core/member/set-aside.js';
+import { type ConsoleAction, MAX_CLOCK_SPEED } from './protocol.js';
 
 const group = z.string().min(1);
 const instance = z.string().min(1);
 const instances = z.array(instance).min(1);
 const text = z.string().max(1_000_000);
 const stack = z.string().optional();
-const as = z.enum(ASIDE_AS);
+const as = z.enum(SET_ASIDE_KINDS);
 const flag = z.boolean().optional();
 const consent = { confirm: flag, basedOn: z.record(group, z.int().min(0)).optional() };
 
-const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
+const SCHEMA: z.ZodType<ConsoleAction> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('plan'), text, stack, edited: flag }),
   z.strictObject({ kind: z.literal('commit'), text, stack, ...consent, edited: flag }),
   z.strictObject({ kind: z.literal('spec'), group, revision: z.int().min(1).optional() }),
@@ -65,13 +65,13 @@ const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('throttle'), seconds: z.number().positive().max(3_600) }),
   z.strictObject({ kind: z.literal('remove-fault'), id: z.int() }),
   z.strictObject({ kind: z.literal('clear-faults') }),
-  z.strictObject({ kind: z.literal('clock'), speed: z.number().min(0).max(FASTEST) }),
+  z.strictObject({ kind: z.literal('clock'), speed: z.number().min(0).max(MAX_CLOCK_SPEED) }),
 ]);
 
 /** Parses an action of the page, or returns all its errors. */
 export const parseAction = (
   value: unknown,
-): { readonly action: Action } | { readonly issues: readonly { path: string; message: string }[] } => {
+): { readonly action: ConsoleAction } | { readonly issues: readonly { path: string; message: string }[] } => {
   const parsed = SCHEMA.safeParse(value);
   if (parsed.success) return { action: parsed.data };
   return {

@@ -1,10 +1,10 @@
-import type { Cell } from './protocol-views.js';
+import type { InstanceCell } from './protocol-views.js';
 
 /** One square of a group. */
-export interface Place {
-  readonly cell: Cell;
+export interface GridSquare {
+  readonly cell: InstanceCell;
   /** The instance that this one replaces, or its replacement. */
-  readonly beside?: Cell;
+  readonly beside?: InstanceCell;
 }
 
 /**
@@ -12,11 +12,18 @@ export interface Place {
  * replacement, and a surge instance with one that it will replace. An instance without a replacement, as in a scale-in,
  * keeps its own square.
  */
-export const placesOf = (cells: readonly Cell[], declared: number): readonly Place[] => {
-  const hostOf = new Map<Cell, Cell>();
-  const beside = new Map<Cell, Cell>();
+export const assignCellsToSquares = (
+  cells: readonly InstanceCell[],
+  declared: number,
+): readonly GridSquare[] => {
+  const hostOf = new Map<InstanceCell, InstanceCell>();
+  const beside = new Map<InstanceCell, InstanceCell>();
   let excess = cells.length - declared;
-  const join = (guests: readonly Cell[], hosts: Hosts, fits: (host: Cell, guest: Cell) => boolean) => {
+  const join = (
+    guests: readonly InstanceCell[],
+    hosts: Hosts,
+    fits: (host: InstanceCell, guest: InstanceCell) => boolean,
+  ) => {
     for (const guest of guests) {
       if (excess <= 0) return;
       const host = hosts.take(guest, fits);
@@ -49,19 +56,20 @@ export const placesOf = (cells: readonly Cell[], declared: number): readonly Pla
     });
 };
 
-const STARTING: readonly Cell['bucket'][] = ['launching', 'booting', 'waiting'];
+const STARTING: readonly InstanceCell['bucket'][] = ['launching', 'booting', 'waiting'];
 
 /** Whether it may be the replacement of another instance. */
-const isFollower = ({ bucket }: Cell): boolean =>
+const isFollower = ({ bucket }: InstanceCell): boolean =>
   [...STARTING, 'healthy', 'unhealthy', 'unknown', 'absent', 'missing'].includes(bucket);
 
 /** An instance that leaves while it is healthy and up to date is scaled in, not replaced. */
-const isReplaced = ({ bucket, upToDate, health }: Cell): boolean =>
+const isReplaced = ({ bucket, upToDate, health }: InstanceCell): boolean =>
   bucket === 'leaving' && !(upToDate === true && health === 'healthy');
 
-const isStandIn = ({ bucket, upToDate }: Cell): boolean => STARTING.includes(bucket) && upToDate !== false;
+const isStandIn = ({ bucket, upToDate }: InstanceCell): boolean =>
+  STARTING.includes(bucket) && upToDate !== false;
 
-const isYounger = (host: Cell, guest: Cell): boolean =>
+const isYounger = (host: InstanceCell, guest: InstanceCell): boolean =>
   (host.launchedAt ?? Number.POSITIVE_INFINITY) > (guest.launchedAt ?? 0);
 
 interface Hosts {
@@ -69,12 +77,15 @@ interface Hosts {
    * Takes the youngest fitting host, preferably in the guest's zone. Each host is taken once, and a pet shares only
    * with its own logical ID.
    */
-  readonly take: (guest: Cell, fits: (host: Cell, guest: Cell) => boolean) => Cell | undefined;
+  readonly take: (
+    guest: InstanceCell,
+    fits: (host: InstanceCell, guest: InstanceCell) => boolean,
+  ) => InstanceCell | undefined;
 }
 
-const hostsAmong = (cells: readonly Cell[]): Hosts => {
-  const free = new Map<string, Cell[]>();
-  const age = ({ launchedAt = Number.POSITIVE_INFINITY }: Cell) => launchedAt;
+const hostsAmong = (cells: readonly InstanceCell[]): Hosts => {
+  const free = new Map<string, InstanceCell[]>();
+  const age = ({ launchedAt = Number.POSITIVE_INFINITY }: InstanceCell) => launchedAt;
   for (const cell of [...cells].sort((a, b) => (age(a) < age(b) ? -1 : 1))) {
     const kept = free.get(poolOf(cell)) ?? [];
     kept.push(cell);
@@ -96,5 +107,5 @@ const hostsAmong = (cells: readonly Cell[]): Hosts => {
 
 const SLOT = 'slot ';
 
-const poolOf = ({ logicalId, zone = '' }: Cell): string =>
+const poolOf = ({ logicalId, zone = '' }: InstanceCell): string =>
   logicalId === undefined ? `zone ${zone}` : `${SLOT}${logicalId}`;

@@ -1,16 +1,16 @@
-import type { AsideAs, FaultSwitch, TimelineEvent } from './protocol-views.js';
+import type { FaultSwitch, SetAsideMode, TimelineEvent } from './protocol-views.js';
 
-export interface Consent {
+export interface ActionConsent {
   /** The `basedOn` of each plan that the user has seen, by its `group`. */
   readonly basedOn?: Readonly<Record<string, number>>;
   /** The user has answered the control plane's question. */
   readonly confirm?: boolean;
 }
 
-export type Action =
+export type ConsoleAction =
   /** Plans a JSON or YAML document, and changes nothing. In every action, `stack` is one of `Hello.stacks`. */
   | { readonly kind: 'plan'; readonly text: string; readonly stack?: string; readonly edited?: boolean }
-  | (Consent & {
+  | (ActionConsent & {
       readonly kind: 'commit';
       readonly text: string;
       readonly stack?: string;
@@ -20,7 +20,7 @@ export type Action =
   | { readonly kind: 'spec'; readonly group: string; readonly revision?: number }
   /** Reads the newest events that precede the given key. */
   | { readonly kind: 'events'; readonly group: string; readonly before: string }
-  | (Consent & {
+  | (ActionConsent & {
       readonly kind: 'scale';
       readonly group: string;
       readonly size: number;
@@ -30,15 +30,15 @@ export type Action =
   | { readonly kind: 'resume'; readonly group: string }
   | { readonly kind: 'stop-update'; readonly group: string }
   /** The default revision is the last that converged. `pretend` returns the plan and changes nothing. */
-  | (Consent & {
+  | (ActionConsent & {
       readonly kind: 'rollback';
       readonly group: string;
       readonly revision?: number;
       readonly pretend?: boolean;
     })
-  | (Consent & { readonly kind: 'restart'; readonly group: string; readonly pretend?: boolean })
+  | (ActionConsent & { readonly kind: 'restart'; readonly group: string; readonly pretend?: boolean })
   /** Drains and replaces instances, within the budget and the quorum. */
-  | (Consent & {
+  | (ActionConsent & {
       readonly kind: 'replace';
       readonly group: string;
       readonly instances: readonly string[];
@@ -48,7 +48,7 @@ export type Action =
   | { readonly kind: 'snapshot'; readonly group: string }
   | { readonly kind: 'set-progress'; readonly group: string; readonly set: string }
   /** Gives a pet the data of snapshots, or of its former volumes. With `only`, its other volumes stay as they are. */
-  | (Consent & {
+  | (ActionConsent & {
       readonly kind: 'restore';
       readonly group: string;
       readonly from: readonly string[];
@@ -60,11 +60,16 @@ export type Action =
       readonly kind: 'set-aside';
       readonly group: string;
       readonly instance: string;
-      readonly as: AsideAs;
+      readonly as: SetAsideMode;
       readonly reason: string;
       readonly for: string;
     }
-  | { readonly kind: 'take-back'; readonly group: string; readonly instance: string; readonly as: AsideAs }
+  | {
+      readonly kind: 'take-back';
+      readonly group: string;
+      readonly instance: string;
+      readonly as: SetAsideMode;
+    }
   /** Without a group, it freezes the whole fleet. `for` is a duration such as `2h`. */
   | { readonly kind: 'freeze'; readonly group?: string; readonly reason: string; readonly for?: string }
   | { readonly kind: 'thaw'; readonly group?: string; readonly stack?: string }
@@ -91,10 +96,10 @@ export type FaultAction =
   | { readonly kind: 'clock'; readonly speed: number };
 
 /** How fast the local cloud's clock can run. */
-export const FASTEST = 10;
+export const MAX_CLOCK_SPEED = 10;
 
-export type Answer =
-  | { readonly ok: true; readonly result: Result }
+export type ActionResponse =
+  | { readonly ok: true; readonly result: ActionResult }
   | {
       readonly ok: false;
       readonly error: {
@@ -113,7 +118,7 @@ export type Answer =
       };
     };
 
-export type Result =
+export type ActionResult =
   /** The result of `plan`, `commit`, `scale`, `rollback`, `restart`, `replace`. */
   | { readonly kind: 'plans'; readonly plans: readonly PlanView[] }
   /** The result of `spec`: formatted JSON. */

@@ -19,14 +19,14 @@ export * from './protocol-views.js';
  *
  * The page POSTs an `Action` to `ACT_PATH`, as `application/json` with the header `TOKEN_HEADER`, and gets an `Answer`.
  */
-export const STREAM_PATH = '/console/stream';
-export const ACT_PATH = '/console/act';
+export const CONSOLE_STREAM_PATH = '/console/stream';
+export const CONSOLE_ACTION_PATH = '/console/act';
 export const HEARTBEAT_MS = 15_000;
 /** Carries the `token` of the last `hello`. */
 export const TOKEN_HEADER = 'x-holdfast-token';
 
-export type Message =
-  | Hello
+export type StreamMessage =
+  | HelloMessage
   | { readonly kind: 'clock'; readonly clock: ClockView }
   /** Sent every `HEARTBEAT_MS`, so that a page notices a dead connection. */
   | { readonly kind: 'heartbeat' }
@@ -57,7 +57,7 @@ export type Message =
   | { readonly kind: 'trouble'; readonly message?: string };
 
 /** The first message of every stream. */
-export interface Hello {
+export interface HelloMessage {
   readonly kind: 'hello';
   /** Identifies this process. A new token means that the server was restarted, so the page reloads. */
   readonly token: string;

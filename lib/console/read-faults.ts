@@ -1,9 +1,9 @@
-import type { Target } from '../cli/target/target.js';
-import { faultText, switchOf } from './fault-text.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
+import { faultSwitchOf, faultText } from './fault-text.js';
 import type { FaultsView } from './protocol.js';
 
 /** Reads the local cloud's active faults, and the zones and instances for new ones. */
-export const readFaults = async (target: Target): Promise<FaultsView> => {
+export const readFaults = async (target: ControlPlaneClient): Promise<FaultsView> => {
   const [{ Faults }, { Zones }, { Instances }, { Fastest }] = await Promise.all([
     target.cloud('Cloud.Faults', {}),
     target.cloud('Cloud.Zones', {}),
@@ -15,7 +15,7 @@ export const readFaults = async (target: Target): Promise<FaultsView> => {
     active: Faults.map(({ id, rule, usesLeft, until }) => ({
       id,
       text: faultText(rule),
-      ...switchOf(rule),
+      ...faultSwitchOf(rule),
       ...(usesLeft === undefined ? {} : { usesLeft }),
       ...(until === undefined ? {} : { until }),
     })),

@@ -1,25 +1,25 @@
 import type { RevisionView } from '../app/api-types.js';
-import { Failure } from '../cli/failure.js';
-import type { Target } from '../cli/target/target.js';
+import { CommandFailure } from '../cli/failure.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
 import type { Json } from '../core/base/json.js';
 import type { SpecChanges } from './protocol.js';
 import { specChanges } from './spec-changes.js';
 
 /** Compares two revisions of a group; `undefined` if either is no longer stored. */
-export type ChangesBetween = (from: number, to: number) => SpecChanges | undefined;
+export type RevisionComparer = (from: number, to: number) => SpecChanges | undefined;
 
 /** Reads the specs of a group's revisions. A revision is immutable, so each is read once. */
-export const revisionChanges = (
-  target: Target,
+export const revisionChangesReader = (
+  target: ControlPlaneClient,
   id: string,
-): ((revisions: readonly RevisionView[]) => Promise<ChangesBetween>) => {
+): ((revisions: readonly RevisionView[]) => Promise<RevisionComparer>) => {
   let specs = new Map<string, Json | undefined>();
   const read = async (Revision: number): Promise<Json | undefined> => {
     try {
       return (await target.call('Group.Inspect', { ID: id, Revision })).Spec.Properties;
     } catch (error) {
       // The group's page must work without its changes, for example when an old spec no longer parses.
-      if (error instanceof Failure && !TRANSIENT.includes(error.code)) return undefined;
+      if (error instanceof CommandFailure && !TRANSIENT.includes(error.code)) return undefined;
       throw error;
     }
   };

@@ -1,7 +1,7 @@
 import type { GroupView } from '../app/api-types.js';
 import type { SnapshotSetView } from '../app/views/snapshot-views.js';
-import { Failure } from '../cli/failure.js';
-import type { Target } from '../cli/target/target.js';
+import { CommandFailure } from '../cli/failure.js';
+import type { ControlPlaneClient } from '../cli/target/target.js';
 import type { GroupDetail } from './protocol.js';
 
 /** The interval between reads while the group does not change, and while a set is awaited. Each read calls EC2. */
@@ -14,7 +14,7 @@ const MAX_SETS = 200;
 type Ask = (view: GroupView, now: number, lastEvent?: string) => Promise<GroupDetail['snapshots']>;
 
 /** Reads the snapshots of a group of pets when it has news, and otherwise rarely. */
-export const snapshotsOf = (target: Target, id: string): Ask => {
+export const createSnapshotsReader = (target: ControlPlaneClient, id: string): Ask => {
   let last: { readonly of: string; readonly at: number } | undefined;
   let sets: readonly SnapshotSetView[] = [];
   let error: string | undefined;
@@ -27,7 +27,7 @@ export const snapshotsOf = (target: Target, id: string): Ask => {
       try {
         [sets, error] = [(await target.call('Volume.Snapshots', { ID: id })).Sets, undefined];
       } catch (failure) {
-        if (!(failure instanceof Failure)) throw failure;
+        if (!(failure instanceof CommandFailure)) throw failure;
         error = failure.message;
       }
     }

@@ -1,15 +1,15 @@
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { clipped, type Path, pathText } from '../core/text/issue-path.js';
+import { type DocumentPath, pathText, truncateText } from '../core/text/issue-path.js';
 import type { SpecChanges } from './protocol.js';
 
 /** The page lists this many changes; its comparison of two revisions shows all. */
-const MOST_LISTED = 8;
-const LONGEST_VALUE = 80;
+const MAX_LISTED_SPEC_CHANGES = 8;
+const MAX_EXCERPT_LENGTH = 80;
 /** The characters that are kept before the first difference of two long values. */
 const CONTEXT = 20;
 
 interface Difference {
-  readonly path: Path;
+  readonly path: DocumentPath;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
 }
@@ -17,13 +17,16 @@ interface Difference {
 /** The values that differ between two specs, by path. A key that is `null` counts as not set. */
 export const specChanges = (before: Json, after: Json): SpecChanges => {
   const all = differences(before, after, []);
-  return { listed: all.slice(0, MOST_LISTED).map(changeOf), more: Math.max(0, all.length - MOST_LISTED) };
+  return {
+    listed: all.slice(0, MAX_LISTED_SPEC_CHANGES).map(changeOf),
+    more: Math.max(0, all.length - MAX_LISTED_SPEC_CHANGES),
+  };
 };
 
 const differences = (
   before: Json | undefined,
   after: Json | undefined,
-  path: Path,
+  path: DocumentPath,
 ): readonly Difference[] => {
   if (before === after) return [];
   if (Array.isArray(before) && Array.isArray(after)) return listDifferences(before, after, path);
@@ -45,7 +48,7 @@ const ownValue = (object: JsonObject, key: string): Json | undefined =>
 const listDifferences = (
   before: readonly Json[],
   after: readonly Json[],
-  path: Path,
+  path: DocumentPath,
 ): readonly Difference[] => {
   const shortest = Math.min(before.length, after.length);
   let tail = 0;
@@ -64,7 +67,8 @@ const changeOf = ({ path, before, after }: Difference): SpecChanges['listed'][nu
     typeof value === 'string' && value.trim() !== '' && !needsQuotes ? value : JSON.stringify(value),
   );
   const start = startOfExcerpt(old ?? '', now ?? '');
-  const excerpt = (text: string) => clipped(start === 0 ? text : `…${text.slice(start)}`, LONGEST_VALUE);
+  const excerpt = (text: string) =>
+    truncateText(start === 0 ? text : `…${text.slice(start)}`, MAX_EXCERPT_LENGTH);
   return {
     path: pathText(path),
     ...(old === undefined ? {} : { before: excerpt(old) }),
@@ -73,7 +77,7 @@ const changeOf = ({ path, before, after }: Difference): SpecChanges['listed'][nu
 };
 
 const startOfExcerpt = (a: string, b: string): number => {
-  if (Math.max(a.length, b.length) <= LONGEST_VALUE) return 0;
+  if (Math.max(a.length, b.length) <= MAX_EXCERPT_LENGTH) return 0;
   let shared = 0;
   while (shared < a.length && a[shared] === b[shared]) shared += 1;
   return Math.max(0, shared - CONTEXT);

@@ -1,11 +1,11 @@
 import type { ServerResponse } from 'node:http';
-import { HEADERS } from './headers.js';
-import { HEARTBEAT_MS, type Message } from './protocol.js';
+import { SECURITY_HEADERS } from './headers.js';
+import { HEARTBEAT_MS, type StreamMessage } from './protocol.js';
 
 /** Server-sent events to one page. */
-export interface Stream {
+export interface SseStream {
   /** Takes messages only while the page keeps up: see `isBehind`. */
-  send(messages: readonly Message[]): void;
+  send(messages: readonly StreamMessage[]): void;
   /** The page reads too slowly. Changes that are skipped now are sent later, merged. */
   isBehind(): boolean;
   /** Called once, when the page is gone. */
@@ -18,10 +18,10 @@ const RETRY_MS = 1_000;
 
 const LARGEST_BACKLOG_BYTES = 1_000_000;
 
-export const streamTo = (response: ServerResponse): Stream => {
-  response.writeHead(200, { ...HEADERS, 'content-type': 'text/event-stream; charset=utf-8' });
+export const openSseStream = (response: ServerResponse): SseStream => {
+  response.writeHead(200, { ...SECURITY_HEADERS, 'content-type': 'text/event-stream; charset=utf-8' });
   response.write(`retry: ${RETRY_MS}\n\n`);
-  const send = (messages: readonly Message[]) => {
+  const send = (messages: readonly StreamMessage[]) => {
     response.write(messages.map((message) => `data: ${JSON.stringify(message)}\n\n`).join(''));
   };
   const heartbeat = setInterval(() => send([{ kind: 'heartbeat' }]), HEARTBEAT_MS);

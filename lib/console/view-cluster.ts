@@ -1,15 +1,18 @@
 import type { GroupView } from '../app/api-types.js';
 import type { ClusterMemberView, ClusterReport } from '../app/views/cluster-report.js';
-import { instantOf } from './instant-of.js';
+import { parseIsoInstant } from './instant-of.js';
 import type { BackupView, ClusterView } from './protocol.js';
 
 /** A member's role in the words of its kind of cluster. The API says `voter` and `learner` for all kinds. */
-export const roleOf = ({ ByLeader, Sharded }: ClusterReport, { Role, Leader }: ClusterMemberView): string => {
+export const clusterRoleLabel = (
+  { ByLeader, Sharded }: ClusterReport,
+  { Role, Leader }: ClusterMemberView,
+): string => {
   if (ByLeader) return Leader ? 'primary' : 'replica';
   return Sharded ? 'member' : Role;
 };
 
-export const viewCluster = (report: ClusterReport, askedAt: number): ClusterView => ({
+export const toClusterView = (report: ClusterReport, askedAt: number): ClusterView => ({
   quorum: report.Quorum,
   ...(report.ByLeader && { kind: 'leader' }),
   ...(report.Sharded && { kind: 'shards' }),
@@ -19,14 +22,14 @@ export const viewCluster = (report: ClusterReport, askedAt: number): ClusterView
     name: member.Name,
     ...(member.Instance === undefined ? {} : { instance: member.Instance }),
     ...(member.Address === undefined ? {} : { address: member.Address }),
-    role: roleOf(report, member),
+    role: clusterRoleLabel(report, member),
     votes: member.Votes,
     reachable: member.Reachable,
     leader: member.Leader,
   })),
 });
 
-export const viewBackup = ({
+export const toBackupView = ({
   Newest,
   Due,
   Running,
@@ -35,14 +38,14 @@ export const viewBackup = ({
 }: NonNullable<GroupView['Backup']>): BackupView => ({
   ...(Newest && {
     newest: {
-      at: instantOf(Newest.At),
+      at: parseIsoInstant(Newest.At),
       url: Newest.URL,
       bytes: Newest.Bytes,
-      ...(Newest.From && { from: instantOf(Newest.From) }),
-      ...(Newest.GapFrom && { gapFrom: instantOf(Newest.GapFrom) }),
+      ...(Newest.From && { from: parseIsoInstant(Newest.From) }),
+      ...(Newest.GapFrom && { gapFrom: parseIsoInstant(Newest.GapFrom) }),
     },
   }),
-  due: instantOf(Due),
+  due: parseIsoInstant(Due),
   ...(Running && { runningOn: Running.Instance }),
   ...(Failed && { failed: { times: Failed.Times, reason: Failed.Reason } }),
   ...(Late && { late: true }),

@@ -1,9 +1,9 @@
 import type { EventView } from '../app/api-types.js';
-import { instantOf } from './instant-of.js';
+import { parseIsoInstant } from './instant-of.js';
 import type { TimelineEvent } from './protocol.js';
-import { viewBy } from './view-by.js';
+import { toAuthorField } from './view-by.js';
 
-export const viewEvent = ({
+export const toTimelineEvent = ({
   Key,
   Time,
   Event,
@@ -15,11 +15,11 @@ export const viewEvent = ({
   ...event
 }: EventView): TimelineEvent => ({
   key: Key,
-  time: instantOf(Time),
+  time: parseIsoInstant(Time),
   event: Event,
   ...(Instance === undefined ? {} : { instance: Instance }),
   ...(Instances === undefined ? {} : { instances: Instances }),
   reason: Reason,
   ...((Pool ?? SpotFull) === undefined ? {} : { facts: { pool: Pool, spotFull: SpotFull } }),
-  ...viewBy(event),
+  ...toAuthorField(event),
 });

@@ -1,22 +1,22 @@
-import type { ShortView } from '../app/api-types.js';
-import { instantOf } from './instant-of.js';
-import type { ShortDetail } from './protocol.js';
+import type { ShortageForecastView } from '../app/api-types.js';
+import { parseIsoInstant } from './instant-of.js';
+import type { ForecastDetail } from './protocol.js';
 
-export const viewShort = ({
+export const toForecastDetail = ({
   Allowed,
   Minutes,
   MinutesShort,
   BootSeconds,
   Forecast,
   Pattern,
-}: ShortView): ShortDetail => ({
+}: ShortageForecastView): ForecastDetail => ({
   allowedPercent: Allowed,
   minutes: Minutes,
   minutesShort: MinutesShort,
   ...(BootSeconds === undefined ? {} : { bootMs: BootSeconds * 1000 }),
   ...(Forecast && {
     forecast: {
-      at: instantOf(Forecast.At),
+      at: parseIsoInstant(Forecast.At),
       instances: Forecast.Instances,
       reserve: Forecast.Reserve,
       isCautious: Forecast.Cautious === true,
@@ -26,7 +26,7 @@ export const viewShort = ({
     pattern: {
       savingPercent: Pattern.Saving,
       ...(Pattern.NextGrowth && {
-        nextGrowth: { at: instantOf(Pattern.NextGrowth.At), instances: Pattern.NextGrowth.Instances },
+        nextGrowth: { at: parseIsoInstant(Pattern.NextGrowth.At), instances: Pattern.NextGrowth.Instances },
       }),
     },
   }),

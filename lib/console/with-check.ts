@@ -1,8 +1,8 @@
 import type { GroupView, InstanceView } from '../app/api-types.js';
-import type { Check } from './cluster-check.js';
+import type { ClusterHealthCheck } from './cluster-check.js';
 
 /** The view that the next pass will store, if a newer check has found the quorum lost. Every part of the page is drawn from it. */
-export const withCheck = (view: GroupView, check: Check | undefined): GroupView => {
+export const withFreshQuorumLoss = (view: GroupView, check: ClusterHealthCheck | undefined): GroupView => {
   const { State, Counts } = view;
   const hasServed = view.Steady !== undefined || Counts.Healthy > 0;
   if (check?.Cluster?.Quorum !== 'lost' || State.NoQuorum || State.NoLeader || !hasServed) return view;

@@ -7,29 +7,29 @@ import { lastLine } from './text/last-line.js';
  */
 
 /** The exit code of a command that reached its node after its deadline, and changed nothing. */
-export const EXPIRED = 69;
+export const EXPIRED_EXIT_CODE = 69;
 
 /** The value of the variable `Deadline` in a command that is sent without one. */
-export const NO_DEADLINE = 'none';
+export const NO_COMMAND_DEADLINE = 'none';
 
 /** A node's clock may be this far ahead without shortening the time for delivery. */
 const CLOCK_ALLOWANCE_SECONDS = 60;
 
 /** The latest start of a command that is sent now, in Unix seconds. */
-export const startDeadline = (now: Instant, deliverySeconds: number): number =>
+export const commandStartDeadline = (now: Instant, deliverySeconds: number): number =>
   Math.ceil(now / 1000 + deliverySeconds) + CLOCK_ALLOWANCE_SECONDS;
 
 /** The line that an expired script prints on standard error. Both values are Unix seconds. */
-export const expiredLine = (deadline: string, nodeTime: string): string =>
+export const commandExpiredLine = (deadline: string, nodeTime: string): string =>
   `holdfast: the command expired at ${deadline}, and the time on this node is ${nodeTime}`;
 
 const EXPIRED_LINE = /^holdfast: the command expired at (\d{1,12}), and the time on this node is (\d{1,12})$/;
 
 /** The first lines of every script that changes a node or a cluster. */
-export const DEADLINE_CHECK = [
-  `if [ "\${Deadline:-${NO_DEADLINE}}" != ${NO_DEADLINE} ] && [ "$(date +%s)" -gt "$Deadline" ]; then`,
-  `  echo "${expiredLine('$Deadline', '$(date +%s)')}" >&2`,
-  `  exit ${EXPIRED}`,
+export const DEADLINE_CHECK_SCRIPT = [
+  `if [ "\${Deadline:-${NO_COMMAND_DEADLINE}}" != ${NO_COMMAND_DEADLINE} ] && [ "$(date +%s)" -gt "$Deadline" ]; then`,
+  `  echo "${commandExpiredLine('$Deadline', '$(date +%s)')}" >&2`,
+  `  exit ${EXPIRED_EXIT_CODE}`,
   'fi',
   '',
 ].join('\n');
@@ -41,11 +41,12 @@ const SYNCHRONIZED_SECONDS = 5;
  * Why a command expired; `undefined` if it did not. The node's clock is the cause if it showed a time that has not come yet.
  * @param now when the output was read.
  */
-export const expiryOf = (
+export const commandExpiryOf = (
   { exitCode, stderr }: { readonly exitCode: number; readonly stderr: string },
   now: Instant,
 ): { readonly unstarted: 'late' | 'clock'; readonly reason: string } | undefined => {
-  const [, deadline, nodeTime] = exitCode === EXPIRED ? (EXPIRED_LINE.exec(lastLine(stderr)) ?? []) : [];
+  const [, deadline, nodeTime] =
+    exitCode === EXPIRED_EXIT_CODE ? (EXPIRED_LINE.exec(lastLine(stderr)) ?? []) : [];
   if (deadline === undefined) return undefined;
   const ahead = Math.floor(Number(nodeTime) - now / 1000);
   const what = 'the command expired and changed nothing';

@@ -1,10 +1,10 @@
-import { DOCUMENT_PREFIX } from './deployment.js';
+import { DOCUMENT_PREFIX_KEY } from './deployment.js';
 
 /**
  * The documents whose names CloudFormation generates. Renaming one would replace it while commands
  * refer to it. Do not add documents or change the order, on which the short form depends.
  */
-export const NAMED_BY_CLOUDFORMATION: readonly string[] = Object.entries({
+export const CFN_NAMED_DOCUMENTS: readonly string[] = Object.entries({
   containerd: ['look'],
   etcd: ['look', 'drain', 'tidy', 'recover'],
   kubernetes: ['look', 'drain', 'tidy', 'rotate'],
@@ -13,12 +13,13 @@ export const NAMED_BY_CLOUDFORMATION: readonly string[] = Object.entries({
   zookeeper: ['look', 'drain', 'tidy', 'recover'],
 }).flatMap(([flavor, scripts]) => scripts.map((it) => `${flavor}-${it}`));
 
-const KEYS = [DOCUMENT_PREFIX, ...NAMED_BY_CLOUDFORMATION];
+const KEYS = [DOCUMENT_PREFIX_KEY, ...CFN_NAMED_DOCUMENTS];
 
 type DocumentNames = Readonly<Record<string, string>>;
 
 /** The deployed names without their keys, for an environment that has no space for JSON. */
-export const shortForm = (names: DocumentNames): string => KEYS.map((key) => names[key] ?? '').join(',');
+export const packDocumentNames = (names: DocumentNames): string =>
+  KEYS.map((key) => names[key] ?? '').join(',');
 
-export const fromShortForm = (text: string): DocumentNames =>
+export const unpackDocumentNames = (text: string): DocumentNames =>
   Object.fromEntries(text.split(',').flatMap((name, index) => (name === '' ? [] : [[KEYS[index], name]])));

@@ -9,7 +9,7 @@ import type {
 } from './base/ids.js';
 import type { HookWait } from './member/instance.js';
 import type { StandInKind } from './member/stand-in.js';
-import type { Market } from './spec/group-spec.js';
+import type { PurchaseMarket } from './spec/group-spec.js';
 
 /** Why an instance is destroyed, in InfraKit's words. */
 export type DestroyContext = 'terminate' | 'rolling_update';
@@ -26,7 +26,7 @@ export interface LaunchOrder {
   readonly zone?: string;
   readonly instanceType?: string;
   /** Set in groups with `Spot`. */
-  readonly market?: Market;
+  readonly market?: PurchaseMarket;
   readonly count: number;
   /** The pet's logical ID. Such an order launches one instance. */
   readonly slot?: LogicalId;
@@ -53,13 +53,13 @@ export interface LaunchOrder {
   /** The group of the instance that holds the address. */
   readonly heldByGroup?: string;
   /** Set before the call to an instance plugin. */
-  readonly sent?: SentLaunch;
+  readonly sent?: SentPluginLaunch;
   /** The order's event has been written. */
   readonly told?: true;
 }
 
 /** A launch order that may have reached its instance plugin. */
-export interface SentLaunch {
+export interface SentPluginLaunch {
   /** The time of the first call. */
   readonly at: Instant;
   /** The order has failed if a list after this time lacks its instance. */
@@ -163,7 +163,7 @@ export interface DrainOrder {
   readonly told?: true;
 }
 
-export const AWAITS_PARTNERS = "a healthy majority in the cluster's other groups";
+export const PARTNER_MAJORITY_TEXT = "a healthy majority in the cluster's other groups";
 
 /** An intent to terminate; kept until EC2 shows `shutting-down`, or a plugin's instance is gone. */
 export interface DestroyOrder {
@@ -188,24 +188,25 @@ export interface DestroyOrder {
 }
 
 /** One entry of the ledger. Its instance is unavailable for the budget from the moment that it is written. */
-export type Order = LaunchOrder | StartOrder | DrainOrder | DestroyOrder;
+export type LedgerOrder = LaunchOrder | StartOrder | DrainOrder | DestroyOrder;
 
 /** Whether the order terminates an instance, at once or after a drain. */
-export const terminatesInstance = (order: Order): order is DrainOrder | DestroyOrder =>
+export const terminatesInstance = (order: LedgerOrder): order is DrainOrder | DestroyOrder =>
   order.kind === 'drain' || order.kind === 'destroy';
 
 /** The instances that open orders terminate. */
-export const terminatingInstances = (orders: readonly Order[]): ReadonlySet<InstanceId> =>
+export const terminatingInstances = (orders: readonly LedgerOrder[]): ReadonlySet<InstanceId> =>
   new Set(orders.filter(terminatesInstance).map(({ instance }) => instance));
 
 /** As `afterRestart`: the instance has the declared config hash and the steady revision's images, so it is outdated from its launch on. */
-export const BEFORE_RESTART: Instant = 0;
+export const BEFORE_RESTART_MARK: Instant = 0;
 
-export const launchesOutdated = (order: LaunchOrder, declared: ConfigHash): boolean =>
-  (order.configHash !== undefined && order.configHash !== declared) || order.afterRestart === BEFORE_RESTART;
+export const launchesOutdatedInstances = (order: LaunchOrder, declared: ConfigHash): boolean =>
+  (order.configHash !== undefined && order.configHash !== declared) ||
+  order.afterRestart === BEFORE_RESTART_MARK;
 
 /** An order that EC2 fulfilled only in part. It is kept for an hour, so that an instance that appears late is a member at once. */
-export interface ClosedToken {
+export interface ClosedLaunchToken {
   readonly token: OrderId;
   readonly at: Instant;
   readonly slot?: LogicalId;
@@ -215,7 +216,7 @@ export interface ClosedToken {
 }
 
 /** The fields that an instance's record inherits from its launch order. */
-export const marksOf = ({
+export const fieldsInheritedFromOrder = ({
   rollout,
   afterRestart,
   standIn,
@@ -230,4 +231,4 @@ export const marksOf = ({
 });
 
 /** How long a closed token is kept: EC2 shows what it launched within minutes. */
-export const TOKEN_KEPT_MS = 3_600_000;
+export const CLOSED_TOKEN_TTL_MS = 3_600_000;

@@ -1,4 +1,4 @@
-import type { Encryption } from '../core/spec/encryption.js';
+import type { EncryptionStep } from '../core/spec/encryption.js';
 
 /** The TCP ports that a flavor's security group must open. */
 export interface FlavorPorts {
@@ -8,7 +8,7 @@ export interface FlavorPorts {
   readonly members: readonly number[];
 }
 
-type PortsByEncryption = Readonly<Record<Encryption, FlavorPorts>>;
+type PortsByEncryption = Readonly<Record<EncryptionStep, FlavorPorts>>;
 
 /** `allowed` and `preferred` accept both kinds of connection, so they need the ports of both. */
 const byEncryption = (required: FlavorPorts, mixed = required, none = required): PortsByEncryption => ({
@@ -34,5 +34,7 @@ export const FLAVOR_PORTS = {
 } as const;
 
 /** The ports of a flavor, by its canonical name. Absent for a flavor whose ports depend on the user's software. */
-export const portsOf = (flavor: string, encryption: Encryption = 'required'): FlavorPorts | undefined =>
-  Object.entries(FLAVOR_PORTS).find(([name]) => name === flavor)?.[1][encryption];
+export const flavorPortsOf = (
+  flavor: string,
+  encryption: EncryptionStep = 'required',
+): FlavorPorts | undefined => Object.entries(FLAVOR_PORTS).find(([name]) => name === flavor)?.[1][encryption];

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import type { Issue } from '../core/base/issue.js';
+import type { InputIssue } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
 import { pathText } from '../core/text/issue-path.js';
 import { schemaMistakes } from '../core/text/schema-issues.js';
 
 /** Validates a flavor's properties against its schema. Absent properties count as an empty object. */
-export const propertyIssues = (schema: z.ZodType): ((properties: Json) => readonly Issue[]) => {
+export const flavorPropertyValidator = (schema: z.ZodType): ((properties: Json) => readonly InputIssue[]) => {
   let jsonSchema: Json | undefined;
   const shape = (): Json => {
     jsonSchema ??= JSON.parse(JSON.stringify(z.toJSONSchema(schema))) as Json;

@@ -1,4 +1,4 @@
-import type { Encryption } from '../core/spec/encryption.js';
+import type { EncryptionStep } from '../core/spec/encryption.js';
 
 /** The secrets that a group's nodes use, by their names in Parameter Store. */
 export interface FlavorSecrets {
@@ -11,18 +11,18 @@ export interface FlavorSecrets {
 }
 
 /** A group's place in Parameter Store. */
-export interface SecretsPlace {
+export interface SecretsLocation {
   readonly stack: string;
   readonly group: string;
   /** The path of its cluster. */
   readonly path: string;
   /** The path of the cluster that it uses, as PostgreSQL uses etcd. */
   readonly usedPath: string | undefined;
-  readonly encryption: Encryption;
+  readonly encryption: EncryptionStep;
 }
 
 /** The secrets of a built-in flavor, by its canonical name; `undefined` if it has no cluster. */
-export function secretsOf(flavor: string, place: SecretsPlace): FlavorSecrets | undefined {
+export function flavorSecretsOf(flavor: string, place: SecretsLocation): FlavorSecrets | undefined {
   const { stack, group, path, usedPath, encryption } = place;
   const keys = encryption === 'none' ? [] : [`${path}/ids/ca.key`, `${path}/ids/client.key`];
   switch (flavor) {

@@ -10,9 +10,9 @@ import {
   ObjectOwnership,
 } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
-import { ENVIRONMENT } from '../core/deployment.js';
-import { acknowledge } from './iam/acknowledge.js';
-import { propsOf } from './unknown-props.js';
+import { ENVIRONMENT_VARIABLES } from '../core/deployment.js';
+import { acknowledgeNagFindings } from './iam/acknowledge.js';
+import { unknownPropsCheck } from './unknown-props.js';
 
 /** The settings of the option `auditBucket`. */
 export interface AuditOptions {
@@ -30,7 +30,7 @@ export interface AuditOptions {
 }
 
 /** Finds the unknown props of `AuditOptions`. @internal */
-export const AUDIT_PROPS = propsOf<AuditOptions>({
+export const checkAuditProps = unknownPropsCheck<AuditOptions>({
   retention: true,
   compliance: true,
 });
@@ -85,8 +85,9 @@ export class AuditBucket extends Construct {
         resources: [this.bucket.arnForObjects('*')],
       }),
     );
-    for (const writer of props.writers) writer.addEnvironment(ENVIRONMENT.audit, this.bucket.bucketName);
-    acknowledge(this.bucket, {
+    for (const writer of props.writers)
+      writer.addEnvironment(ENVIRONMENT_VARIABLES.audit, this.bucket.bucketName);
+    acknowledgeNagFindings(this.bucket, {
       'AwsSolutions-S1': 'its objects cannot be changed; access logs would need a second bucket',
     });
   }

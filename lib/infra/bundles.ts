@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type FunctionName, STATE_MACHINE_SHAPES, type StateMachineName } from '../core/deployment.js';
+import { type FunctionName, STATE_MACHINE_SETTINGS, type StateMachineName } from '../core/deployment.js';
 
 /** Searches upwards for package.json, because a checkout and the built package have different layouts. */
 function packageRoot(from: string): string {
@@ -18,19 +18,19 @@ function packageRoot(from: string): string {
 const ROOT = packageRoot(dirname(fileURLToPath(import.meta.url)));
 
 /** Where `npm run build` puts the lambdas, in a checkout and in the package alike. */
-export const BUNDLES = join(ROOT, 'dist', 'lambdas');
+export const LAMBDA_BUNDLES_FOLDER = join(ROOT, 'dist', 'lambdas');
 
 /** The path of a state machine's definition. */
-export const definitionOf = (name: StateMachineName): string =>
-  join(ROOT, 'statemachines', STATE_MACHINE_SHAPES[name].file);
+export const stateMachineDefinitionPath = (name: StateMachineName): string =>
+  join(ROOT, 'statemachines', STATE_MACHINE_SETTINGS[name].file);
 
 /** The handlers of custom resources, which CloudFormation invokes. */
-export const STACK_LAMBDAS = ['remove-alarms', 'group-resource'] as const;
+export const CUSTOM_RESOURCE_LAMBDAS = ['remove-alarms', 'group-resource'] as const;
 
-export type LambdaName = FunctionName | (typeof STACK_LAMBDAS)[number];
+export type LambdaName = FunctionName | (typeof CUSTOM_RESOURCE_LAMBDAS)[number];
 
 /** The folder of one built lambda. */
-export function bundleOf(name: LambdaName, bundles: string = BUNDLES): string {
+export function lambdaBundlePath(name: LambdaName, bundles: string = LAMBDA_BUNDLES_FOLDER): string {
   const folder = join(bundles, name);
   if (!existsSync(join(folder, 'index.mjs'))) {
     throw new Error(`no bundle of lambda "${name}" in ${bundles}: run npm run build first`);
@@ -55,7 +55,7 @@ export interface DocumentContent {
 export const DOCUMENTS_FILE = 'documents.json';
 
 /** The documents of all flavors. */
-export function builtDocuments(bundles: string = BUNDLES): readonly BuiltDocument[] {
+export function readBuiltDocuments(bundles: string = LAMBDA_BUNDLES_FOLDER): readonly BuiltDocument[] {
   const file = join(bundles, DOCUMENTS_FILE);
   if (!existsSync(file)) throw new Error(`no ${DOCUMENTS_FILE} in ${bundles}: run npm run build first`);
   return JSON.parse(readFileSync(file, 'utf8'));

@@ -3,7 +3,7 @@ import type { IKey } from 'aws-cdk-lib/aws-kms';
 import { BlockPublicAccess, Bucket, BucketEncryption, CfnBucket, ObjectOwnership } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
 import { RESULTS_PREFIX } from '../core/deployment.js';
-import { acknowledge } from './iam/acknowledge.js';
+import { acknowledgeNagFindings } from './iam/acknowledge.js';
 
 export interface ConfigBucketProps {
   readonly removalPolicy: RemovalPolicy;
@@ -37,7 +37,7 @@ export class ConfigBucket extends Construct {
     const resource = this.bucket.node.defaultChild;
     if (!(resource instanceof CfnBucket)) throw new Error('the bucket construct has no bucket resource');
     resource.notificationConfiguration = { eventBridgeConfiguration: { eventBridgeEnabled: true } };
-    acknowledge(this.bucket, {
+    acknowledgeNagFindings(this.bucket, {
       'AwsSolutions-S1':
         'object versions and results record each upload; access logs would need a second bucket, with storage costs',
     });

@@ -5,12 +5,12 @@ import type { IKey } from 'aws-cdk-lib/aws-kms';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import type { RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { ITopic } from 'aws-cdk-lib/aws-sns';
-import { AUDIT_PROPS, type AuditOptions } from './audit-bucket.js';
-import { SIGNERS_PROPS, type Signers } from './signers.js';
-import { propsOf } from './unknown-props.js';
+import { type AuditOptions, checkAuditProps } from './audit-bucket.js';
+import { checkSignersProps, type Signers } from './signers.js';
+import { unknownPropsCheck } from './unknown-props.js';
 
 /** Calls per second, by EC2 action. */
-export type Ec2Calls = Readonly<
+export type Ec2CallRates = Readonly<
   Partial<
     Record<
       'RunInstances' | 'TerminateInstances' | 'DescribeInstances' | 'DescribeInstanceStatus' | 'CreateTags',
@@ -163,7 +163,7 @@ export interface ControlPlaneProps {
    * Set it if AWS has raised your limits.
    * @default `ec2Share` of AWS's default limits
    */
-  readonly ec2CallsPerSecond?: Ec2Calls;
+  readonly ec2CallsPerSecond?: Ec2CallRates;
   /**
    * The instances per second that Holdfast may launch once the burst is used up.
    *
@@ -207,7 +207,7 @@ export interface ControlPlaneProps {
 }
 
 /** Finds the unknown props of `ControlPlaneProps`. @internal */
-export const CONTROL_PLANE_PROPS = propsOf<ControlPlaneProps>({
+export const checkControlPlaneProps = unknownPropsCheck<ControlPlaneProps>({
   name: true,
   vpc: true,
   vpcSubnets: true,
@@ -218,13 +218,13 @@ export const CONTROL_PLANE_PROPS = propsOf<ControlPlaneProps>({
   encryptionKey: true,
   secretsEncryptionKey: true,
   imageParameters: true,
-  signers: SIGNERS_PROPS,
-  limits: propsOf<NonNullable<ControlPlaneProps['limits']>>({ instances: true, perGroup: true }),
+  signers: checkSignersProps,
+  limits: unknownPropsCheck<NonNullable<ControlPlaneProps['limits']>>({ instances: true, perGroup: true }),
   scalingQueues: true,
   hookFunctions: true,
   plugins: true,
   instancePlugins: true,
-  auditBucket: AUDIT_PROPS,
+  auditBucket: checkAuditProps,
   commitMemorySize: true,
   logRetention: true,
   removalPolicy: true,

@@ -3,10 +3,10 @@ import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IDestination } from 'aws-cdk-lib/aws-lambda';
 import { type IQueue, Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { acknowledge } from './iam/acknowledge.js';
+import { acknowledgeNagFindings } from './iam/acknowledge.js';
 
 /** How long a dead letter is kept if the sweep repeats its work. Its alarm then clears without a purge. */
-export const REPEATED_WORK = Duration.minutes(20);
+export const SHORT_DEAD_LETTER_RETENTION = Duration.minutes(20);
 
 /** A dead-letter queue. By default it keeps messages for two weeks, which is the maximum of SQS. */
 export class DeadLetters extends Construct {
@@ -19,13 +19,15 @@ export class DeadLetters extends Construct {
       enforceSSL: true,
       retentionPeriod,
     });
-    acknowledge(this.queue, { 'AwsSolutions-SQS3': 'this queue is itself a dead-letter queue' });
+    acknowledgeNagFindings(this.queue, { 'AwsSolutions-SQS3': 'this queue is itself a dead-letter queue' });
   }
 }
 
 /** A destination for failed invocations. The CDK's own would add a second policy with unneeded permissions. */
-export const toQueue = (queue: IQueue): IDestination => ({ bind: () => ({ destination: queue.queueArn }) });
+export const deadLetterDestination = (queue: IQueue): IDestination => ({
+  bind: () => ({ destination: queue.queueArn }),
+});
 
 /** The permission for `toQueue`: Lambda sends dead letters with the function's role. */
-export const sendDeadLetters = (queue: IQueue): PolicyStatement =>
+export const deadLetterStatement = (queue: IQueue): PolicyStatement =>
   new PolicyStatement({ sid: 'DeadLetters', actions: ['sqs:SendMessage'], resources: [queue.queueArn] });

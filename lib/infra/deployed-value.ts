@@ -12,7 +12,7 @@ import type { IConstruct } from 'constructs';
 import { partitionOf } from '../core/base/partition.js';
 
 /** Which length to assume for a text that only the deployment knows. */
-export type Bound = 'shortest' | 'longest';
+export type LengthBound = 'shortest' | 'longest';
 
 const ASSUMED = {
   shortest: { region: 'us-east-1', random: 'X'.repeat(12), unknown: 'x' },
@@ -22,10 +22,10 @@ const ASSUMED = {
 
 const ACCOUNT = '123456789012';
 const UUID = '12345678-1234-1234-1234-123456789012';
-const LONGEST_STACK_NAME = 128;
+const MAX_STACK_NAME_LENGTH = 128;
 
 /** The context key of a stack whose template users deploy under a name of their choice. */
-export const ANY_STACK_NAME = 'holdfast:anyStackName';
+export const ANY_STACK_NAME_CONTEXT_KEY = 'holdfast:anyStackName';
 
 /** For each type: the property that sets its name, the longest name, and the start of its ARN's resource. */
 const NAMING: Readonly<Record<string, readonly [property: string, longest: number, kind: string]>> = {
@@ -39,7 +39,7 @@ const NAMING: Readonly<Record<string, readonly [property: string, longest: numbe
 };
 
 /** Replaces each token in a value with a text that is as long as the deployed one. It follows references into other stacks. */
-export function deployedValue(scope: IConstruct, value: unknown, bound: Bound): unknown {
+export function withTokensAtDeployedLength(scope: IConstruct, value: unknown, bound: LengthBound): unknown {
   const standard = new DefaultTokenResolver(new StringConcat());
   const resolver: ITokenResolver = {
     resolveString: (fragments, context) => standard.resolveString(fragments, context),
@@ -52,7 +52,7 @@ export function deployedValue(scope: IConstruct, value: unknown, bound: Bound): 
   return Tokenization.resolve(value, { scope, resolver, preparing: true });
 }
 
-function evaluated(value: unknown, stack: Stack, bound: Bound): unknown {
+function evaluated(value: unknown, stack: Stack, bound: LengthBound): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const [name = '', argument] = Object.entries(value)[0] ?? [];
   if (name === 'Ref') return pseudoParameter(argument, stack, bound);
@@ -63,7 +63,7 @@ function evaluated(value: unknown, stack: Stack, bound: Bound): unknown {
   return (name === 'Fn::Select' ? [second].flat()[first] : undefined) ?? ASSUMED[bound].unknown;
 }
 
-function pseudoParameter(name: string, stack: Stack, bound: Bound): string {
+function pseudoParameter(name: string, stack: Stack, bound: LengthBound): string {
   const region = Token.isUnresolved(stack.region) ? ASSUMED[bound].region : stack.region;
   const { name: partition, dnsSuffix } = partitionOf(region);
   const values: Readonly<Record<string, string>> = {
@@ -77,18 +77,19 @@ function pseudoParameter(name: string, stack: Stack, bound: Bound): string {
   return values[name] ?? ASSUMED[bound].unknown;
 }
 
-function stackName(stack: Stack, bound: Bound): string {
-  if (stack.nestedStackResource) return generatedName(stack.nestedStackResource, LONGEST_STACK_NAME, bound);
-  if (!Token.isUnresolved(stack.stackName) && !stack.node.tryGetContext(ANY_STACK_NAME))
+function stackName(stack: Stack, bound: LengthBound): string {
+  if (stack.nestedStackResource)
+    return generatedName(stack.nestedStackResource, MAX_STACK_NAME_LENGTH, bound);
+  if (!Token.isUnresolved(stack.stackName) && !stack.node.tryGetContext(ANY_STACK_NAME_CONTEXT_KEY))
     return stack.stackName;
-  return 'x'.repeat(bound === 'longest' ? LONGEST_STACK_NAME : 1);
+  return 'x'.repeat(bound === 'longest' ? MAX_STACK_NAME_LENGTH : 1);
 }
 
 /**
  * `<stack>-<logical ID>-<random>`, cut to the service's limit (cloudformation-cli-java-plugin, `IdentifierUtils`). A document's name
  * omits a stack name with a reserved prefix (aws-cloudformation-resource-providers-ssm, `DocumentModelTranslator.generateName`).
  */
-function generatedName(resource: CfnResource, longest: number, bound: Bound): string {
+function generatedName(resource: CfnResource, longest: number, bound: LengthBound): string {
   const stack = stackName(resource.stack, bound);
   const isDocument = resource.cfnResourceType === 'AWS::SSM::Document';
   const start = isDocument && /^(?:aws-|amazon|amzn)/i.test(stack) ? '' : `${stack}-`;
@@ -96,12 +97,13 @@ function generatedName(resource: CfnResource, longest: number, bound: Bound): st
   return `${start}${resource.stack.resolve(resource.logicalId)}-${random}`.slice(0, longest);
 }
 
-function referenced({ target, displayName: attribute }: Reference, bound: Bound): string {
+function referenced({ target, displayName: attribute }: Reference, bound: LengthBound): string {
   const stack = Stack.of(target);
   const { unknown } = ASSUMED[bound];
   if (!CfnResource.isCfnResource(target)) return pseudoParameter(attribute, stack, bound);
   const type = target.cfnResourceType;
-  const property = (key: string) => String(deployedValue(target, Reflect.get(target, key), bound) ?? '');
+  const property = (key: string) =>
+    String(withTokensAtDeployedLength(target, Reflect.get(target, key), bound) ?? '');
   const [partition, region, domain] = ['AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'].map((it) =>
     pseudoParameter(it, stack, bound),
   );

@@ -3,10 +3,10 @@ import { Aws, CfnMapping, Fn, Stack, Token } from 'aws-cdk-lib';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import { CfnDocument } from 'aws-cdk-lib/aws-ssm';
 import { Construct } from 'constructs';
-import { DOCUMENT_PREFIX, ENVIRONMENT } from '../core/deployment.js';
-import { NAMED_BY_CLOUDFORMATION, shortForm } from '../core/document-names.js';
-import { type BuiltDocument, builtDocuments, type DocumentContent } from './bundles.js';
-import { type Passage, sharedPassages } from './shared-passages.js';
+import { DOCUMENT_PREFIX_KEY, ENVIRONMENT_VARIABLES } from '../core/deployment.js';
+import { CFN_NAMED_DOCUMENTS, packDocumentNames } from '../core/document-names.js';
+import { type BuiltDocument, type DocumentContent, readBuiltDocuments } from './bundles.js';
+import { type ScriptPassage, splitIntoSharedPassages } from './shared-passages.js';
 
 /**
  * The number of documents that CloudFormation may change in parallel without being throttled by Systems Manager. AWS's
@@ -38,7 +38,7 @@ export class Documents extends Construct {
 
   constructor(scope: Construct, id: string, props: DocumentsProps) {
     super(scope, id);
-    const built = builtDocuments(props.bundles);
+    const built = readBuiltDocuments(props.bundles);
     const writers = built.filter(mayWriteSecrets).map(({ name }) => name);
     refuseName(Stack.of(this).stackName);
     this.#prefix = prefixOf(this);
@@ -50,7 +50,7 @@ export class Documents extends Construct {
         documentType: 'Command',
         targetType: '/AWS::EC2::Instance',
         updateMethod: 'NewVersion',
-        ...(NAMED_BY_CLOUDFORMATION.includes(name) ? {} : { name: `${this.#prefix}${name}` }),
+        ...(CFN_NAMED_DOCUMENTS.includes(name) ? {} : { name: `${this.#prefix}${name}` }),
       });
       const before = documents.at(-AT_ONCE);
       if (before && documents.length >= AT_ONCE) document.addResourceDependency(before);
@@ -63,11 +63,11 @@ export class Documents extends Construct {
   of(kind: DocumentKind): SendableDocuments {
     const some = this.#made.filter((it) => kind === 'all' || it.kind === kind);
     const [older, newer] = [true, false].map((is) =>
-      some.filter(({ name }) => NAMED_BY_CLOUDFORMATION.includes(name) === is),
+      some.filter(({ name }) => CFN_NAMED_DOCUMENTS.includes(name) === is),
     ) as [Made[], Made[]];
     const names = {
       ...Object.fromEntries(older.map(({ name, ref }) => [name, ref])),
-      ...(newer.length === 0 ? {} : { [DOCUMENT_PREFIX]: this.#prefix }),
+      ...(newer.length === 0 ? {} : { [DOCUMENT_PREFIX_KEY]: this.#prefix }),
     };
     return {
       arns: [
@@ -76,8 +76,8 @@ export class Documents extends Construct {
           ? [`arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${Aws.ACCOUNT_ID}:document/${this.#prefix}*`]
           : newer.map(({ arn }) => arn)),
       ],
-      environment: { [ENVIRONMENT.documents]: Stack.of(this).toJsonString(names) },
-      shortEnvironment: { [ENVIRONMENT.documents]: shortForm(names) },
+      environment: { [ENVIRONMENT_VARIABLES.documents]: Stack.of(this).toJsonString(names) },
+      shortEnvironment: { [ENVIRONMENT_VARIABLES.documents]: packDocumentNames(names) },
     };
   }
 }
@@ -111,7 +111,7 @@ function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): 
   const scripts = documents.flatMap(({ content }) =>
     content.mainSteps.flatMap(({ inputs }) => inputs.runCommand.slice(-1)),
   );
-  const split = sharedPassages(scripts);
+  const split = splitIntoSharedPassages(scripts);
   // The first letter keeps a key from reading as a number in YAML, which `aws cloudformation package` writes.
   const keyOf = (text: string) => `h${hashOf(text, 10)}`;
   const shared = split.flat().flatMap(({ text, isShared }) => (isShared ? [[keyOf(text), text]] : []));
@@ -121,7 +121,8 @@ function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): 
     lazy: false,
   });
   mapping.overrideLogicalId(`Scripts${pathHash(scope)}`);
-  const stored = ({ text, isShared }: Passage) => (isShared ? mapping.findInMap('sh', keyOf(text)) : text);
+  const stored = ({ text, isShared }: ScriptPassage) =>
+    isShared ? mapping.findInMap('sh', keyOf(text)) : text;
   const joined = new Map(split.map((passages, at) => [scripts[at], Fn.join('\n', passages.map(stored))]));
   return documents.map((document) => ({
     ...document,

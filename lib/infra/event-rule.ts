@@ -4,17 +4,17 @@ import { LambdaFunction } from 'aws-cdk-lib/aws-events-targets';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
-import type { Trigger } from '../core/deployment.js';
+import type { EventTrigger } from '../core/deployment.js';
 
 /** EventBridge's retry policy for a target, and its dead-letter queue. */
-export interface Delivery {
+export interface EventDeliveryPolicy {
   readonly deadLetters: IQueue;
   readonly maxEventAge: Duration;
   readonly retries: number;
 }
 
 /** Converts a trigger's pattern to the CDK's property names. */
-const patternOf = ({ name, pattern }: Trigger): EventPattern => {
+const patternOf = ({ name, pattern }: EventTrigger): EventPattern => {
   const { source, 'detail-type': detailType, detail, ...others } = pattern;
   const unknown = Object.keys(others);
   if (unknown.length > 0) throw new Error(`the pattern of ${name} has "${unknown[0]}": add it to patternOf`);
@@ -25,14 +25,19 @@ const patternOf = ({ name, pattern }: Trigger): EventPattern => {
   };
 };
 
-const targetOf = (target: IFunction, delivery: Delivery) =>
+const targetOf = (target: IFunction, delivery: EventDeliveryPolicy) =>
   new LambdaFunction(target, {
     deadLetterQueue: delivery.deadLetters,
     maxEventAge: delivery.maxEventAge,
     retryAttempts: delivery.retries,
   });
 
-export const eventRule = (scope: Construct, trigger: Trigger, target: IFunction, delivery: Delivery): Rule =>
+export const eventRule = (
+  scope: Construct,
+  trigger: EventTrigger,
+  target: IFunction,
+  delivery: EventDeliveryPolicy,
+): Rule =>
   new Rule(scope, trigger.name, { eventPattern: patternOf(trigger), targets: [targetOf(target, delivery)] });
 
 export const scheduleRule = (
@@ -40,5 +45,5 @@ export const scheduleRule = (
   id: string,
   schedule: Schedule,
   target: IFunction,
-  delivery: Delivery,
+  delivery: EventDeliveryPolicy,
 ): Rule => new Rule(scope, id, { schedule, targets: [targetOf(target, delivery)] });

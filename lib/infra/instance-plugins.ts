@@ -3,7 +3,7 @@ import { Stack, Token } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import { Alias, type IFunction, type IVersion } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
-import { ENVIRONMENT } from '../core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../core/deployment.js';
 import { isInstancePluginName, LOCAL_INSTANCE_PLUGINS } from '../core/spec/instance-plugin.js';
 
 /** ARNs by the names of the instance plugins. */
@@ -51,11 +51,13 @@ const versionOf = (name: string, given: IFunction): IVersion => {
 };
 
 /** The permission to invoke these aliases, and nothing else of their functions. */
-export const callInstancePlugins = (arns: PluginArns): PolicyStatement[] => {
+export const instancePluginStatements = (arns: PluginArns): PolicyStatement[] => {
   const resources = Object.values(arns);
   if (resources.length === 0) return [];
   return [new PolicyStatement({ sid: 'InstancePlugins', actions: ['lambda:InvokeFunction'], resources })];
 };
 
 export const instancePluginEnvironment = (scope: Construct, arns: PluginArns): Record<string, string> =>
-  Object.keys(arns).length === 0 ? {} : { [ENVIRONMENT.instancePlugins]: Stack.of(scope).toJsonString(arns) };
+  Object.keys(arns).length === 0
+    ? {}
+    : { [ENVIRONMENT_VARIABLES.instancePlugins]: Stack.of(scope).toJsonString(arns) };

@@ -1,5 +1,5 @@
 /** One or more whole lines of a script. */
-export interface Passage {
+export interface ScriptPassage {
   readonly text: string;
   /** The template stores the text once, and scripts refer to it. */
   readonly isShared: boolean;
@@ -9,26 +9,28 @@ export interface Passage {
 const REFERENCE_BYTES = 170;
 
 /** The attributes that one mapping may have (CloudFormation User Guide, "Understand CloudFormation quotas"). */
-const MOST_SHARED = 200;
+const MAX_SHARED_PASSAGES = 200;
 
 /** The quotas name no limit for a mapping's value, so this is the limit for a parameter's value. */
-const LONGEST_BYTES = 4_096;
+const MAX_PASSAGE_BYTES = 4_096;
 
 /** Splits scripts so that text which several of them contain is stored once. A script is its passages, joined by line breaks. */
-export function sharedPassages(scripts: readonly string[]): Split {
+export function splitIntoSharedPassages(scripts: readonly string[]): Split {
   // An app with several control planes asks for the same scripts again.
   const key = JSON.stringify(scripts);
   if (cached?.key !== key) cached = { key, split: splitScripts(scripts) };
   return cached.split;
 }
 
-type Split = readonly (readonly Passage[])[];
+type Split = readonly (readonly ScriptPassage[])[];
 
 let cached: { readonly key: string; readonly split: Split } | undefined;
 
 function splitScripts(scripts: readonly string[]): Split {
-  let split = scripts.map((script) => blocksOf(script).map((text): Passage => ({ text, isShared: false })));
-  for (let count = 0; count < MOST_SHARED; count++) {
+  let split = scripts.map((script) =>
+    blocksOf(script).map((text): ScriptPassage => ({ text, isShared: false })),
+  );
+  for (let count = 0; count < MAX_SHARED_PASSAGES; count++) {
     const best = bestToShare(split);
     if (best === undefined) break;
     split = split.map((passages) => share(passages, best));
@@ -45,7 +47,7 @@ interface Run {
 }
 
 /** The run of unshared blocks that saves the most bytes, if any saves some. */
-function bestToShare(scripts: readonly (readonly Passage[])[]): readonly string[] | undefined {
+function bestToShare(scripts: readonly (readonly ScriptPassage[])[]): readonly string[] | undefined {
   const all = scripts.flatMap((passages) => [
     ...passages.map(({ text, isShared }) => (isShared ? undefined : text)),
     undefined,
@@ -62,7 +64,7 @@ function bestToShare(scripts: readonly (readonly Passage[])[]): readonly string[
     }
     for (const [next, found] of byNext) {
       const bytes = runBytes + next.length + 1;
-      if (found.length < 2 || bytes > LONGEST_BYTES) continue;
+      if (found.length < 2 || bytes > MAX_PASSAGE_BYTES) continue;
       const blocks = [...run, next];
       const savedBytes = (found.length - 1) * bytes - found.length * REFERENCE_BYTES;
       if (savedBytes > (best?.savedBytes ?? 0)) best = { blocks, savedBytes };
@@ -73,7 +75,7 @@ function bestToShare(scripts: readonly (readonly Passage[])[]): readonly string[
   return best?.blocks;
 }
 
-function share(passages: readonly Passage[], blocks: readonly string[]): Passage[] {
+function share(passages: readonly ScriptPassage[], blocks: readonly string[]): ScriptPassage[] {
   const result = [...passages];
   for (let at = 0; at < result.length; at++) {
     if (blocks.every((text, n) => result[at + n]?.text === text && !result[at + n]?.isShared))
@@ -82,8 +84,8 @@ function share(passages: readonly Passage[], blocks: readonly string[]): Passage
   return result;
 }
 
-function joinUnshared(passages: readonly Passage[]): readonly Passage[] {
-  const joined: Passage[] = [];
+function joinUnshared(passages: readonly ScriptPassage[]): readonly ScriptPassage[] {
+  const joined: ScriptPassage[] = [];
   for (const passage of passages) {
     const last = joined.at(-1);
     if (last === undefined || last.isShared || passage.isShared) joined.push(passage);

@@ -1,8 +1,8 @@
 import type { IRole } from 'aws-cdk-lib/aws-iam';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { signersMistakes } from '../config/signing/document-signers.js';
-import { ENVIRONMENT } from '../core/deployment.js';
-import { propsOf } from './unknown-props.js';
+import { ENVIRONMENT_VARIABLES } from '../core/deployment.js';
+import { unknownPropsCheck } from './unknown-props.js';
 
 /** The keys that must sign a config document before the control plane accepts it. */
 export interface Signers {
@@ -25,7 +25,7 @@ export interface Signers {
 }
 
 /** Finds the unknown props of `Signers`. @internal */
-export const SIGNERS_PROPS = propsOf<Signers>({
+export const checkSignersProps = unknownPropsCheck<Signers>({
   threshold: true,
   keys: true,
   emergencyRole: true,
@@ -35,12 +35,12 @@ export const SIGNERS_PROPS = propsOf<Signers>({
  * Puts the signers into the environment of the functions that need them.
  * @throws an error that lists every invalid setting.
  */
-export const askForSignatures = (
+export const requireSignaturesIn = (
   { threshold, keys }: Signers,
   functions: readonly LambdaFunction[],
 ): void => {
   const mistakes = signersMistakes({ threshold, keys });
   if (mistakes.length > 0) throw new Error(mistakes.map((mistake) => `signers.${mistake}`).join('\n'));
   const text = JSON.stringify({ threshold, keys: keys.map((key) => key.trim()) });
-  for (const one of functions) one.addEnvironment(ENVIRONMENT.signers, text);
+  for (const one of functions) one.addEnvironment(ENVIRONMENT_VARIABLES.signers, text);
 };

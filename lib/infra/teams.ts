@@ -1,9 +1,9 @@
 import { Lazy, Stack, Token } from 'aws-cdk-lib';
 import type { IInstanceProfile, IRole } from 'aws-cdk-lib/aws-iam';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
-import { ENVIRONMENT } from '../core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../core/deployment.js';
 import type { NodeRole } from './node-role.js';
-import { propsOf } from './unknown-props.js';
+import { unknownPropsCheck } from './unknown-props.js';
 
 /**
  * The limits of a team: the groups that it may commit, and the roles that they may use. They apply to the API, uploads
@@ -49,7 +49,7 @@ export interface Team {
 }
 
 /** Finds the unknown props of `Team`. @internal */
-export const TEAM_PROPS = propsOf<Team>({
+export const checkTeamProps = unknownPropsCheck<Team>({
   name: true,
   groups: true,
   nodeRoles: true,
@@ -108,7 +108,7 @@ export class Teams {
     if (this.#byName.size === 0) {
       for (const one of this.#functions) {
         const text = () => Stack.of(one).toJsonString(Object.fromEntries(this.#byName));
-        one.addEnvironment(ENVIRONMENT.teams, Lazy.string({ produce: text }));
+        one.addEnvironment(ENVIRONMENT_VARIABLES.teams, Lazy.string({ produce: text }));
       }
     }
     this.#byName.set(name, limits);

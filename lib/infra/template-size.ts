@@ -1,13 +1,13 @@
 import type { Stack } from 'aws-cdk-lib';
 
 /** CloudFormation's limit for a template in S3, white space included (API Reference, CreateChangeSet, `TemplateURL`). */
-export const LARGEST_TEMPLATE_BYTES = 1_000_000;
+export const MAX_CFN_TEMPLATE_BYTES = 1_000_000;
 
 /**
  * The CDK warns above 80% of the limit, which fails `--strict` (`Stack._synthesizeTemplate`). It adds a few hundred bytes after the
  * validation, to check the bootstrap's version.
  */
-const LARGEST_INDENTED_BYTES = 0.8 * LARGEST_TEMPLATE_BYTES - 5_000;
+const MAX_INDENTED_TEMPLATE_BYTES = 0.8 * MAX_CFN_TEMPLATE_BYTES - 5_000;
 
 /** The stack's copy of its prop `suppressTemplateIndentation`. A construct has no public way to set it. */
 const WITHOUT_INDENTATION = '_suppressTemplateIndentation';
@@ -17,12 +17,12 @@ const WITHOUT_INDENTATION = '_suppressTemplateIndentation';
  * and a stack that was nearly full must still update.
  * @returns the size of the file without the check of the bootstrap's version, or `undefined` if it is unknown.
  */
-export function fitTemplate(stack: Stack): number | undefined {
+export function compactTemplateIfLarge(stack: Stack): number | undefined {
   const template = render(stack);
   if (template === undefined) return undefined;
   const bytes = () =>
     Buffer.byteLength(JSON.stringify(template, undefined, Reflect.get(stack, WITHOUT_INDENTATION) ? 0 : 1));
-  if (Reflect.has(stack, WITHOUT_INDENTATION) && bytes() > LARGEST_INDENTED_BYTES)
+  if (Reflect.has(stack, WITHOUT_INDENTATION) && bytes() > MAX_INDENTED_TEMPLATE_BYTES)
     Reflect.set(stack, WITHOUT_INDENTATION, true);
   return bytes();
 }

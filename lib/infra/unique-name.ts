@@ -7,7 +7,11 @@ import type { Construct } from 'constructs';
  * (aws/aws-cdk#28031). Both would manage the same instances. An empty log group is free, accepts every character of the name, and needs
  * no permission that a deployment lacks.
  */
-export const uniqueName = (scope: Construct, name: string, retention: RetentionDays): Construct =>
+export const reserveControlPlaneName = (
+  scope: Construct,
+  name: string,
+  retention: RetentionDays,
+): Construct =>
   new LogGroup(scope, 'UniqueName', {
     logGroupName: `/holdfast/control-plane/${name}`,
     retention,

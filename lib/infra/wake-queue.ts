@@ -2,7 +2,7 @@ import { Duration } from 'aws-cdk-lib';
 import { Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { WAKE_MAX_RECEIVES, WAKE_VISIBILITY_SECONDS } from '../core/deployment.js';
-import { DeadLetters, REPEATED_WORK } from './dead-letters.js';
+import { DeadLetters, SHORT_DEAD_LETTER_RETENTION } from './dead-letters.js';
 
 /** The queue that delivers wakes to `reconcile`. */
 export class WakeQueue extends Construct {
@@ -13,7 +13,7 @@ export class WakeQueue extends Construct {
     super(scope, id);
     // A moved message expires by the time at which it was first sent (SQS Developer Guide, "Setting-up dead-letter queue retention").
     const attempts = Duration.seconds(WAKE_MAX_RECEIVES * WAKE_VISIBILITY_SECONDS);
-    this.deadLetters = new DeadLetters(this, 'DeadLetters', REPEATED_WORK.plus(attempts)).queue;
+    this.deadLetters = new DeadLetters(this, 'DeadLetters', SHORT_DEAD_LETTER_RETENTION.plus(attempts)).queue;
     this.queue = new Queue(this, 'Queue', {
       encryption: QueueEncryption.SQS_MANAGED,
       enforceSSL: true,

@@ -1,4 +1,4 @@
-import type { Interceptor } from './route-client.js';
+import type { SdkCallInterceptor } from './route-client.js';
 import { accessDenied } from './service-errors.js';
 
 /** An SDK call and its caller. */
@@ -14,11 +14,11 @@ export interface AuthorisedCall {
 /** Allows or denies a call before it has any effect. */
 export type Authoriser = (call: AuthorisedCall) => 'allow' | { readonly denied: string };
 
-export const allowAll: Authoriser = () => 'allow';
+export const allowAllCalls: Authoriser = () => 'allow';
 
 /** Fails a denied call with the service's own error, before the call reaches the service. */
-export const authorisation =
-  (principal: string, authorise: Authoriser): Interceptor =>
+export const authorisationInterceptor =
+  (principal: string, authorise: Authoriser): SdkCallInterceptor =>
   async (call, next) => {
     const verdict = authorise({ principal, ...call });
     if (verdict === 'allow') return next();

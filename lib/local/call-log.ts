@@ -1,4 +1,4 @@
-import type { Interceptor } from './route-client.js';
+import type { SdkCallInterceptor } from './route-client.js';
 
 /** How often one principal called one operation, and what DynamoDB charged for it. */
 export interface CallCount {
@@ -22,7 +22,7 @@ export interface CallFilter {
 
 /** Counts every SDK call; constant memory per (principal, service, operation). */
 export interface CallLog {
-  intercept(principal: string): Interceptor;
+  intercept(principal: string): SdkCallInterceptor;
   addUnits(
     principal: string,
     operation: string,
@@ -40,7 +40,7 @@ type Row = { -readonly [Key in keyof CallCount]: CallCount[Key] };
 
 const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-export function callLog(): CallLog {
+export function createCallLog(): CallLog {
   const rows = new Map<string, Row>();
   const row = (principal: string, service: string, operation: string): Row => {
     const key = `${principal}\n${service}\n${operation}`;

@@ -1,28 +1,28 @@
 import { GetObjectCommand, NoSuchKey, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { type Issue, issueText } from '../core/base/issue.js';
+import { type InputIssue, issueText } from '../core/base/issue.js';
 import type { JsonObject } from '../core/base/json.js';
 import { LIVE_STATES } from '../core/member/instance.js';
-import { JOB_DONE, JOB_TAG } from '../core/member/tags.js';
-import { ACCOUNT_KINDS, addThing, listThings } from './account/account.js';
+import { JOB_DONE_TAG_VALUE, JOB_TAG } from '../core/member/tags.js';
+import { ACCOUNT_RESOURCE_KINDS, addAccountResource, listAccountResourcesOfKind } from './account/account.js';
 import { ALARM_STATES } from './cloudwatch/alarm.js';
-import { metricNames } from './cloudwatch/metric-names.js';
+import { completeMetricIdentity } from './cloudwatch/metric-names.js';
 import { parseFaultRule } from './faults/fault-rule.js';
 import type { ScriptedFaults } from './faults/faults.js';
 import type { MachineFaults } from './faults/machine-faults.js';
 import type { LocalCloud } from './local-cloud.js';
-import type { Answer } from './route-client.js';
-import type { Endpoint } from './serve.js';
-import { fillQueue, queueIssue } from './sqs/fill-queue.js';
+import type { SdkOperationHandler } from './route-client.js';
+import type { JsonEndpoint } from './serve.js';
+import { fillQueue, validateQueueFill } from './sqs/fill-queue.js';
 import { queueUrl } from './sqs/local-sqs.js';
-import type { TimeKeeper } from './time/keep-time.js';
-import type { PacedClock } from './time/paced-clock.js';
+import type { ClockPersister } from './time/keep-time.js';
+import type { AdjustableSpeedClock } from './time/paced-clock.js';
 
 type Params = Readonly<Record<string, unknown>>;
 
 /** An error in a request, which is returned to the caller. */
 class CloudRefusal extends Error {
-  readonly issues: readonly Issue[];
-  constructor(message: string, name = 'Refused', issues: readonly Issue[] = []) {
+  readonly issues: readonly InputIssue[];
+  constructor(message: string, name = 'Refused', issues: readonly InputIssue[] = []) {
     super(message);
     this.name = name;
     this.issues = issues;
@@ -30,9 +30,9 @@ class CloudRefusal extends Error {
 }
 
 /** Controls the speed of the cloud's clock. It is absent when the cloud uses the system clock. */
-export interface ClockSpeed {
-  readonly clock: PacedClock;
-  readonly keeper: Pick<TimeKeeper, 'setSpeed'>;
+export interface ClockSpeedControl {
+  readonly clock: AdjustableSpeedClock;
+  readonly keeper: Pick<ClockPersister, 'setSpeed'>;
 }
 
 /** At a higher speed, the functions' real CPU time would exceed their timeouts. */
@@ -44,8 +44,8 @@ export const cloudEndpoint = (
   faults: ScriptedFaults,
   bucket: string,
   machines?: MachineFaults,
-  speed?: ClockSpeed,
-): Endpoint => {
+  speed?: ClockSpeedControl,
+): JsonEndpoint => {
   const { s3 } = cloud.clients('somebody');
   const known = (params: Params): string => {
     const id = params.ID;
@@ -113,7 +113,7 @@ export const cloudEndpoint = (
     'Cloud.ShutDown': (params) => {
       const id = known(params);
       if (params.JobDone === true && cloud.ec2.instance(id)?.state === 'running')
-        cloud.ec2.others.tag(id, { [JOB_TAG]: JOB_DONE });
+        cloud.ec2.others.tag(id, { [JOB_TAG]: JOB_DONE_TAG_VALUE });
       cloud.ec2.others.shutDown(id);
       return { ID: id };
     },
@@ -151,23 +151,23 @@ export const cloudEndpoint = (
       return { ID: id, Tags: cloud.ec2.instance(id)?.tags };
     },
     'Cloud.Things': async ({ Kind }) => {
-      const Things = await listThings(cloud, String(Kind));
+      const Things = await listAccountResourcesOfKind(cloud, String(Kind));
       if (Things !== undefined) return { Things };
       throw new CloudRefusal(
-        `no things "${String(Kind)}"; known: instances, ${ACCOUNT_KINDS.join(', ')}`,
+        `no things "${String(Kind)}"; known: instances, ${ACCOUNT_RESOURCE_KINDS.join(', ')}`,
         'InvalidInput',
       );
     },
     'Cloud.Add': async ({ Kind, ID, Fields = {} }) => {
-      const issues = await addThing(cloud, String(Kind), textOf('ID', ID), Fields as JsonObject);
+      const issues = await addAccountResource(cloud, String(Kind), textOf('ID', ID), Fields as JsonObject);
       if (issues.length > 0) throw new CloudRefusal(issues.map(issueText).join('; '), 'InvalidInput', issues);
-      const added = (await listThings(cloud, String(Kind)))?.find(
+      const added = (await listAccountResourcesOfKind(cloud, String(Kind)))?.find(
         ({ ID: id, About }) => id === ID || About.name === ID,
       );
       return { ID: added?.ID ?? ID, About: added?.About ?? {} };
     },
     'Cloud.Call': async ({ Service, Operation, Input }) => {
-      const answers: Readonly<Record<string, Answer>> = {
+      const answers: Readonly<Record<string, SdkOperationHandler>> = {
         EC2: cloud.ec2.answer,
         'Auto Scaling': cloud.autoScaling.answer,
       };
@@ -232,12 +232,17 @@ export const cloudEndpoint = (
     },
     'Cloud.Queue': ({ Name, Messages }) => {
       const name = textOf('Name', Name);
-      const issue = queueIssue(cloud.sqs, name, Messages);
+      const issue = validateQueueFill(cloud.sqs, name, Messages);
       if (issue !== undefined) throw new CloudRefusal(issue, 'InvalidInput');
       return { Name: name, URL: queueUrl(name), Messages: fillQueue(cloud.sqs, name, Messages) };
     },
     'Cloud.Metric': ({ Namespace, Name, Dimensions = {}, Value }) => {
-      const names = metricNames(cloud.elb, textOf('Namespace', Namespace), textOf('Name', Name), Dimensions);
+      const names = completeMetricIdentity(
+        cloud.elb,
+        textOf('Namespace', Namespace),
+        textOf('Name', Name),
+        Dimensions,
+      );
       if (Value !== undefined && Value !== 'none' && !(typeof Value === 'number' && Number.isFinite(Value)))
         throw new CloudRefusal(`Value is ${JSON.stringify(Value)}; give a number, or "none"`, 'InvalidInput');
       if (Value !== undefined) cloud.cloudwatch.setMetric(names, Value === 'none' ? undefined : Value);

@@ -3,34 +3,34 @@ import {
   API_ALIASES,
   configTrigger,
   EMERGENCY_ALIAS,
-  ENVIRONMENT,
+  ENVIRONMENT_VARIABLES,
   executionTrigger,
-  FUNCTION_SHAPES,
-  FUNCTIONS,
+  FUNCTION_NAMES,
+  FUNCTION_SETTINGS,
   type FunctionName,
   HOOKS_ALIAS,
   INSTANCE_TRIGGERS,
   integrationArns,
   RECONCILE_CONCURRENCY,
-  STATE_MACHINE_SHAPES,
+  STATE_MACHINE_SETTINGS,
   STATE_MACHINES,
   type StateMachineName,
   SWEEP_PERIOD_SECONDS,
-  TEAM_ALIAS,
+  TEAM_ALIAS_PREFIX,
   TEMPLATE_ALIAS,
   WAKE_MAX_RECEIVES,
   WAKE_VISIBILITY_SECONDS,
 } from '../core/deployment.js';
 import { PLUGIN_ALIASES } from '../core/spec/instance-rpc.js';
 import type { NodeDocument } from '../ports/flavor.js';
-import type { Handler } from './lambda/invoke-function.js';
+import type { LambdaHandler } from './lambda/invoke-function.js';
 import type { LocalCloud } from './local-cloud.js';
-import { arnOf } from './place.js';
+import { localArnOf } from './place.js';
 import { withSecretsKey } from './ssm/secrets-key.js';
 import { stateMachineArn } from './states/local-states.js';
 
 /** One control plane in the local cloud: the names that its functions read from their environment. */
-export interface Deployed {
+export interface LocalControlPlane {
   readonly environment: Readonly<Record<string, string>>;
   readonly bucket: string;
   readonly wakeQueue: string;
@@ -39,25 +39,25 @@ export interface Deployed {
 }
 
 /** Creates a function's handler once the resource names are known. `principal` is the function's role. */
-export type MakeHandler = (
+export type FunctionHandlerFactory = (
   name: FunctionName,
   principal: string,
-  environment: Deployed['environment'],
-) => Handler;
+  environment: LocalControlPlane['environment'],
+) => LambdaHandler;
 
 /**
  * Deploys a control plane into the local cloud, as `lib/infra` does on AWS. It runs at each start, and reuses persisted
  * resources. `plugins` and `instancePlugins` are the handlers of flavor and instance plugins.
  */
-export const deployLocal = async (
+export const deployLocalControlPlane = async (
   cloud: LocalCloud,
   stack: string,
-  make: MakeHandler,
+  make: FunctionHandlerFactory,
   documents: readonly NodeDocument[] = [],
   teams: readonly string[] = [],
-  plugins: Readonly<Record<string, Handler>> = {},
-  instancePlugins: Readonly<Record<string, Handler>> = {},
-): Promise<Deployed> => {
+  plugins: Readonly<Record<string, LambdaHandler>> = {},
+  instancePlugins: Readonly<Record<string, LambdaHandler>> = {},
+): Promise<LocalControlPlane> => {
   const named = (what: string): string => `${stack}-${what}`;
   const [bucket, wakeQueue, deadLetters] = [
     named('config').toLowerCase(),
@@ -72,22 +72,25 @@ export const deployLocal = async (
     visibilityTimeoutSeconds: WAKE_VISIBILITY_SECONDS,
     redrive: { deadLetterQueue: deadLetters, maxReceiveCount: WAKE_MAX_RECEIVES },
   });
-  const secretsKey = arnOf('kms', `key/${named('secrets')}`);
+  const secretsKey = localArnOf('kms', `key/${named('secrets')}`);
   const environment = {
-    [ENVIRONMENT.stack]: stack,
-    [ENVIRONMENT.table]: table,
-    [ENVIRONMENT.bucket]: bucket,
-    [ENVIRONMENT.wakeQueue]: url,
-    [ENVIRONMENT.reconcile]: named('reconcile'),
-    [ENVIRONMENT.topic]: cloud.createTopic(named('alarms')),
-    [ENVIRONMENT.secretsKey]: secretsKey,
-    [ENVIRONMENT.rollingUpdate]: stateMachineArn(named('rolling-update')),
-    [ENVIRONMENT.documents]: JSON.stringify(
+    [ENVIRONMENT_VARIABLES.stack]: stack,
+    [ENVIRONMENT_VARIABLES.table]: table,
+    [ENVIRONMENT_VARIABLES.bucket]: bucket,
+    [ENVIRONMENT_VARIABLES.wakeQueue]: url,
+    [ENVIRONMENT_VARIABLES.reconcile]: named('reconcile'),
+    [ENVIRONMENT_VARIABLES.topic]: cloud.createTopic(named('alarms')),
+    [ENVIRONMENT_VARIABLES.secretsKey]: secretsKey,
+    [ENVIRONMENT_VARIABLES.rollingUpdate]: stateMachineArn(named('rolling-update')),
+    [ENVIRONMENT_VARIABLES.documents]: JSON.stringify(
       Object.fromEntries(documents.map(({ name }) => [name, named(name)])),
     ),
-    [ENVIRONMENT.plugins]: JSON.stringify(
+    [ENVIRONMENT_VARIABLES.plugins]: JSON.stringify(
       Object.fromEntries(
-        Object.keys(plugins).map((name) => [name, arnOf('lambda', `function:${named(functionOf(name))}`)]),
+        Object.keys(plugins).map((name) => [
+          name,
+          localArnOf('lambda', `function:${named(functionOf(name))}`),
+        ]),
       ),
     ),
   };
@@ -96,19 +99,19 @@ export const deployLocal = async (
   const providers = Object.entries(instancePlugins).map(([name, handler], index) => {
     const functionName = named(`instances-${index}`);
     cloud.registerFunction(functionName, handler, { timeoutSeconds: 900, aliases: PLUGIN_ALIASES });
-    return [name, arnOf('lambda', `function:${functionName}`)];
+    return [name, localArnOf('lambda', `function:${functionName}`)];
   });
   const providersOf = (caller: FunctionName) => {
     const arns = providers.map(([name, arn]) => [
       name,
       `${arn}:${caller === 'reconcile' ? 'acts' : 'reads'}`,
     ]);
-    return { [ENVIRONMENT.instancePlugins]: JSON.stringify(Object.fromEntries(arns)) };
+    return { [ENVIRONMENT_VARIABLES.instancePlugins]: JSON.stringify(Object.fromEntries(arns)) };
   };
   for (const document of documents)
     cloud.ssm.putDocument(named(document.name), withSecretsKey(document, secretsKey));
-  for (const name of FUNCTIONS) {
-    const { timeoutSeconds, memoryMegabytes } = FUNCTION_SHAPES[name];
+  for (const name of FUNCTION_NAMES) {
+    const { timeoutSeconds, memoryMegabytes } = FUNCTION_SETTINGS[name];
     const principal = named(name);
     cloud.registerFunction(principal, make(name, principal, { ...environment, ...providersOf(name) }), {
       timeoutSeconds,
@@ -117,7 +120,7 @@ export const deployLocal = async (
         ? {
             aliases: [
               ...[...API_ALIASES, HOOKS_ALIAS, TEMPLATE_ALIAS, EMERGENCY_ALIAS],
-              ...teams.flatMap((team) => [`${TEAM_ALIAS}${team}`, `${TEMPLATE_ALIAS}-${team}`]),
+              ...teams.flatMap((team) => [`${TEAM_ALIAS_PREFIX}${team}`, `${TEMPLATE_ALIAS}-${team}`]),
             ],
           }
         : {}),
@@ -127,7 +130,7 @@ export const deployLocal = async (
     cloud.states.putStateMachine({
       name: named(name),
       role: named(name),
-      definition: definitionOf(name, named),
+      definition: substitutedDefinition(name, named),
     });
   }
   for (const trigger of [...INSTANCE_TRIGGERS, configTrigger(bucket), executionTrigger(stack)]) {
@@ -152,17 +155,17 @@ const PLUGIN_SECONDS = 10;
 const functionOf = (plugin: string): string => `flavor-${plugin.replace('/', '-')}`;
 
 /** A state machine's definition, or the given text, with CloudFormation's substitutions for `${…}`. */
-export function definitionOf(
+export function substitutedDefinition(
   machine: StateMachineName,
   named: (what: string) => string,
   given?: string,
 ): string {
-  const { file, functions, machines } = STATE_MACHINE_SHAPES[machine];
+  const { file, functions, machines } = STATE_MACHINE_SETTINGS[machine];
   const text = given ?? readFileSync(new URL(`../../statemachines/${file}`, import.meta.url), 'utf8');
   const values = new Map([
     ...Object.entries(integrationArns(machine, 'aws')),
     ...Object.entries(functions).map(
-      ([key, name]) => [key, arnOf('lambda', `function:${named(name)}`)] as const,
+      ([key, name]) => [key, localArnOf('lambda', `function:${named(name)}`)] as const,
     ),
     ...Object.entries(machines).map(([key, name]) => [key, stateMachineArn(named(name))] as const),
   ]);

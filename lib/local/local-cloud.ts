@@ -1,34 +1,44 @@
 import { join } from 'node:path';
-import type { Random } from '../ports/random.js';
-import { type Authoriser, allowAll } from './authorise.js';
+import type { RandomSource } from '../ports/random.js';
+import { type Authoriser, allowAllCalls } from './authorise.js';
 import { type LocalAutoScaling, localAutoScaling } from './autoscaling/local-autoscaling.js';
-import { type CallLog, callLog } from './call-log.js';
-import { type Clients, clientsOf } from './clients.js';
+import { type CallLog, createCallLog } from './call-log.js';
+import { type LocalSdkClients, sdkClientsForPrincipal } from './clients.js';
 import { type LocalCloudWatch, localCloudWatch } from './cloudwatch/local-cloudwatch.js';
-import { measureCpu, measureQueues, measureTargets } from './cloudwatch/measures.js';
-import { keptAnswer, keptOthers } from './disk/keep-ec2.js';
+import { publishCpuMetrics, publishQueueMetrics, publishTargetGroupMetrics } from './cloudwatch/measures.js';
+import { persistingEc2Handler, persistingExternalChanges } from './disk/keep-ec2.js';
 import { lockDirectory } from './disk/lock-directory.js';
-import { forgetful, type Keeper, type Kept, persistIn } from './disk/persist.js';
-import { type LocalDynamoDb, localDynamoDb, noTable } from './dynamodb/local-dynamodb.js';
-import { oneAtATime } from './dynamodb/one-at-a-time.js';
+import {
+  noPersistence,
+  type PersistableState,
+  persistenceInFolder,
+  type StateWriter,
+} from './disk/persist.js';
+import { type LocalDynamoDb, localDynamoDb, unavailableDynamoDb } from './dynamodb/local-dynamodb.js';
+import { serialRequestQueue } from './dynamodb/one-at-a-time.js';
 import { withImage } from './ec2/add-to-world.js';
-import { type LocalEc2, localEc2, type Timing, type World } from './ec2/index.js';
+import { type Ec2AccountResources, type Ec2Delays, type LocalEc2, localEc2 } from './ec2/index.js';
 import { type LocalElb, localElb } from './elb/local-elb.js';
 import type { EmittedEvent } from './events/event.js';
-import { type LocalEvents, localEvents, type Rule, type Schedule } from './events/local-events.js';
-import { type Topics, topics } from './events/topics.js';
-import { type Faults, noFaults } from './faults/faults.js';
-import { eventSource } from './lambda/event-source.js';
-import type { FunctionOptions, Handler } from './lambda/invoke-function.js';
+import {
+  type LocalEventBridge,
+  type LocalEventRule,
+  type LocalEventSchedule,
+  localEventBridge,
+} from './events/local-events.js';
+import { type LocalSnsTopics, localSnsTopics } from './events/topics.js';
+import { type FaultInjector, noFaults } from './faults/faults.js';
+import { startSqsEventSource } from './lambda/event-source.js';
+import type { LambdaHandler, LocalFunctionOptions } from './lambda/invoke-function.js';
 import { type LocalLambda, localLambda } from './lambda/local-lambda.js';
-import { fileBlobs } from './s3/blobs.js';
+import { fileContentStore } from './s3/blobs.js';
 import { type LocalS3, localS3 } from './s3/local-s3.js';
 import { seededRandom } from './seeded-random.js';
 import { type LocalSqs, localSqs } from './sqs/local-sqs.js';
 import type { QueueOptions } from './sqs/queue.js';
 import { type LocalSsm, localSsm } from './ssm/local-ssm.js';
-import { publicImage } from './ssm/public-images.js';
-import { type LocalStates, localStates } from './states/local-states.js';
+import { resolvePublicImageAlias } from './ssm/public-images.js';
+import { type LocalStepFunctions, localStepFunctions } from './states/local-states.js';
 import type { LocalClock } from './time/clock.js';
 
 export interface LocalCloudOptions {
@@ -37,10 +47,10 @@ export interface LocalCloudOptions {
   readonly seed: number;
   /** The folder in which state is persisted. Without it, state is only in memory. */
   readonly directory?: string;
-  readonly faults?: Faults;
+  readonly faults?: FaultInjector;
   readonly authorise?: Authoriser;
-  readonly world?: World;
-  readonly timing?: Partial<Timing>;
+  readonly world?: Ec2AccountResources;
+  readonly timing?: Partial<Ec2Delays>;
   /** `tiny`, the default, forces callers to paginate. `real` has AWS's page sizes, for measurements. */
   readonly pages?: 'tiny' | 'real';
   /** Omits DynamoDB, for functions that have their own store. This speeds up simulations with thousands of clouds. */
@@ -61,25 +71,25 @@ export interface LocalCloudOptions {
 /** AWS on one machine: nothing in it knows Holdfast. */
 export interface LocalCloud {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly ec2: LocalEc2;
   readonly s3: LocalS3;
   readonly sqs: LocalSqs;
-  readonly events: LocalEvents;
+  readonly events: LocalEventBridge;
   readonly lambda: LocalLambda;
   readonly ssm: LocalSsm;
   readonly cloudwatch: LocalCloudWatch;
-  readonly states: LocalStates;
+  readonly states: LocalStepFunctions;
   readonly elb: LocalElb;
   readonly autoScaling: LocalAutoScaling;
-  readonly topics: Topics;
+  readonly topics: LocalSnsTopics;
   readonly callLog: CallLog;
   readonly dynamo: Pick<LocalDynamoDb, 'tableName' | 'createTable'>;
   /** The cached clients of a principal, under whose name calls are counted and authorised. */
-  clients(principal: string): Clients;
-  registerFunction(name: string, handler: Handler, options: FunctionOptions): void;
-  addRule(rule: Rule): void;
-  addSchedule(schedule: Schedule): void;
+  clients(principal: string): LocalSdkClients;
+  registerFunction(name: string, handler: LambdaHandler, options: LocalFunctionOptions): void;
+  addRule(rule: LocalEventRule): void;
+  addSchedule(schedule: LocalEventSchedule): void;
   /** Feeds a function from a queue, with one message per invocation and limited concurrency. */
   mapQueue(queue: string, functionName: string, concurrency: number): void;
   /** @returns its URL. */
@@ -89,7 +99,7 @@ export interface LocalCloud {
   createTopic(name: string): string;
   emit(event: EmittedEvent): void;
   /** Persists additional state in the cloud's folder; see `Persistence`. */
-  keep(name: string, kept: Kept): Keeper;
+  keep(name: string, kept: PersistableState): StateWriter;
   /** Persists all state and stops background work. The caller stops the clock. */
   stop(): Promise<void>;
 }
@@ -101,24 +111,25 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   const { clock, directory, faults = noFaults() } = options;
   const random = seededRandom(options.seed);
   const unlock = directory === undefined ? () => {} : lockDirectory(directory);
-  const persistence = directory === undefined ? forgetful : persistIn(directory, options.onUnwritten);
+  const persistence =
+    directory === undefined ? noPersistence : persistenceInFolder(directory, options.onUnwritten);
   const { openLog } = persistence;
   const pageSize = options.pages === 'real' ? 1_000 : undefined;
-  const log = callLog();
-  const known: Topics = topics(clock);
+  const log = createCallLog();
+  const known: LocalSnsTopics = localSnsTopics(clock);
   const report = (where: string) => (error: unknown) => options.onError?.({ where, error });
   /** Keepers are created after their services, and no state changes before that. */
-  const keepers = new Map<string, Keeper>();
+  const keepers = new Map<string, StateWriter>();
   const changed = (name: string) => () => keepers.get(name)?.changed();
   const flushed = (name: string) => () => keepers.get(name)?.flush();
-  const keep = (name: string, kept: Kept): Keeper => {
+  const keep = (name: string, kept: PersistableState): StateWriter => {
     const keeper = persistence.keep(name, kept);
     keepers.set(name, keeper);
     return keeper;
   };
 
   const sqs = localSqs({ clock, random, changed: changed('sqs') });
-  const events: LocalEvents = localEvents({
+  const events: LocalEventBridge = localEventBridge({
     openLog,
     clock,
     random,
@@ -154,7 +165,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     pageSize,
     publicParameter: (name) => {
       const { images, publicParameters } = ec2.world();
-      const image = publicImage(name, images);
+      const image = resolvePublicImageAlias(name, images);
       if (image && !images.some(({ id }) => id === image.id))
         ec2.changeWorld((world) => withImage(world, image));
       return publicParameters?.[name] ?? image?.id;
@@ -177,8 +188,8 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   const ec2Keeper = keep('ec2', raw);
   const ec2: LocalEc2 = {
     ...raw,
-    answer: keptAnswer(raw.answer, ec2Keeper),
-    others: keptOthers(raw, ec2Keeper),
+    answer: persistingEc2Handler(raw.answer, ec2Keeper),
+    others: persistingExternalChanges(raw, ec2Keeper),
     changeWorld: (change) => {
       raw.changeWorld(change);
       ec2Keeper.flush();
@@ -190,14 +201,14 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     pageSize,
     emit: events.emit,
     changed: flushed('s3'),
-    ...(directory !== undefined && { blobs: fileBlobs(join(directory, 's3')) }),
+    ...(directory !== undefined && { blobs: fileContentStore(join(directory, 's3')) }),
   });
   keep('s3', s3);
   keep('ssm', ssm);
   keep('sqs', sqs);
   keep('cloudwatch', cloudwatch);
-  cloudwatch.beforeEvaluation(() => measureQueues(sqs.queues(), cloudwatch, clock.now()));
-  const states = localStates({
+  cloudwatch.beforeEvaluation(() => publishQueueMetrics(sqs.queues(), cloudwatch, clock.now()));
+  const states = localStepFunctions({
     clock,
     random,
     pageSize,
@@ -217,8 +228,8 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     pageSize,
   });
   keep('elb', elb);
-  cloudwatch.beforeEvaluation(() => measureTargets(elb, cloudwatch, clock.now()));
-  cloudwatch.beforeEvaluation(() => measureCpu(ec2, cloudwatch, clock.now()));
+  cloudwatch.beforeEvaluation(() => publishTargetGroupMetrics(elb, cloudwatch, clock.now()));
+  cloudwatch.beforeEvaluation(() => publishCpuMetrics(ec2, cloudwatch, clock.now()));
   const autoScaling = localAutoScaling({
     clock,
     ec2,
@@ -230,7 +241,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   keep('autoscaling', autoScaling);
   const ourDynamo = (): LocalDynamoDb => {
     try {
-      return options.withoutTable ? noTable : localDynamoDb(clock, persistence, directory);
+      return options.withoutTable ? unavailableDynamoDb : localDynamoDb(clock, persistence, directory);
     } catch (error) {
       unlock();
       throw error;
@@ -244,12 +255,12 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     : dynamo;
   // Retries have their own random numbers, so that a fault does not change the IDs of a seed.
   const jitter = seededRandom(options.seed);
-  const dynamoLine = oneAtATime();
-  const clients = new Map<string, Clients>();
-  const clientsFor = (principal: string): Clients => {
-    const made: Clients =
+  const dynamoLine = serialRequestQueue();
+  const clients = new Map<string, LocalSdkClients>();
+  const clientsFor = (principal: string): LocalSdkClients => {
+    const made: LocalSdkClients =
       clients.get(principal) ??
-      clientsOf(principal, {
+      sdkClientsForPrincipal(principal, {
         answers: {
           ec2: ec2.answer,
           s3: s3.answer,
@@ -264,7 +275,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
         },
         dynamo: table,
         dynamoLine,
-        authorise: options.authorise ?? allowAll,
+        authorise: options.authorise ?? allowAllCalls,
         callLog: log,
         faults,
         clock,
@@ -296,7 +307,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     addSchedule: events.addSchedule,
     mapQueue: (queue, functionName, concurrency) =>
       void mappings.push(
-        eventSource(sqs.find(queue), lambda, functionName, concurrency, clock, report(functionName)),
+        startSqsEventSource(sqs.find(queue), lambda, functionName, concurrency, clock, report(functionName)),
       ),
     createQueue: sqs.createQueue,
     createBucket: s3.createBucket,

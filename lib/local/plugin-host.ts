@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Handler } from './lambda/invoke-function.js';
+import type { LambdaHandler } from './lambda/invoke-function.js';
 
 export interface PluginFile {
   /** The plugin's name, such as `acme/redis`. */
   readonly name: string;
   /** @default 'flavor' */
-  readonly kind?: keyof typeof MOST_MS;
+  readonly kind?: keyof typeof HOSTED_PLUGIN_TIMEOUTS_MS;
   /** The module's absolute path. */
   readonly file: string;
   /** A command prefix that runs the plugin in the network of real nodes. */
@@ -21,12 +21,12 @@ export interface PluginFile {
 }
 
 export interface PluginHost {
-  readonly handler: Handler;
+  readonly handler: LambdaHandler;
   close(): Promise<void>;
 }
 
 /** The timeout of a call. The control plane has stopped waiting by then, and the call might hang forever. */
-const MOST_MS = { flavor: 10_000, instances: 60_000 };
+const HOSTED_PLUGIN_TIMEOUTS_MS = { flavor: 10_000, instances: 60_000 };
 
 /** A change to a file with one of these extensions reloads the plugin. */
 const SOURCES: ReadonlySet<string> = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.json']);
@@ -102,7 +102,7 @@ export const pluginHost = ({
       return one.call(
         event,
         isFlavor ? simulated : { invokedFunctionArn: context.invokedFunctionArn },
-        MOST_MS[kind],
+        HOSTED_PLUGIN_TIMEOUTS_MS[kind],
       );
     },
     close: async () => running?.stop(),

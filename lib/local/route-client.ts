@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
  * Answers one operation of one service, such as `RunInstances`. The input is the answer's own copy; the result becomes
  * the SDK's output as it is, so it must be a fresh value. Errors reach the caller unchanged: throw the SDK's own classes.
  */
-export type Answer = (operation: string, input: unknown) => Promise<unknown>;
+export type SdkOperationHandler = (operation: string, input: unknown) => Promise<unknown>;
 
 export interface SdkCall {
   /** The SDK's name of the service, such as `EC2` or `DynamoDB`. */
@@ -15,7 +15,7 @@ export interface SdkCall {
 }
 
 /** Wraps a call, to count, authorise or delay it, or to fail it before or after `next`. */
-export type Interceptor = (call: SdkCall, next: () => Promise<unknown>) => Promise<unknown>;
+export type SdkCallInterceptor = (call: SdkCall, next: () => Promise<unknown>) => Promise<unknown>;
 
 interface HandlerArguments {
   readonly input: object;
@@ -38,10 +38,10 @@ const CALLED_COMMAND = /Command$/;
  * but the SDK's retries are never reached (see `sdkAttempts`). The first interceptor is the outermost.
  * @returns the same client.
  */
-export function routeClient<Client extends RoutableClient>(
+export function routeClientInProcess<Client extends RoutableClient>(
   client: Client,
-  answer: Answer,
-  interceptors: readonly Interceptor[] = [],
+  answer: SdkOperationHandler,
+  interceptors: readonly SdkCallInterceptor[] = [],
 ): Client {
   const service = serviceOf(client);
   const middleware =

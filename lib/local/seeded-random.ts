@@ -1,7 +1,7 @@
-import type { Random } from '../ports/random.js';
+import type { RandomSource } from '../ports/random.js';
 
 /** Repeatable randomness from a seed: mulberry32 for fractions, and UUID-shaped IDs from the same stream. */
-export function seededRandom(seed: number): Random {
+export function seededRandom(seed: number): RandomSource {
   let state = seed >>> 0;
   const fraction = (): number => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -9,7 +9,7 @@ import { S3ServiceException } from '@aws-sdk/client-s3';
 import { SFNServiceException } from '@aws-sdk/client-sfn';
 import { SQSServiceException } from '@aws-sdk/client-sqs';
 import { SSMServiceException } from '@aws-sdk/client-ssm';
-import type { ServiceFailure } from './faults/faults.js';
+import type { ServiceErrorFactory } from './faults/faults.js';
 
 interface Described {
   readonly name: string;
@@ -107,7 +107,7 @@ export function accessDenied(service: string, message: string): Error {
 }
 
 /** Creates a service's errors for throttling and outages. */
-export const failureOf = (service: string): ServiceFailure => {
+export const failureOf = (service: string): ServiceErrorFactory => {
   const { throttled, unavailable, error } = codesOf(service);
   return (fault, operation) =>
     fault === 'throttle'

@@ -1,11 +1,11 @@
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { GROUP_TAG, LOGICAL_ID_TAG, OWN_TAGS, STACK_TAG } from '../core/member/tags.js';
+import { GROUP_TAG, LOGICAL_ID_TAG, RESERVED_TAGS, STACK_TAG } from '../core/member/tags.js';
 import {
   type FlavorMethod,
-  type GivenSpec,
   parseHealthAnswer,
+  parsePreparedSpec,
   rpcResult,
-  specPrepared,
+  type SpecToPrepare,
 } from '../core/spec/flavor-rpc.js';
 import { packedUserData } from '../core/spec/user-data.js';
 import type { Allocation } from './definition.js';
@@ -45,7 +45,7 @@ export interface Promised {
 }
 
 /** The control plane's timeout for each method. */
-const MOST_MS: Readonly<Record<FlavorMethod, number>> = {
+const MAX_MS_BY_METHOD: Readonly<Record<FlavorMethod, number>> = {
   'Flavor.Validate': 5_000,
   'Flavor.Prepare': 10_000,
   'Flavor.Healthy': 10_000,
@@ -54,7 +54,7 @@ const MOST_MS: Readonly<Record<FlavorMethod, number>> = {
 };
 
 /** EC2's limit for a boot script, compressed. */
-const MOST_USER_DATA = 16_384;
+const MAX_USER_DATA_BYTES = 16_384;
 
 const NAME = 'the flavor';
 const GIVEN_TAGS = { Name: 'mine' };
@@ -100,7 +100,7 @@ const need = (holds: boolean, message: string): void => {
 
 const ask = async (handler: FlavorHandler, method: FlavorMethod, params: JsonObject): Promise<Json> => {
   const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: { Type: '', ...params } });
-  const limit = MOST_MS[method] ?? 5_000;
+  const limit = MAX_MS_BY_METHOD[method] ?? 5_000;
   const from = performance.now();
   const answer = await handler(JSON.parse(request), {});
   need(performance.now() - from <= limit, `${method} took longer than ${limit / 1000} s`);
@@ -136,7 +136,7 @@ const placesOf = ({ allocation }: FlavorCase): readonly (string | undefined)[] =
 
 const prepares = async (handler: FlavorHandler, one: FlavorCase): Promise<void> => {
   for (const [index, place] of placesOf(one).entries()) {
-    const spec: GivenSpec = {
+    const spec: SpecToPrepare = {
       Properties: { RunInstancesInput: { ImageId: 'ami-0abc' } },
       Tags: GIVEN_TAGS,
       Init: '',
@@ -147,11 +147,17 @@ const prepares = async (handler: FlavorHandler, one: FlavorCase): Promise<void> 
       Spec: { ...spec },
       Index: { Group: 'contract', Sequence: index },
     });
-    const { init, tags } = specPrepared(NAME, result, spec);
+    const { init, tags } = parsePreparedSpec(NAME, result, spec);
     const bytes = packedUserData(init).length;
-    need(bytes <= MOST_USER_DATA, `the boot script has ${bytes} bytes, of at most ${MOST_USER_DATA}`);
+    need(
+      bytes <= MAX_USER_DATA_BYTES,
+      `the boot script has ${bytes} bytes, of at most ${MAX_USER_DATA_BYTES}`,
+    );
     for (const key of Object.keys(tags))
-      need(!OWN_TAGS.includes(key) && !/^(?:aws:|holdfast\.)/i.test(key), `the tag "${key}" is reserved`);
+      need(
+        !RESERVED_TAGS.includes(key) && !/^(?:aws:|holdfast\.)/i.test(key),
+        `the tag "${key}" is reserved`,
+      );
   }
 };
 

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
-import { NO_SUCH_METHOD } from '../core/spec/flavor-rpc.js';
+import { METHOD_NOT_FOUND_CODE } from '../core/spec/flavor-rpc.js';
 import type { Allocation } from './definition.js';
 
 /** InfraKit's code for every other error. */
@@ -24,7 +24,7 @@ export const rpcHandler =
       const result = await answer(String(method), given, context);
       return { jsonrpc: '2.0', id, result: { Type: given.Type ?? '', ...result } };
     } catch (error) {
-      const code = error instanceof NoSuchMethod ? NO_SUCH_METHOD : FAILED;
+      const code = error instanceof NoSuchMethod ? METHOD_NOT_FOUND_CODE : FAILED;
       const data = dataOf(error);
       return { jsonrpc: '2.0', id, error: { code, message: messageOf(error), ...(data && { data }) } };
     }

@@ -1,6 +1,6 @@
 import type { CallerProof } from '../core/access/caller-proof.js';
 
-export interface Callers {
+export interface CallerVerifier {
   /**
    * Returns the ARN of the principal that signed this digest, or `undefined` if it cannot be verified. Never throws.
    */

@@ -1,4 +1,4 @@
-import type { Timers } from '../core/base/before-deadline.js';
+import type { TimerScheduler } from '../core/base/before-deadline.js';
 import type { Instant } from '../core/base/ids.js';
 
 /** The source of time, which tests replace with a virtual clock. */
@@ -9,4 +9,4 @@ export interface Clock {
 }
 
 /** The clock of a function, which also sets deadlines. */
-export interface TimerClock extends Clock, Timers {}
+export interface TimerClock extends Clock, TimerScheduler {}

@@ -8,7 +8,7 @@ export interface ClusterParameters {
   /** The instances that have registered under `managers/`. */
   speakers(path: string): Promise<readonly InstanceId[]>;
   /** The instance that has claimed to found the cluster, and whether the cluster is founded. */
-  claim(path: string): Promise<Claim>;
+  claim(path: string): Promise<FoundingClaim>;
   /** Lets another node found the cluster. Call it only if the claimant is gone and has founded nothing. */
   releaseClaim(path: string): Promise<void>;
   /** Lets a node found a new cluster after all members of the old one are gone. The other parameters are kept. */
@@ -19,7 +19,7 @@ export interface ClusterParameters {
   remove(path: string, writtenBy: Instant): Promise<void>;
 }
 
-export interface Claim {
+export interface FoundingClaim {
   readonly founder?: InstanceId;
   /** The cluster's ID; absent until it is founded. */
   readonly id?: string;

@@ -2,7 +2,7 @@ import type { Signature } from '../core/access/signature.js';
 import type { Instant } from '../core/base/ids.js';
 
 /** The result of verifying a document's signatures. */
-export interface Examined {
+export interface SignatureVerification {
   /** The valid signatures by trusted keys, for this text and control plane. A key may occur more than once. */
   readonly signatures: readonly Signature[];
   /** The reason and remedy for each rejected signature. */
@@ -20,5 +20,5 @@ export interface DocumentSigners {
    * Each text of `armored` has one or more signatures from `ssh-keygen -Y sign`. Invalid ones are reported, never
    * thrown.
    */
-  examine(text: string, armored: readonly string[], now: Instant): Examined;
+  examine(text: string, armored: readonly string[], now: Instant): SignatureVerification;
 }

@@ -1,11 +1,11 @@
 import type { Instant } from '../core/base/ids.js';
-import type { Failure } from '../core/state/failure.js';
+import type { ControlPlaneFailure } from '../core/state/failure.js';
 
 /** The results of one invocation so far. */
-export interface Outcomes {
+export interface AwsCallOutcomes {
   readonly group: string | undefined;
   /** At most one for each action. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly ControlPlaneFailure[];
   /** The actions that AWS has answered. */
   readonly answered: ReadonlySet<string>;
 }
@@ -13,7 +13,7 @@ export interface Outcomes {
 /** Watches every call to AWS, and limits what a service that hangs can cost (docs/internals/protocol/calls.md). */
 export interface FailureWatch {
   /** Runs one invocation, which Lambda ends at `deadline`. Outside of one, nothing is watched. */
-  during<T>(deadline: Instant, work: (outcomes: () => Outcomes) => Promise<T>): Promise<T>;
+  during<T>(deadline: Instant, work: (outcomes: () => AwsCallOutcomes) => Promise<T>): Promise<T>;
   /** Names the group that this invocation works on. */
   concerns(group: string): void;
   /** Adds an error to the invocation's failures. `step` names it, unless a call has caused it. */
@@ -22,7 +22,7 @@ export interface FailureWatch {
     where: { readonly step: string; readonly group?: string; readonly isFatal?: boolean },
   ): void;
   /** The call that has thrown this error or one of its causes. */
-  callOf(error: unknown): Failure | undefined;
+  callOf(error: unknown): ControlPlaneFailure | undefined;
   /** The calls that have failed in this invocation, one for each action. */
-  soFar(): readonly Failure[];
+  soFar(): readonly ControlPlaneFailure[];
 }

@@ -13,7 +13,7 @@ export interface PluginInstance {
 }
 
 /** The subject of `Flavor.Prepare`: one slot, or all instances of a group with a `Size`. */
-export interface ToPrepare {
+export interface FlavorPrepareInput {
   readonly group: GroupId;
   readonly allocation: Allocation;
   readonly slot?: LogicalId | undefined;
@@ -35,7 +35,7 @@ export interface FlavorPlugins {
   /** The boot script, and the tags that are new. */
   prepare(
     flavor: PluginSpec,
-    what: ToPrepare,
+    what: FlavorPrepareInput,
   ): Promise<{ readonly init: string; readonly tags: Readonly<Record<string, string>> }>;
   /** Returns reports only for the instances that the plugin's answer covers. */
   healthy(

@@ -1,23 +1,23 @@
 import type { Actor } from '../core/access/actor.js';
-import type { Admission, Trust } from '../core/access/signature.js';
+import type { SignatureAdmission, TrustedSigners } from '../core/access/signature.js';
 import type { GroupId, InstanceId, Instant, LaunchHash, SpecHash } from '../core/base/ids.js';
 import type { RateLimit } from '../core/base/rate-limit.js';
-import type { CheckLog, LateCommand } from '../core/group/check-log.js';
+import type { LateCheckCommand, SweepCheckLog } from '../core/group/check-log.js';
 import type { Evacuation } from '../core/group/evacuation.js';
 import type { GroupChange, RevisionChange } from '../core/group/group-change.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import type { Freeze, GroupRecord, WatchState } from '../core/group/group-record.js';
 import type { QuotaRefusal } from '../core/group/quota-refusal.js';
-import type { Shortage } from '../core/group/shortage.js';
+import type { CapacityShortage } from '../core/group/shortage.js';
 import type { SweepFailure } from '../core/group/sweep-failure.js';
 import type { HookField } from '../core/member/hooks.js';
-import type { HealthChecks, InstanceRecord, StateEvent } from '../core/member/instance.js';
-import type { DocumentMark } from '../core/revision/applied-document.js';
-import type { OriginName } from '../core/revision/origin.js';
+import type { InstanceRecord, InstanceStateEvent, RolloutHealthChecks } from '../core/member/instance.js';
+import type { DocumentFingerprint } from '../core/revision/applied-document.js';
+import type { RevisionOriginName } from '../core/revision/origin.js';
 import type { Rollout } from '../core/rollout.js';
-import type { StoredProfile } from '../core/scaling/pattern/stored-profile.js';
+import type { StoredLoadProfile } from '../core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../core/spec/group-spec.js';
-import type { FailureRecord } from '../core/state/failure.js';
+import type { ControlPlaneFailureSeries } from '../core/state/failure.js';
 import type { OpenUpload } from '../core/state/open-upload.js';
 import type { LaunchRequest } from './instance-provider.js';
 
@@ -27,7 +27,7 @@ export type CommandChange =
   | (RevisionChange & { readonly basedOn: number });
 
 /** The conditions of a write. An absent field is not checked. */
-export interface Guard {
+export interface WriteGuard {
   /** The lease's fencing number. */
   readonly fence?: number;
   readonly intent?: number;
@@ -59,14 +59,14 @@ export type GroupSummary = Pick<
 
 export const MAX_OPEN_UPLOADS = 100;
 
-export type StoredTrust = Trust & { readonly at: Instant };
+export type StoredTrust = TrustedSigners & { readonly at: Instant };
 
 export interface FleetRecord {
   readonly freeze?: Freeze;
   /** At most one evacuation for each zone, including expired ones, sorted by zone. Absent if there are none. */
   readonly evacuations?: readonly Evacuation[];
   /** Recent capacity errors of all groups, expired or not; absent for none. */
-  readonly shortages?: readonly Shortage[];
+  readonly shortages?: readonly CapacityShortage[];
   /** Recent quota errors of all groups, expired or not; absent before the first. */
   readonly quotaRefusals?: readonly QuotaRefusal[];
 }
@@ -81,13 +81,13 @@ export interface OpenCommit {
   readonly until: Instant;
   readonly startedAt: Instant;
   /** The origin to record in each group's history. */
-  readonly origin: OriginName;
+  readonly origin: RevisionOriginName;
   readonly by?: Actor;
   readonly requestId?: string;
   /** The reason why the commit was admitted, if signatures are required. */
-  readonly admission?: Admission;
+  readonly admission?: SignatureAdmission;
   /** Replaces `admission` if the groups come from several files. */
-  readonly admissions?: readonly Admission[];
+  readonly admissions?: readonly SignatureAdmission[];
   readonly message?: string;
   /** The stored specs, each with the revision that it replaces, or 0 for a new group. */
   readonly groups: readonly {
@@ -104,7 +104,7 @@ export interface OpenCommit {
     readonly reverts?: true;
     /** The document as it was written, if that rollback keeps `Max`. */
     readonly document?: SpecHash;
-    readonly mark?: DocumentMark;
+    readonly mark?: DocumentFingerprint;
     /** The index of its file in `admissions`. */
     readonly file?: number;
   }[];
@@ -139,7 +139,11 @@ export interface GroupStore extends FailureStore {
     now: Instant,
   ): Promise<GroupRecord | undefined>;
   /** The lease holder's write. Does not raise `intent`. @throws {ConflictError} when the guard does not hold. */
-  update(id: GroupId, change: GroupChange, guard: Guard & { readonly fence: number }): Promise<GroupRecord>;
+  update(
+    id: GroupId,
+    change: GroupChange,
+    guard: WriteGuard & { readonly fence: number },
+  ): Promise<GroupRecord>;
   /**
    * A user's write, or a fenced write that a pass makes on a user's behalf. It raises `intent`, and also the wake
    * counter, so that a crash cannot lose the command.
@@ -148,7 +152,7 @@ export interface GroupStore extends FailureStore {
   command(
     id: GroupId,
     change: CommandChange,
-    guard: Omit<Guard, 'wake'> & { readonly intent: number },
+    guard: Omit<WriteGuard, 'wake'> & { readonly intent: number },
   ): Promise<GroupRecord>;
   /**
    * Marks the group for another observation, unless it was marked since the last one began.
@@ -183,7 +187,7 @@ export interface GroupStore extends FailureStore {
   /**
    * Stores the state that an event reported. It has no effect for an older event, or on an instance without a record.
    */
-  setTold(group: GroupId, id: InstanceId, told: StateEvent): Promise<void>;
+  setTold(group: GroupId, id: InstanceId, told: InstanceStateEvent): Promise<void>;
 
   /**
    * Stores the result of a rollout's health check, if the member's stored checks still equal `before`.
@@ -192,8 +196,8 @@ export interface GroupStore extends FailureStore {
   putChecks(
     group: GroupId,
     id: InstanceId,
-    checks: HealthChecks,
-    before: HealthChecks | undefined,
+    checks: RolloutHealthChecks,
+    before: RolloutHealthChecks | undefined,
   ): Promise<boolean>;
 
   /**
@@ -214,12 +218,12 @@ export interface GroupStore extends FailureStore {
   rollouts(group: GroupId, limit: number): Promise<readonly Rollout[]>;
 
   /** Replaces the group's unfinished health checks. It needs no guard: a lost entry only delays an answer. */
-  putLateCommands(group: GroupId, commands: readonly LateCommand[]): Promise<void>;
-  lateCommands(group: GroupId): Promise<readonly LateCommand[]>;
+  putLateCommands(group: GroupId, commands: readonly LateCheckCommand[]): Promise<void>;
+  lateCommands(group: GroupId): Promise<readonly LateCheckCommand[]>;
 
   /** Replaces the profile of the load source with this key. It needs no guard: the next pass reads again what an older one lacks. */
-  putProfile(group: GroupId, key: string, profile: StoredProfile): Promise<void>;
-  profile(group: GroupId, key: string): Promise<StoredProfile | undefined>;
+  putProfile(group: GroupId, key: string, profile: StoredLoadProfile): Promise<void>;
+  profile(group: GroupId, key: string): Promise<StoredLoadProfile | undefined>;
 
   /** Idempotent: a repeated event overwrites itself. */
   putEvents(events: readonly GroupEvent[]): Promise<void>;
@@ -269,13 +273,13 @@ export interface GroupStore extends FailureStore {
   /** Replaces the zone's evacuation; `undefined` deletes it. */
   putEvacuation(zone: string, evacuation: Evacuation | undefined): Promise<void>;
   /** Replaces the list. */
-  putShortages(shortages: readonly Shortage[]): Promise<void>;
+  putShortages(shortages: readonly CapacityShortage[]): Promise<void>;
   /** Replaces the list. */
   putQuotaRefusals(refusals: readonly QuotaRefusal[]): Promise<void>;
   /** The pending health checks and the age of each group's health; empty before the first write. */
-  checkLog(): Promise<CheckLog>;
+  checkLog(): Promise<SweepCheckLog>;
   /** Replaces the log. It needs no guard: a lost write delays the results by one sweep. */
-  putCheckLog(log: CheckLog): Promise<void>;
+  putCheckLog(log: SweepCheckLog): Promise<void>;
   /** When EC2 last showed the whole fleet; `undefined` before the first time. */
   seenAt(): Promise<Instant | undefined>;
   /** Replaces both the time and the failure. */
@@ -286,7 +290,10 @@ export interface GroupStore extends FailureStore {
 
 /** Holds one record for each function and action. Of two concurrent writes of one record, the last wins. */
 export interface FailureStore {
-  failures(): Promise<readonly FailureRecord[]>;
+  failures(): Promise<readonly ControlPlaneFailureSeries[]>;
   /** Deletes `ended`, then stores `changed`. */
-  putFailures(changed: readonly FailureRecord[], ended: readonly FailureRecord[]): Promise<void>;
+  putFailures(
+    changed: readonly ControlPlaneFailureSeries[],
+    ended: readonly ControlPlaneFailureSeries[],
+  ): Promise<void>;
 }

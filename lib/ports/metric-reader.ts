@@ -1,5 +1,5 @@
 import type { Instant } from '../core/base/ids.js';
-import type { Points } from '../core/scaling/read-points.js';
+import type { MetricPoints } from '../core/scaling/read-points.js';
 
 /** One CloudWatch metric, in periods of whole minutes. */
 export interface MetricQuery {
@@ -23,5 +23,5 @@ export interface MetricReader {
     queries: readonly MetricQuery[],
     count: number,
     now: Instant,
-  ): Promise<readonly (Points | undefined)[]>;
+  ): Promise<readonly (MetricPoints | undefined)[]>;
 }

@@ -5,10 +5,10 @@ import type { InstanceState } from '../core/member/instance.js';
 import type { AlarmState } from '../core/scaling/follow-rules.js';
 
 /** The interval of the sweep. A timer this far ahead or more is left to it. */
-export const SWEEP_MS = 60_000;
+export const SWEEP_PERIOD_MS = 60_000;
 
 /** A request for a pass over a group. */
-export interface Wake {
+export interface WakeRequest {
   readonly group: GroupId;
   /** Whether the impaired instances that the sweep just saw match the group's record. */
   readonly impaired?: 'same' | 'changed';
@@ -31,9 +31,9 @@ export interface Wake {
 /** Requests passes. Delivery is at least once and unordered. The sweep makes up for a lost wake. */
 export interface WakeQueue {
   /** Delays are 0 to 900 whole seconds. */
-  send(wake: Wake, delaySeconds?: number): Promise<void>;
+  send(wake: WakeRequest, delaySeconds?: number): Promise<void>;
   /** Sends wakes in batches. A wake that cannot be queued is left to the next sweep. */
-  sendAll(wakes: readonly Wake[]): Promise<void>;
+  sendAll(wakes: readonly WakeRequest[]): Promise<void>;
 }
 
 /**
@@ -45,19 +45,19 @@ export interface EventBus {
   publish(events: readonly GroupEvent[]): Promise<readonly GroupEvent[]>;
 }
 
-export interface Metric {
+export interface MetricDatum {
   readonly name: string;
   readonly value: number;
   readonly unit: 'Count' | 'Seconds';
   readonly group?: GroupId;
 }
 
-export interface Metrics {
-  publish(metrics: readonly Metric[], at: Instant): void;
+export interface MetricPublisher {
+  publish(metrics: readonly MetricDatum[], at: Instant): void;
 }
 
 /** Structured log; decisions, never secrets or whole inputs. */
-export interface Log {
+export interface StructuredLog {
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -90,7 +90,7 @@ export interface ConfigBucket {
 }
 
 /** The audit log. */
-export interface Audit {
+export interface AuditLog {
   /** Never throws. */
   keep(
     kind: 'commands' | 'uploads' | 'terminations',

@@ -1,5 +1,5 @@
 /** Users' SQS queues, by URL. */
-export interface Queues {
+export interface QueueDepthReader {
   /**
    * The approximate number of waiting and in-flight messages.
    * @throws {RefusedError} when the control plane may not read the queue.

@@ -3,7 +3,7 @@ import type { SnapshotDescription } from '../core/volumes/snapshots.js';
 import type { VolumeError, VolumeOutcome } from './volumes.js';
 
 /** The input for one set of snapshots. */
-export interface NewSet {
+export interface NewSnapshotSet {
   readonly group: GroupId;
   readonly slot: string;
   readonly instance: InstanceId;
@@ -17,9 +17,11 @@ export interface NewSet {
 }
 
 /** A control plane's EBS snapshots. Reads are eventually consistent, and throw `ThrottledError` and `UnansweredError`. */
-export interface Snapshots {
+export interface SnapshotProvider {
   /** Starts a crash-consistent set of an instance's disks. The call has no client token, so after `later` a set may exist. */
-  take(set: NewSet): Promise<{ readonly kind: 'taken'; readonly ids: readonly string[] } | VolumeError>;
+  take(
+    set: NewSnapshotSet,
+  ): Promise<{ readonly kind: 'taken'; readonly ids: readonly string[] } | VolumeError>;
   /** The snapshots that have the group's tags, whoever took them. */
   ofGroup(group: GroupId): Promise<readonly SnapshotDescription[]>;
   /** Only those with the tags of Holdfast's sets: of these pets, or of one set. */

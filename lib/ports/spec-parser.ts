@@ -1,7 +1,7 @@
 import type { SpecHash } from '../core/base/ids.js';
-import type { Issue } from '../core/base/issue.js';
+import type { InputIssue } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
-import type { GroupSpec, Pins, Pool, Revision, StoredSpec } from '../core/spec/group-spec.js';
+import type { GroupSpec, LaunchPool, PinnedValues, Revision, StoredSpec } from '../core/spec/group-spec.js';
 
 export interface ParsedSpec {
   readonly spec: GroupSpec;
@@ -11,29 +11,29 @@ export interface ParsedSpec {
   readonly warnings?: readonly string[];
 }
 
-export type Parsed<T> =
+export type ParseResult<T> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly issues: readonly Issue[] };
+  | { readonly ok: false; readonly issues: readonly InputIssue[] };
 
 /** Untrusted documents → core types. Never throws for bad input: answers with every mistake. */
 export interface SpecParser {
   /** `stored`: the properties were committed earlier, so the rules for new documents are skipped. */
-  group(id: string, properties: unknown, stored?: boolean): Parsed<ParsedSpec>;
+  group(id: string, properties: unknown, stored?: boolean): ParseResult<ParsedSpec>;
   /** A stored spec as plans and launches need it. @throws {InvalidInputError} when this code refuses what was stored. */
   revision(stored: StoredSpec, specHash: SpecHash, number: number): Revision;
   /** Checks the pets' addresses against the pinned subnets. */
-  addresses(revision: Revision): readonly Issue[];
+  addresses(revision: Revision): readonly InputIssue[];
   /** Checks the boot scripts and tags that flavor plugins have prepared. `stored`: an earlier commit has accepted them. */
-  prepared(revision: Revision, stored?: boolean): readonly Issue[];
-  allocation(allocation: unknown): Parsed<GroupSpec['allocation']>;
+  prepared(revision: Revision, stored?: boolean): readonly InputIssue[];
+  allocation(allocation: unknown): ParseResult<GroupSpec['allocation']>;
   /** The capacity pools for an instance plugin's properties, in order of preference. The list is never empty. */
-  pools(properties: Json, pins: Pins): readonly Pool[];
+  pools(properties: Json, pins: PinnedValues): readonly LaunchPool[];
   /** Validates an instance plugin's properties without a group. */
-  instanceProperties(properties: unknown): readonly Issue[];
+  instanceProperties(properties: unknown): readonly InputIssue[];
 }
 
 /**
  * Returns every group of a file, or every error with its line and column. It is separate from the parser, because only
  * uploads need it.
  */
-export type DocumentReader = (text: string, file: string) => Parsed<readonly ParsedSpec[]>;
+export type DocumentReader = (text: string, file: string) => ParseResult<readonly ParsedSpec[]>;

@@ -4,13 +4,13 @@ import type { networkInterfaces } from 'node:os';
 /** RFC 1918. A network elsewhere would hide real hosts from the user's machine. */
 const PRIVATE = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
 
-export const addressesOf = (logicalIds: readonly string[] = []): readonly string[] =>
+export const ipv4LogicalIds = (logicalIds: readonly string[] = []): readonly string[] =>
   logicalIds.filter(isIPv4);
 
 /** The /24 network that a provider creates for an address. */
-export const subnetOf = (address: string): string => `${address.split('.').slice(0, 3).join('.')}.0/24`;
+export const subnet24Of = (address: string): string => `${address.split('.').slice(0, 3).join('.')}.0/24`;
 
-export function contains(cidr: string, address: string): boolean {
+export function cidrContainsAddress(cidr: string, address: string): boolean {
   const [base = '', bits] = cidr.split('/');
   if (!isIPv4(base) || !isIPv4(address)) return false;
   const list = new BlockList();
@@ -18,8 +18,8 @@ export function contains(cidr: string, address: string): boolean {
   return list.check(address);
 }
 
-export const overlaps = (one: string, other: string): boolean =>
-  contains(one, other.split('/')[0] ?? '') || contains(other, one.split('/')[0] ?? '');
+export const cidrsOverlap = (one: string, other: string): boolean =>
+  cidrContainsAddress(one, other.split('/')[0] ?? '') || cidrContainsAddress(other, one.split('/')[0] ?? '');
 
 /**
  * Says why no network can be created for a group's addresses.
@@ -32,14 +32,14 @@ export function newNetworkMistakes(
 ): readonly string[] {
   const [first] = addresses;
   if (first === undefined) return [];
-  const subnet = subnetOf(first);
-  const apart = addresses.find((address) => !contains(subnet, address));
+  const subnet = subnet24Of(first);
+  const apart = addresses.find((address) => !cidrContainsAddress(subnet, address));
   if (apart !== undefined) return [`${first} and ${apart} must be in one /24 network, such as ${subnet}`];
-  if (!PRIVATE.some((cidr) => contains(cidr, first)))
+  if (!PRIVATE.some((cidr) => cidrContainsAddress(cidr, first)))
     return [`${first} is not a private address; choose one in ${PRIVATE.join(', ')}`];
   const own = Object.entries(interfaces).flatMap(([name, all = []]) =>
     all.flatMap(({ cidr }) =>
-      cidr && !isProviders(name) && overlaps(cidr, subnet) ? [`${name} has ${cidr}`] : [],
+      cidr && !isProviders(name) && cidrsOverlap(cidr, subnet) ? [`${name} has ${cidr}`] : [],
     ),
   );
   if (own.length > 0)

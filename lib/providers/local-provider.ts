@@ -4,13 +4,13 @@ import type { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import type * as z from 'zod';
 import type { InstancesHandler, ProviderPromises } from '../plugin/index.js';
-import type { ParameterStore } from './guest/guest-agent.js';
+import type { GuestParameterHandler } from './guest/guest-agent.js';
 
 /** The dependencies of a provider on the user's machine. */
-export interface LocalProviderParts {
+export interface LocalProviderDependencies {
   /** Its own folder, which outlives a restart. It may not exist yet. */
   readonly directory: string;
-  readonly parameterStore: ParameterStore;
+  readonly parameterStore: GuestParameterHandler;
   /** The environment of the programs that it starts. */
   readonly env: NodeJS.ProcessEnv;
   readonly interfaces: typeof networkInterfaces;
@@ -24,7 +24,7 @@ export interface LocalProvider {
 }
 
 /** Guests have the agent of `guest/`, and a name is claimed atomically. */
-export const GUEST_PROMISES: ProviderPromises = {
+export const GUEST_PROVIDER_PROMISES: ProviderPromises = {
   uniqueNames: true,
   address: true,
   nodeFile: true,
@@ -33,7 +33,7 @@ export const GUEST_PROMISES: ProviderPromises = {
 };
 
 /** The random ID that tells this folder's instances from those of other local clouds. It is created at its first use. */
-export function ownerOf(directory: string): string {
+export function localCloudIdOf(directory: string): string {
   const file = join(directory, 'owner');
   if (!existsSync(file)) {
     mkdirSync(directory, { recursive: true });
@@ -43,11 +43,11 @@ export function ownerOf(directory: string): string {
   return readFileSync(file, 'utf8');
 }
 
-export const mistakesOf = ({ issues }: z.ZodError): readonly string[] =>
+export const zodErrorMessages = ({ issues }: z.ZodError): readonly string[] =>
   issues.map(({ path, message }) => (path.length === 0 ? message : `${path.join('.')}: ${message}`));
 
 /** Returns a function that runs tasks one after the other. */
-export function oneAtATime(): <T>(task: () => Promise<T>) => Promise<T> {
+export function serialTaskRunner(): <T>(task: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const result = last.then(task);

@@ -1,7 +1,7 @@
-import { accountClients, accountOn } from '../../lib/cli/doctor/account.js';
+import { accountClients, withReadCache } from '../../lib/cli/doctor/account.js';
 import { checkNetwork } from '../../lib/cli/doctor/check-network.js';
-import { diagnose, specsOf } from '../../lib/cli/doctor/diagnose.js';
-import type { Finding } from '../../lib/cli/doctor/finding.js';
+import { diagnoseAccount, ec2SpecsOf } from '../../lib/cli/doctor/diagnose.js';
+import type { DoctorFinding } from '../../lib/cli/doctor/finding.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
 import { instanceOf } from './documents.js';
@@ -12,7 +12,7 @@ import type { Account } from './read-account.js';
 export async function checkAccount(
   options: Options,
   { network, volumeKey }: Account,
-): Promise<{ readonly region: string; readonly findings: readonly Finding[] }> {
+): Promise<{ readonly region: string; readonly findings: readonly DoctorFinding[] }> {
   const group = (ID: string, Size: number, Flavor: Json, launch: object = {}) => ({
     ID,
     Properties: { Allocation: { Size }, Instance: instanceOf(options, launch), Flavor },
@@ -26,7 +26,7 @@ export async function checkAccount(
     group('registry', 3, withAgent),
   ];
   const clients = await accountClients({});
-  const { region, findings } = await diagnose(clients, {
+  const { region, findings } = await diagnoseAccount(clients, {
     groups: [group('web', 3, vanilla), ...(options.full ? more : [])],
     // The production page's app has a second control plane and three NAT gateways. Its instances run after all others are gone.
     ...(options.full && {
@@ -41,6 +41,8 @@ export async function checkAccount(
   if (options.subnets.length === 0) return { region, findings: own };
   // The run's security group does not exist yet.
   const inSubnets = network.subnets.map((SubnetId) => group('ledger', 1, withAgent, { SubnetId }));
-  const routes = await checkNetwork(accountOn(clients), specsOf(inSubnets), { checksSecurityGroups: false });
+  const routes = await checkNetwork(withReadCache(clients), ec2SpecsOf(inSubnets), {
+    checksSecurityGroups: false,
+  });
   return { region, findings: [...own.filter(({ check }) => check !== 'network'), ...routes] };
 }

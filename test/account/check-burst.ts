@@ -2,13 +2,13 @@ import { paginateListStackResources } from '@aws-sdk/client-cloudformation';
 import { ssmNodeShell } from '../../lib/aws/ssm-node-shell.js';
 import { ThrottledError } from '../../lib/core/base/errors.js';
 import { instanceId } from '../../lib/core/base/ids.js';
-import { lookCommand } from '../../lib/flavors/vanilla/documents.js';
+import { vanillaCheckCommand } from '../../lib/flavors/vanilla/documents.js';
 import type { NodeShell } from '../../lib/ports/node-shell.js';
 import type { Belief } from './judge.js';
 import { type Asked, ask, onlineNode } from './questions.js';
 
 const BURST = 20;
-export const CHECK = lookCommand({ TCP: { Port: 22 } });
+export const CHECK = vanillaCheckCommand({ TCP: { Port: 22 } });
 
 /** Sends the stack's own health check to one of the run's instances. */
 export const askCheckBurst = (asked: Asked, instances: readonly string[]): Promise<void> =>

@@ -8,12 +8,12 @@ import { S3Client } from '@aws-sdk/client-s3';
 import { SFNClient } from '@aws-sdk/client-sfn';
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { SSMClient } from '@aws-sdk/client-ssm';
-import { viaProxy } from '../../lib/cli/target/proxy.js';
+import { proxyClientConfig } from '../../lib/cli/target/proxy.js';
 
 export type Clients = ReturnType<typeof clientsOf>;
 
 /** Others in the account ask, too, and nothing may be left because one answer was lost. */
-const PATIENCE = { maxAttempts: 8, ...viaProxy() };
+const PATIENCE = { maxAttempts: 8, ...proxyClientConfig() };
 
 export const clientsOf = ({ AWS_ENDPOINT_URL }: NodeJS.ProcessEnv) => ({
   cloudformation: new CloudFormationClient(PATIENCE),

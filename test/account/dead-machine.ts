@@ -1,8 +1,8 @@
 /** Times how EC2 treats a dead kernel. The published times of a repair rest on these three answers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeInstancesCommand, type EC2Client } from '@aws-sdk/client-ec2';
-import { statusChecks } from '../../lib/aws/ec2/status-checks.js';
-import { terminate } from '../../lib/aws/ec2/terminate.js';
+import { describeStatusChecks } from '../../lib/aws/ec2/status-checks.js';
+import { terminateEc2Instances } from '../../lib/aws/ec2/terminate.js';
 import { instanceId } from '../../lib/core/base/ids.js';
 import type { Clock } from '../../lib/ports/clock.js';
 import type { Belief } from './judge.js';
@@ -44,18 +44,18 @@ export async function timeDeadMachine(
       if (await holds()) return Math.round((clock.now() - from) / 1000);
     return undefined;
   };
-  const hasFailed = async () => (await statusChecks(ec2, [id])).get(id)?.instance === 'impaired';
+  const hasFailed = async () => (await describeStatusChecks(ec2, [id])).get(id)?.instance === 'impaired';
   const isTerminated = async () => {
     const { Reservations } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }));
     return Reservations?.[0]?.Instances?.[0]?.State?.Name === 'terminated';
   };
   const tooLong = `over ${LONGEST_MS / 1000} s`;
   const deadCheck = (await secondsUntil(hasFailed, LONGEST_MS)) ?? tooLong;
-  const [first] = await terminate(ec2, [id]);
+  const [first] = await terminateEc2Instances(ec2, [id]);
   if (first?.kind !== 'ending') throw new Error(`${id} was not terminated: ${JSON.stringify(first)}`);
   const early = await secondsUntil(isTerminated, SECOND_CALL_AFTER_MS);
   if (early !== undefined) return { deadCheck, deadShutdown: `terminated after ${early} s`, powerOff: 0 };
-  const [second] = await terminate(ec2, [id], 'power-off');
+  const [second] = await terminateEc2Instances(ec2, [id], 'power-off');
   const refusal = second !== undefined && 'reason' in second ? second.reason : undefined;
   const powerOff = refusal ?? (await secondsUntil(isTerminated, LONGEST_MS)) ?? tooLong;
   return { deadCheck, deadShutdown: 'shutting-down', powerOff };

@@ -1,5 +1,5 @@
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { dryRun } from '../../lib/aws/ec2/dry-run.js';
+import { dryRunLaunch } from '../../lib/aws/ec2/dry-run.js';
 import { pinResolver } from '../../lib/aws/ec2/pin-resolver.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import type { Clients } from './clients.js';
@@ -59,7 +59,7 @@ export async function askDryRuns(asked: Asked & Made): Promise<void> {
       const change = await launch.change(clients.ec2);
       if (change === undefined) return 'not available here';
       const request = { ...RunInstancesInput, ImageId: images[RunInstancesInput.ImageId] ?? '', ...change };
-      const failure = await dryRun(clients.ec2, request, {});
+      const failure = await dryRunLaunch(clients.ec2, request, {});
       if (failure === undefined) return 'accepted';
       trail.answers[`${titleOf(launch)}: error`] = `${failure.code}: ${failure.message}`;
       return failure.inconclusive || isDenial(failure.code) || launch.is === undefined

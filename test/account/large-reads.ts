@@ -1,5 +1,5 @@
 import { GetMetricDataCommand } from '@aws-sdk/client-cloudwatch';
-import { OTHERS } from '../../lib/core/base/patience.js';
+import { DEFAULT_CLIENT_TIMEOUTS } from '../../lib/core/base/patience.js';
 import type { Clients } from './clients.js';
 import type { Belief } from './judge.js';
 import { type Asked, ask } from './questions.js';
@@ -46,7 +46,7 @@ export const LARGE_READ_BELIEFS: readonly Belief[] = [
     source: 'an estimate: the CloudWatch API Reference names no time',
     observed:
       "GetMetricData from this machine, for two weeks of the account's vCPU usage with gaps filled; stored points may be slower",
-    expected: { atMost: OTHERS.answerMs / 1000, unit: 's' },
+    expected: { atMost: DEFAULT_CLIENT_TIMEOUTS.answerMs / 1000, unit: 's' },
     seen: ({ answers }) => answers.fullPageSeconds,
   },
 ];

@@ -1,7 +1,7 @@
 /** `npm run try:aws`: what Holdfast believes of AWS, held against a real account. */
 import { appendFileSync } from 'node:fs';
-import { reportText } from '../../lib/cli/doctor/report.js';
-import { paintFor } from '../../lib/cli/render/paint.js';
+import { doctorReportText } from '../../lib/cli/doctor/report.js';
+import { colorizerFor } from '../../lib/cli/render/paint.js';
 import { checkAccount } from './check-account.js';
 import { type Clients, clientsOf, errorText } from './clients.js';
 import { costsOf, dollars } from './costs.js';
@@ -59,7 +59,7 @@ Nothing was changed. To do it, add --yes-this-costs-money.`;
 /** Prints the doctor's report. @throws {Refusal} when a check failed. */
 async function refuseUnfit(options: Options, account: Account): Promise<void> {
   const { region, findings } = await checkAccount(options, account);
-  say(`${reportText(region, findings, paintFor(process.stdout, process.env))}\n`);
+  say(`${doctorReportText(region, findings, colorizerFor(process.stdout, process.env))}\n`);
   const failed = findings.filter(({ status }) => status === 'failed').map(({ subject }) => subject);
   if (failed.length > 0) throw new Refusal(`fix the failed checks above: ${failed.join('; ')}`);
 }
@@ -119,7 +119,7 @@ async function main(): Promise<number> {
   await clean(clients, options);
   // After the cleaning, since instances of an earlier run count against the quota.
   await refuseUnfit(options, account);
-  const look = { width: process.stdout.columns || 120, paint: paintFor(process.stdout, process.env) };
+  const look = { width: process.stdout.columns || 120, paint: colorizerFor(process.stdout, process.env) };
   const isAsBelieved = await runLife({ options, account, clients, say, look, signal });
   if (signal.aborted) return 130;
   return isAsBelieved ? 0 : 1;

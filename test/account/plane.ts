@@ -2,18 +2,18 @@ import { readFile } from 'node:fs/promises';
 import { ownPackage } from '../../bin/commands/own-package.js';
 import { runCli } from '../../lib/cli/run-cli.js';
 import { rpcTarget } from '../../lib/cli/target/rpc-target.js';
-import type { Target } from '../../lib/cli/target/target.js';
-import { realWorld } from '../../lib/cli/world.js';
+import type { ControlPlaneClient } from '../../lib/cli/target/target.js';
+import { realCliDependencies } from '../../lib/cli/world.js';
 
 /** The deployed control plane, as its users reach it. */
 export interface Plane {
   /** A command of the CLI. @throws what it says when it fails. */
   holdfast(...words: readonly string[]): Promise<void>;
-  readonly call: Target['call'];
+  readonly call: ControlPlaneClient['call'];
 }
 
 export async function planeOf(stack: string, signal: AbortSignal): Promise<Plane> {
-  const world = realWorld(ownPackage());
+  const world = realCliDependencies(ownPackage());
   const transport = await world.connect({ kind: 'stack', stack });
   const { call } = rpcTarget(transport, { ...world, signal });
   return {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { noNodes } from '../../lib/local/ssm/commands.js';
+import { emptyNodeBackend } from '../../lib/local/ssm/commands.js';
 import { aCloud } from '../local/a-cloud.js';
 import { BELIEFS } from './beliefs.js';
 import { type Asked, askOfInstances } from './questions.js';
 
 it('measures ExpiresAfter on the local cloud, with the behaviour expected of AWS', async () => {
   const cloud = await aCloud();
-  cloud.ssm.useNodes({ ...noNodes, managed: () => [{ instanceId: 'i-2', pingStatus: 'Online' }] });
+  cloud.ssm.useNodes({ ...emptyNodeBackend, managed: () => [{ instanceId: 'i-2', pingStatus: 'Online' }] });
   const trail = { answers: {}, failures: [], skipped: [] };
   const asked = { clients: cloud.clients('tester'), stack: 'Try', trail } as unknown as Asked;
   await askOfInstances(asked, ['i-1', 'i-2']);

@@ -14,9 +14,9 @@ import {
   paginateGetParametersByPath,
   paginateListDocuments,
 } from '@aws-sdk/client-ssm';
-import { chunks } from '../../lib/core/base/in-flight.js';
+import { splitIntoChunks } from '../../lib/core/base/in-flight.js';
 import { groupAlarmPrefix } from '../../lib/core/deployment.js';
-import { SET_GROUP_TAG, STACK_TAG } from '../../lib/core/member/tags.js';
+import { SNAPSHOT_GROUP_TAG, STACK_TAG } from '../../lib/core/member/tags.js';
 import { type Clients, errorText } from './clients.js';
 import { interfacesOf, removeFreeInterfaces } from './interfaces.js';
 import { documentOf, planesOf, productionStackOf, stacksOf, TRY_TAG, watchStackOf } from './names.js';
@@ -141,9 +141,9 @@ async function removeLoose(clients: Clients, stack: string): Promise<void> {
   const { instances, alarms, parameters, documents } = await findLeft(clients, stack);
   if (instances.length > 0)
     await clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: [...instances] }));
-  for (const AlarmNames of chunks(alarms, 100))
+  for (const AlarmNames of splitIntoChunks(alarms, 100))
     await clients.cloudwatch.send(new DeleteAlarmsCommand({ AlarmNames: [...AlarmNames] }));
-  for (const Names of chunks(parameters, PARAMETERS))
+  for (const Names of splitIntoChunks(parameters, PARAMETERS))
     await clients.ssm.send(new DeleteParametersCommand({ Names: [...Names] }));
   for (const Name of documents) await clients.ssm.send(new DeleteDocumentCommand({ Name }));
 }
@@ -172,7 +172,7 @@ async function removeSnapshots(clients: Clients, stack: string): Promise<void> {
 /** The sets of the run's control planes, and the snapshots of its questions, which have their volumes' tags. */
 async function snapshotsOf({ ec2 }: Pick<Clients, 'ec2'>, stack: string): Promise<readonly string[]> {
   const planes = planesOf(stack);
-  const ofSets = [{ Name: `tag:${SET_GROUP_TAG}`, Values: planes.map((it) => `${it}/*`) }];
+  const ofSets = [{ Name: `tag:${SNAPSHOT_GROUP_TAG}`, Values: planes.map((it) => `${it}/*`) }];
   const ofVolumes = [STACK_TAG, TRY_TAG].map((key) => ({ Name: `tag:${key}`, Values: planes }));
   const found = new Set<string>();
   for (const Filters of [ofSets, ofVolumes])

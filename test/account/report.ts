@@ -1,4 +1,4 @@
-import type { Paint, Style } from '../../lib/cli/render/paint.js';
+import type { Colorizer, TextStyle } from '../../lib/cli/render/paint.js';
 import { renderTable } from '../../lib/cli/render/table.js';
 import type { Expected, Finding, Verdict } from './judge.js';
 import type { Trail } from './trail.js';
@@ -16,7 +16,7 @@ const seenText = ({ expected, seen }: Finding): string => {
   return `${seen} ${unit}`.trim();
 };
 
-const STYLES: Readonly<Record<Verdict, Style>> = {
+const STYLES: Readonly<Record<Verdict, TextStyle>> = {
   'as believed': 'good',
   DIFFERS: 'bad',
   answered: 'doubtful',
@@ -27,7 +27,7 @@ const STYLES: Readonly<Record<Verdict, Style>> = {
 export function reportText(
   findings: readonly Finding[],
   { failures, skipped }: Pick<Trail, 'failures' | 'skipped'>,
-  look: { readonly width: number; readonly paint: Paint },
+  look: { readonly width: number; readonly paint: Colorizer },
 ): string {
   const seen = findings.filter(({ verdict }) => verdict !== 'not seen');
   const unseen = findings.filter(({ verdict }) => verdict === 'not seen').map(({ name }) => name);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Paint } from '../../lib/cli/render/paint.js';
+import type { Colorizer } from '../../lib/cli/render/paint.js';
 import { BELIEFS } from './beliefs.js';
 import { cancelCreate } from './cancelled-create.js';
 import { type Clients, errorText } from './clients.js';
@@ -38,7 +38,7 @@ export interface Run {
   readonly account: Account;
   readonly clients: Clients;
   readonly say: (line: string) => void;
-  readonly look: { readonly width: number; readonly paint: Paint };
+  readonly look: { readonly width: number; readonly paint: Colorizer };
   /** Raised when the user wants to stop: what was made is removed then, too. */
   readonly signal: AbortSignal;
 }

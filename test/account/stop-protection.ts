@@ -1,5 +1,5 @@
 import { type EC2Client, ModifyInstanceAttributeCommand } from '@aws-sdk/client-ec2';
-import { terminate } from '../../lib/aws/ec2/terminate.js';
+import { terminateEc2Instances } from '../../lib/aws/ec2/terminate.js';
 import { instanceId } from '../../lib/core/base/ids.js';
 import type { Belief } from './judge.js';
 import { type Life, membersOf, step, untilGone, whole } from './life.js';
@@ -21,7 +21,7 @@ export async function terminateProtected(ec2: EC2Client, id: string): Promise<st
   await protect(ec2, id, false);
   try {
     await protect(ec2, id, true);
-    const [outcome] = await terminate(ec2, [instanceId(id)]);
+    const [outcome] = await terminateEc2Instances(ec2, [instanceId(id)]);
     if (outcome?.kind !== 'blocked') return String(outcome?.kind);
     return outcome.stopProtected ? REFUSED : outcome.reason;
   } finally {

@@ -1,4 +1,4 @@
-import type { Method } from '../../lib/app/api-types.js';
+import type { ApiMethod } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import type { VirtualClock } from '../../lib/local/time/clock.js';
 import { type Given, type Ran, run } from '../cli/world.js';
@@ -15,7 +15,7 @@ export const holdfast = (plane: ControlPlane, line: string, given: Given = {}): 
   const call = (method: string, params: unknown) => {
     // Each run of the command line counts its request IDs from 1.
     const { RequestId: _, ...rest } = Object(params);
-    return plane.api(method as Method, rest).then(
+    return plane.api(method as ApiMethod, rest).then(
       (result) => ({ result }),
       (error) => {
         if (!(error instanceof ApiError)) throw error;

@@ -5,8 +5,8 @@ import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { CLUSTER_ADVICE } from '../../lib/core/state/advice/cluster-advice.js';
 import { LEADER_ADVICE } from '../../lib/core/state/advice/leader-advice.js';
-import type { Step, Surroundings } from '../../lib/core/state/advice/step.js';
-import { ADVICE, stepsFor } from '../../lib/core/state/advice/steps-for.js';
+import type { AdviceStep, GroupAdviceFacts } from '../../lib/core/state/advice/step.js';
+import { ADVICE_BY_CAUSE, stepsForProblem } from '../../lib/core/state/advice/steps-for.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { storedCause } from '../core/state/stored-causes.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
@@ -94,10 +94,10 @@ const ADDED: Readonly<Record<string, Json>> = {
 
 const stepsOf = (
   kinds: readonly string[],
-  where: Surroundings,
+  where: GroupAdviceFacts,
   instance: string,
   resource?: string,
-): readonly Step[] =>
+): readonly AdviceStep[] =>
   kinds.flatMap((kind) =>
     [undefined, 'report' as const].flatMap((offers) => {
       const named = [
@@ -112,11 +112,11 @@ const stepsOf = (
       // The count of a rollback is an earlier `Size`, which these pets do not have.
       const count = kind === 'rolled-back' ? undefined : 3;
       const cause = storedCause(kind, { resource: named, instances: instance, count, offers });
-      return stepsFor({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
+      return stepsForProblem({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
     }),
   );
 
-const linesOf = (steps: readonly Step[]): readonly string[] => {
+const linesOf = (steps: readonly AdviceStep[]): readonly string[] => {
   const rank = (line: string) => LAST.findIndex((it) => line.startsWith(it));
   return [...new Set(steps.map(({ command = '' }) => command))]
     .filter((it) => it.startsWith('holdfast ') && !ELSEWHERE.test(it))
@@ -157,7 +157,7 @@ const begin = async (world: World, subject: Subject) => {
   const { cluster } = (await world.record(ID)).status;
   const where = { group: ID, now: 0, cluster };
   const [instance] = await start(world, documentOf(subject));
-  const kinds = Object.keys(ADVICE).filter(
+  const kinds = Object.keys(ADVICE_BY_CAUSE).filter(
     (it) => it !== 'all-terminated' && (subject.votes || !OF_QUORUM.includes(it)),
   );
   return { where, steps: stepsOf(kinds, where, instance, 'eu-west-1a') };

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import type { GroupCause } from '../../lib/core/problem/cause.js';
 import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -66,9 +66,11 @@ export const GROUP_STORIES: Stories<GroupCause> = {
   'fleet-frozen': freeze({}, 'thaw'),
   'observe-only': {
     begin: async (world) => {
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       await world.commit(web());
-      return { account: { 'control-plane': () => world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' }) } };
+      return {
+        account: { 'control-plane': () => world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' }) },
+      };
     },
     steps: ['account control-plane'],
   },

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import type { CauseKind } from '../../lib/core/problem/cause.js';
-import { rollBack } from '../../lib/core/state/advice/step.js';
-import { ADVICE } from '../../lib/core/state/advice/steps-for.js';
+import { rollbackStep } from '../../lib/core/state/advice/step.js';
+import { ADVICE_BY_CAUSE } from '../../lib/core/state/advice/steps-for.js';
 import { EVERY_CAPABILITY } from '../support/memory-instances.js';
 import { onPlugin, pluginPlane } from '../support/plugin-plane.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -40,7 +40,7 @@ const begin = async (world: World, cause: string, story: Ec2Story) => {
 };
 
 it('has a story for every cause', () => {
-  expect(new Set(STORIES.map(({ cause }) => cause))).toEqual(new Set(Object.keys(ADVICE)));
+  expect(new Set(STORIES.map(({ cause }) => cause))).toEqual(new Set(Object.keys(ADVICE_BY_CAUSE)));
 });
 
 describe('an operator who follows `status` ends the incident', () => {
@@ -99,9 +99,9 @@ describe('the operator fails when the advice of two causes is swapped', () => {
     scenario(
       `${one} and ${other}`,
       async (world) => {
-        const original = { ...ADVICE };
-        onTestFinished(() => void Object.assign(ADVICE, original));
-        Object.assign(ADVICE, { [one]: original[other], [other]: original[one] });
+        const original = { ...ADVICE_BY_CAUSE };
+        onTestFinished(() => void Object.assign(ADVICE_BY_CAUSE, original));
+        Object.assign(ADVICE_BY_CAUSE, { [one]: original[other], [other]: original[one] });
         await expect(followAdvice(world, await begin(world, one, story))).rejects.toThrow(error);
       },
       OPTIONS,
@@ -111,13 +111,13 @@ describe('the operator fails when the advice of two causes is swapped', () => {
 scenario(
   'the operator fails when a command that it does not take would be refused',
   async (world) => {
-    const original = { ...ADVICE };
-    onTestFinished(() => void Object.assign(ADVICE, original));
-    const frozen: typeof ADVICE.frozen = (it) => [
+    const original = { ...ADVICE_BY_CAUSE };
+    onTestFinished(() => void Object.assign(ADVICE_BY_CAUSE, original));
+    const frozen: typeof ADVICE_BY_CAUSE.frozen = (it) => [
       ...original.frozen(it),
-      rollBack({ ...it, canRollBack: true }),
+      rollbackStep({ ...it, canRollBack: true }),
     ];
-    Object.assign(ADVICE, { frozen });
+    Object.assign(ADVICE_BY_CAUSE, { frozen });
     await expect(followAdvice(world, await begin(world, 'frozen', FREEZE))).rejects.toThrow(
       'which is refused',
     );

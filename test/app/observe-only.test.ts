@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { observeOnly } from '../../lib/app/observe-only.js';
+import { observeOnlyRuntime } from '../../lib/app/observe-only.js';
 import type { Runtime } from '../../lib/app/runtime.js';
 import { RefusedError } from '../../lib/core/base/errors.js';
 
@@ -15,7 +15,7 @@ it.each([
 ])('observeOnly refuses %s.%s without calling it', async (port, method) => {
   const called = vi.fn();
   const anyPort = new Proxy({}, { get: () => called });
-  const runtime = observeOnly(new Proxy({}, { get: () => anyPort }) as Runtime);
+  const runtime = observeOnlyRuntime(new Proxy({}, { get: () => anyPort }) as Runtime);
   await expect(Object(runtime)[port][method]()).rejects.toThrow(RefusedError);
   expect(called).not.toHaveBeenCalled();
 });

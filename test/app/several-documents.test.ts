@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { finishCommit } from '../../lib/app/commit/finish-commit.js';
+import { finishInterruptedCommit } from '../../lib/app/commit/finish-commit.js';
 import type { Runtime } from '../../lib/app/runtime.js';
 import { documentReader } from '../../lib/config/document-reader.js';
 import { documentSigners } from '../../lib/config/signing/document-signers.js';
@@ -90,7 +90,7 @@ describe('a commit of several signed files', () => {
         const store = { ...runtime.store, create: () => Promise.reject(new Error('killed')) };
         await expect(call({ ...runtime, store }, 'Group.CommitGroups', params)).rejects.toThrow('killed');
         const [{ id = '', until = 0 } = {}] = await runtime.store.openCommits();
-        await finishCommit({ ...direct, clock: { ...direct.clock, now: () => until } }, id, {
+        await finishInterruptedCommit({ ...direct, clock: { ...direct.clock, now: () => until } }, id, {
           id,
           deadline: until,
         });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { neededAlias } from '../../lib/app/api-access.js';
-import type { Method, Params, SpecDocument } from '../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, SpecDocument } from '../../lib/app/api-types.js';
 import { API_PARAMS } from '../../lib/config/requests/api-params.js';
 import type { LocalPlane } from '../support/local-plane.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -14,7 +14,7 @@ afterAll(() => plane.stop());
 
 const signed = (...given: Tail<Parameters<typeof signedNow>>) => signedNow(plane, ...given);
 type Tail<All extends readonly unknown[]> = All extends [unknown, ...infer Rest] ? Rest : never;
-const answer = <M extends Method>(method: M, params: Params<M>) => answerOf(plane, method, params);
+const answer = <M extends ApiMethod>(method: M, params: ApiParams<M>) => answerOf(plane, method, params);
 const notSigned = (words: string) => expect.stringMatching(new RegExp(`${words}.*"NotSigned"`));
 const later = () => plane.clock.advance(2_000);
 const revisionOf = async (ID: string) => (await plane.api('Group.Inspect', { ID })).Revision;
@@ -274,18 +274,18 @@ const LET_IN = {
   'Flavor.Retire': 'rights',
   'Flavor.RotateTokens': 'rights',
   'Group.DeclareEmergency': 'rights',
-} as const satisfies Partial<Record<Method, 'signatures' | 'rights'>>;
+} as const satisfies Partial<Record<ApiMethod, 'signatures' | 'rights'>>;
 
 describe('every way to change the desired state', () => {
   it('is in the table of this test', () => {
-    const changing = (Object.keys(API_PARAMS) as Method[]).filter(
+    const changing = (Object.keys(API_PARAMS) as ApiMethod[]).filter(
       (method) => neededAlias(method, {}) !== 'read',
     );
     expect(Object.keys(LET_IN).sort()).toEqual(changing.sort());
   });
 
   const Spec = cattle('unsigned', 1);
-  const declaring: { readonly [M in Method]?: Params<M> } = {
+  const declaring: { readonly [M in ApiMethod]?: ApiParams<M> } = {
     'Group.CommitGroups': { Specs: [Spec] },
     'Group.CommitGroup': { Spec },
     'Group.Update': { Spec },
@@ -305,9 +305,9 @@ describe('every way to change the desired state', () => {
         await plane.apiBy('emergency', 'Group.CommitGroup', { Spec: cattle('before', 1) });
         await plane.api('Group.CommitGroup', signed([cattle('before', 2)]));
       }
-      const params = declaring[method as Method];
+      const params = declaring[method as ApiMethod];
       expect(params).toBeDefined();
-      expect(await answer(method as Method, params as never)).toEqual(notSigned(''));
+      expect(await answer(method as ApiMethod, params as never)).toEqual(notSigned(''));
       expect(await answer('Group.Inspect', { ID: 'unsigned' })).toContain('NotFound');
     },
   );

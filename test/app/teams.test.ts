@@ -1,6 +1,6 @@
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Method, Params, SpecDocument } from '../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, SpecDocument } from '../../lib/app/api-types.js';
 import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => plane.stop());
 
-const byTeam = <M extends Method>(method: M, params: Params<M>) =>
+const byTeam = <M extends ApiMethod>(method: M, params: ApiParams<M>) =>
   plane.apiBy('team-web', method, params).catch((error: Error) => error.message);
 
 describe('a team that calls through its alias', () => {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dispatch } from '../../lib/app/api/dispatch.js';
-import { METHODS } from '../../lib/app/api/methods.js';
-import { type InvokedAlias, READING, serves } from '../../lib/app/api-access.js';
-import type { Method } from '../../lib/app/api-types.js';
+import { dispatchApiRequest } from '../../lib/app/api/dispatch.js';
+import { API_HANDLERS } from '../../lib/app/api/methods.js';
+import { aliasPermitsCall, type InvokedAlias, READ_ONLY_METHODS } from '../../lib/app/api-access.js';
+import type { ApiMethod } from '../../lib/app/api-types.js';
 import { groupId, instanceId } from '../../lib/core/base/ids.js';
 import { sampleInstance } from '../contract/sample-group.js';
 import { call, copyOf, directRuntime } from '../support/direct-api.js';
@@ -19,8 +19,9 @@ beforeAll(async () => {
 });
 afterAll(() => plane.stop());
 
-const ALL = Object.keys(METHODS) as Method[];
-const servedBy = (door: InvokedAlias, params = {}) => ALL.filter((method) => serves(door, method, params));
+const ALL = Object.keys(API_HANDLERS) as ApiMethod[];
+const servedBy = (door: InvokedAlias, params = {}) =>
+  ALL.filter((method) => aliasPermitsCall(door, method, params));
 const converged = (ID: string) =>
   plane.until(ID, async () => (await plane.api('Group.DescribeGroup', { ID })).Converged);
 const isLive = (group: string, id: string) => plane.members(group).some((member) => member.id === id);
@@ -61,16 +62,16 @@ describe('a reader', () => {
     };
     expect(servedBy('read', { Pretend: true }).sort()).toEqual(
       // A scenario of restores pretends `Volume.Restore` as a reader.
-      [...READING, ...Object.keys(pretended), 'Volume.Restore'].sort(),
+      [...READ_ONLY_METHODS, ...Object.keys(pretended), 'Volume.Restore'].sort(),
     );
     for (const [method, params] of Object.entries({ ...pretended, 'Group.DescribeUpdate': { Spec } })) {
       const request = {
         ok: true,
         id: 1,
-        method: method as Method,
+        method: method as ApiMethod,
         params: { ...params, Pretend: true },
       } as const;
-      expect(await dispatch(runtime, request, 'read'), method).toHaveProperty('result');
+      expect(await dispatchApiRequest(runtime, request, 'read'), method).toHaveProperty('result');
     }
     expect(table).toEqual(before);
   });

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import { groupLeafKeys } from '../../lib/config/document-schema.js';
-import { DOCUMENT_KEYS, keyValues, withoutNodeCommands } from '../../lib/core/access/document-keys.js';
+import {
+  DOCUMENT_KEYS,
+  flattenProperties,
+  withoutNodeCommands,
+} from '../../lib/core/access/document-keys.js';
 import { flavorSchemas } from '../../lib/flavors/index.js';
 
 const classified = Object.values(DOCUMENT_KEYS).flat();
@@ -21,7 +25,7 @@ it.each([
   ['a combo', (Properties: object) => [{ Plugin: 'vanilla', Properties }]],
   ["InfraKit's older combo", (Properties: object) => ({ Flavors: [{ Plugin: 'vanilla', Properties }] })],
 ])('finds and removes the node commands of %s', (_, within) => {
-  const values = keyValues({ Flavor: { Properties: within(vanilla) as never } });
+  const values = flattenProperties({ Flavor: { Properties: within(vanilla) as never } });
   expect(values.filter(({ kind }) => kind === 'node command').map(({ value }) => value)).toEqual(['b', 'c']);
   expect(withoutNodeCommands(within(vanilla) as never)).toEqual(within({ Init: ['a'] }));
 });
@@ -32,7 +36,7 @@ it.each([
 ])('treats Members and Leave as node commands only in the flavor cluster: %s', (Plugin, commands, kept) => {
   const flavor = { Plugin, Properties: { Init: 'a', Members: 'b', Leave: 'c' } };
   for (const Flavor of [flavor, { Plugin: 'combo', Properties: [flavor] }]) {
-    const found = keyValues({ Flavor }).filter(({ kind }) => kind === 'node command');
+    const found = flattenProperties({ Flavor }).filter(({ kind }) => kind === 'node command');
     expect(found.map(({ value }) => value)).toEqual(commands);
   }
   expect(withoutNodeCommands(flavor.Properties, Plugin)).toEqual(kept);
@@ -40,7 +44,7 @@ it.each([
 });
 
 it('treats an unknown key as code', () => {
-  expect(keyValues({ Updating: { Later: 1 } })).toEqual([
+  expect(flattenProperties({ Updating: { Later: 1 } })).toEqual([
     { key: 'Updating.Later', kind: 'boot code', value: 1 },
   ]);
 });

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { neededAlias } from '../../lib/app/api-access.js';
-import { type Method, RPC_CODES } from '../../lib/app/api-types.js';
-import { API_PARAMS, apiMethods } from '../../lib/config/requests/api-params.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { type ApiMethod, RPC_CODES } from '../../lib/app/api-types.js';
+import { API_PARAMS, apiMethodNames } from '../../lib/config/requests/api-params.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { EVENT_NAMES } from '../../lib/core/group/group-event.js';
 import { anchorsOf } from '../docs/markdown.js';
 import { type Synthesized, synthesizedWith } from '../support/synthesized.js';
@@ -25,7 +25,7 @@ describe('the documents', () => {
 
   it('explain every method of the API, and no other', () => {
     const documented = [...methods.keys()];
-    expect(undocumented(apiMethods, documented)).toEqual([]);
+    expect(undocumented(apiMethodNames, documented)).toEqual([]);
   });
 
   it.each(Object.entries(API_PARAMS))('explain the parameters and errors of %s', (method, schema) => {
@@ -35,8 +35,8 @@ describe('the documents', () => {
     expect(known).toEqual(expect.arrayContaining(codeSpans(parameters).flatMap((it) => it.split(', '))));
   });
 
-  it.each(apiMethods)('name the alias that %s needs', (method) => {
-    expect(methods.get(method)?.alias).toBe(neededAlias(method as Method, {}));
+  it.each(apiMethodNames)('name the alias that %s needs', (method) => {
+    expect(methods.get(method)?.alias).toBe(neededAlias(method as ApiMethod, {}));
   });
 
   it('list every error code with its actual value', () => {
@@ -54,7 +54,7 @@ describe('the documents', () => {
       .map((path) => sections(readFileSync(join(ROOT, path), 'utf8'), 2).get('Environment variables') ?? '')
       .flatMap(firstCells)
       .filter((name) => name.startsWith('HOLDFAST_'));
-    const internal = new Set<string>(Object.values(ENVIRONMENT));
+    const internal = new Set<string>(Object.values(ENVIRONMENT_VARIABLES));
     const isPublic = (name: string) => !internal.has(name);
     expect(undocumented([...new Set(used)].filter(isPublic), ours.filter(isPublic))).toEqual([]);
   });

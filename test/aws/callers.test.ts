@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { LambdaClient } from '@aws-sdk/client-lambda';
 import { describe, expect, it } from 'vitest';
 import { proveCaller } from '../../lib/aws/prove-caller.js';
-import { stsCallers } from '../../lib/aws/sts-callers.js';
+import { stsCallerVerifier } from '../../lib/aws/sts-callers.js';
 import { requestDigest, stsEndpoint } from '../../lib/core/access/caller-proof.js';
 
 const SECRET = 'made-up-secret';
@@ -39,7 +39,7 @@ const digest = requestDigest('arn:aws:lambda:eu-west-1:123456789012:function:api
 
 const world = (answer?: () => Response) => {
   const state = { now: 0, asked: [] as URL[] };
-  const callers = stsCallers({
+  const callers = stsCallerVerifier({
     endpoint: stsEndpoint('eu-west-1', {}),
     fetch: async (given, init) => {
       const url = new URL(String(given));

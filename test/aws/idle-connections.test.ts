@@ -7,7 +7,7 @@ import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { awsClients } from '../../lib/aws/clients.js';
 import { groupApiClient } from '../../lib/aws/lambda/group-api-caller.js';
-import { stsCallers } from '../../lib/aws/sts-callers.js';
+import { stsCallerVerifier } from '../../lib/aws/sts-callers.js';
 
 /** A service whose connections can be purged as Lambda purges them: a client notices only when it uses one again. */
 const startService = async (body: string) => {
@@ -62,7 +62,7 @@ it('a client reuses its connections while it is busy, and survives more purged o
 it('callers are verified after the connections to STS were purged', async () => {
   const arn = 'arn:aws:iam::123456789012:user/alice';
   const { purge, port } = await startService(`<Arn>${arn}</Arn>`);
-  const callers = stsCallers({
+  const callers = stsCallerVerifier({
     endpoint: new URL(`http://127.0.0.1:${port}`),
     fetch,
     clock: { now: () => 0 },

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { kindOf } from '../../lib/aws/calls/call-errors.js';
-import { tableError } from '../../lib/aws/dynamo/dynamo-errors.js';
-import { ec2Error } from '../../lib/aws/ec2/ec2-errors.js';
-import { ssmError } from '../../lib/aws/ssm-node-shell.js';
+import { callFailureKindOf } from '../../lib/aws/calls/call-errors.js';
+import { translateDynamoError } from '../../lib/aws/dynamo/dynamo-errors.js';
+import { translateEc2Error } from '../../lib/aws/ec2/ec2-errors.js';
+import { translateSsmError } from '../../lib/aws/ssm-node-shell.js';
 import { ThrottledError } from '../../lib/core/base/errors.js';
 
 const verdicts = (name: string) => {
   const error = Object.assign(new Error('refused'), { name });
-  const adapters = [tableError, ec2Error, ssmError].map(
+  const adapters = [translateDynamoError, translateEc2Error, translateSsmError].map(
     (translate) => translate(error) instanceof ThrottledError,
   );
-  return [kindOf(error) === 'throttled', ...adapters];
+  return [callFailureKindOf(error) === 'throttled', ...adapters];
 };
 
 it.each([

@@ -1,15 +1,15 @@
-import type { Log } from '../../lib/ports/outbox.js';
+import type { StructuredLog } from '../../lib/ports/outbox.js';
 
 export interface LogLine {
-  readonly level: keyof Log;
+  readonly level: keyof StructuredLog;
   readonly message: string;
   readonly fields: Readonly<Record<string, unknown>> | undefined;
 }
 
-export function recordingLog(): { readonly log: Log; readonly lines: readonly LogLine[] } {
+export function recordingLog(): { readonly log: StructuredLog; readonly lines: readonly LogLine[] } {
   const lines: LogLine[] = [];
   const at =
-    (level: keyof Log): Log['info'] =>
+    (level: keyof StructuredLog): StructuredLog['info'] =>
     (message, fields) => {
       lines.push({ level, message, fields });
     };

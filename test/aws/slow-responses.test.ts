@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { GetParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { expect, it, onTestFinished } from 'vitest';
-import { clientConfig } from '../../lib/aws/client-config.js';
+import { awsClientConfig } from '../../lib/aws/client-config.js';
 import { ssmNodeShell } from '../../lib/aws/ssm-node-shell.js';
 import { UnansweredError } from '../../lib/core/base/errors.js';
 import { instanceId } from '../../lib/core/base/ids.js';
@@ -14,7 +14,7 @@ const clientOf = async (begin: (response: ServerResponse) => void) => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   return new SSMClient({
-    ...clientConfig({ AWS_REGION: 'eu-west-1' }, { connectMs: 5_000, answerMs: 150, attempts: 2 }),
+    ...awsClientConfig({ AWS_REGION: 'eu-west-1' }, { connectMs: 5_000, answerMs: 150, attempts: 2 }),
     endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isRollingBack } from '../../lib/aws/stack-status.js';
+import { isStackRollingBack } from '../../lib/aws/stack-status.js';
 
 /** The last status stays. */
 const judge = async (statuses: readonly string[]) => {
@@ -8,7 +8,9 @@ const judge = async (statuses: readonly string[]) => {
   const sleep = async (ms: number) => {
     seconds += ms / 1000;
   };
-  const rollsBack = await isRollingBack(async () => (left.length > 1 ? left.shift() : left[0]), { sleep });
+  const rollsBack = await isStackRollingBack(async () => (left.length > 1 ? left.shift() : left[0]), {
+    sleep,
+  });
   return { rollsBack, seconds };
 };
 

@@ -8,20 +8,24 @@ import {
   predictiveScaling,
   targetTracking,
 } from '../../bench/scaling/rivals.js';
-import { type Autoscaler, type Play, playLoad } from '../../lib/core/scaling/play-load.js';
+import {
+  type Autoscaler,
+  type ReplayScenario,
+  replayAgainstAutoscaler,
+} from '../../lib/core/scaling/play-load.js';
 
-const play = (needs: readonly number[], bootSeconds = 0): Play => ({
+const play = (needs: readonly number[], bootSeconds = 0): ReplayScenario => ({
   needs,
   first: 10,
   bootSeconds,
   scoreFrom: 0,
 });
-const sizes = (needs: readonly number[], scaler: (play: Play) => Autoscaler) =>
-  playLoad(play(needs), scaler(play(needs))).serving;
-const tracking = (given: Play) => targetTracking(given, { target: 0.75, warmupMinutes: 0 });
+const sizes = (needs: readonly number[], scaler: (play: ReplayScenario) => Autoscaler) =>
+  replayAgainstAutoscaler(play(needs), scaler(play(needs))).serving;
+const tracking = (given: ReplayScenario) => targetTracking(given, { target: 0.75, warmupMinutes: 0 });
 const pods =
   (windowSeconds: number, tolerance = 0) =>
-  (given: Play) =>
+  (given: ReplayScenario) =>
     podAutoscaler(given, { target: 0.75, windowSeconds, tolerance });
 
 describe('the models that Holdfast is compared with', () => {
@@ -60,7 +64,7 @@ describe('the models that Holdfast is compared with', () => {
 
   it('the clairvoyant bound launches a boot time ahead and is never short', () => {
     const given = play([10, 10, 10, 10, 20, 10], 120);
-    expect(playLoad(given, clairvoyant(given))).toMatchObject({
+    expect(replayAgainstAutoscaler(given, clairvoyant(given))).toMatchObject({
       instanceHours: 1.5,
       minutesShort: 0,
       launches: 10,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Committed } from '../../lib/app/api-types.js';
+import type { GroupCommitResult } from '../../lib/app/api-types.js';
 import { ApiError, documentOf, run } from './world.js';
 
-const committed = (Plan: string): Committed => ({
+const committed = (Plan: string): GroupCommitResult => ({
   ID: 'web',
   Plan,
   Changed: true,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { addThing } from '../../lib/local/account/account.js';
-import { readAccount } from '../../lib/local/account/read-account.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
+import { readReferencedResources } from '../../lib/local/account/read-account.js';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
 import { scriptedFaults } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
@@ -134,7 +134,7 @@ describe('holdfast cloud import', () => {
   const aRealAccount = async () => {
     const real = await aCloud({ withoutTable: true });
     const add = (kind: string, id: string, fields: Readonly<Record<string, string>>) =>
-      addThing(real, kind, id, fields);
+      addAccountResource(real, kind, id, fields);
     await add('subnets', 'subnet-real', { zone: 'us-east-1c', cidr: '172.31.16.0/20', vpc: 'vpc-real' });
     await add('security-groups', 'sg-real', { name: 'real', vpc: 'vpc-real' });
     await add('images', 'ami-real', { name: 'web 7', architecture: 'arm64' });
@@ -154,7 +154,7 @@ describe('holdfast cloud import', () => {
     const asked: unknown[] = [];
     const read: Given['readAccount'] = async (from, documents) => {
       asked.push(from);
-      return readAccount(real.clients('reader'), documents);
+      return readReferencedResources(real.clients('reader'), documents);
     };
     const ran = await run('cloud import web.json --profile work --region us-east-1', {
       ...given,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Committed } from '../../lib/app/api-types.js';
+import type { GroupCommitResult } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
-import { localTemplate } from '../../lib/local/account/template-groups.js';
+import { parseTemplateForLocalCloud } from '../../lib/local/account/template-groups.js';
 import { groupView } from './views.js';
 import { type Given, run } from './world.js';
 
@@ -28,7 +28,7 @@ const deploy = (text: string, more = '') => {
   const given: Given = {
     files: { 'Swarm.template.json': text },
     parseGroups: parseGroupFile,
-    readTemplate: async (template, region) => localTemplate(template, region),
+    readTemplate: async (template, region) => parseTemplateForLocalCloud(template, region),
     answers: {
       'Cloud.Zones': () => ({ Zones: ['eu-west-1a'] }),
       'Cloud.Get': ({ Key }) => ({ Key, Text: '[]' }),
@@ -43,7 +43,7 @@ const deploy = (text: string, more = '') => {
               Changed: true,
               Destroys: 0,
               Warnings: [],
-            }) as unknown as Committed,
+            }) as unknown as GroupCommitResult,
         ),
       }),
       'Group.DescribeGroup': ({ ID }) => groupView({ ID }),

@@ -1,13 +1,13 @@
 import type { Command as Commander } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { isFamily } from '../../lib/cli/command.js';
-import { COMMANDS } from '../../lib/cli/commands/index.js';
+import { isCommandFamily } from '../../lib/cli/command.js';
+import { CLI_COMMANDS } from '../../lib/cli/commands/index.js';
 import { buildProgram, readCommandLine } from '../../lib/cli/program.js';
 import { groupLine } from './views.js';
 import { documentOf, run, widest } from './world.js';
 
-const PATHS = COMMANDS.flatMap((entry) =>
-  isFamily(entry) ? entry.commands.map(({ name }) => `${entry.name} ${name}`) : [entry.name],
+const PATHS = CLI_COMMANDS.flatMap((entry) =>
+  isCommandFamily(entry) ? entry.commands.map(({ name }) => `${entry.name} ${name}`) : [entry.name],
 );
 
 describe('the command tree', () => {
@@ -109,19 +109,21 @@ describe('the command tree', () => {
     },
   );
 
-  const commands = COMMANDS.flatMap((entry) => (isFamily(entry) ? entry.commands : [entry]));
-  const examples = [...COMMANDS.filter(isFamily), ...commands].flatMap((entry) => [...entry.examples]);
+  const commands = CLI_COMMANDS.flatMap((entry) => (isCommandFamily(entry) ? entry.commands : [entry]));
+  const examples = [...CLI_COMMANDS.filter(isCommandFamily), ...commands].flatMap((entry) => [
+    ...entry.examples,
+  ]);
 
   it.each(examples.filter((example) => /^holdfast [^|>]*$/.test(example)))(
     'parses its example `%s`',
     (example) => {
       const words = (example.match(/"[^"]*"|\S+/g) ?? []).slice(1).map((word) => word.replaceAll('"', ''));
-      expect(readCommandLine(words, COMMANDS, { version: '1', width: 80 }).kind).toBe('run');
+      expect(readCommandLine(words, CLI_COMMANDS, { version: '1', width: 80 }).kind).toBe('run');
     },
   );
 
   it('says what every command does in one line, as a sentence without its full stop', () => {
-    for (const { summary } of [...COMMANDS, ...commands]) {
+    for (const { summary } of [...CLI_COMMANDS, ...commands]) {
       expect(summary).toMatch(/^[a-z][^\n]*[^.\s]$/);
     }
   });
@@ -132,7 +134,7 @@ describe('the command tree', () => {
       expect(new Set(names).size).toBe(names.length);
       for (const child of command.commands) visit(child);
     };
-    visit(buildProgram(COMMANDS, '1', () => undefined));
+    visit(buildProgram(CLI_COMMANDS, '1', () => undefined));
   });
 });
 

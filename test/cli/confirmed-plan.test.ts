@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Method, SpecDocument } from '../../lib/app/api-types.js';
+import type { ApiMethod, SpecDocument } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
@@ -34,7 +34,7 @@ const prompted = (line: string, answers: readonly string[], meanwhile: () => Pro
       name: 'local cloud',
       send: ({ method, params }) => {
         last = last.then(() =>
-          plane.api(method as Method, Object(params)).then(
+          plane.api(method as ApiMethod, Object(params)).then(
             (result) => ({ result }),
             (error: Error) => ({ error: JSON.parse(error.message) }),
           ),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunConsole } from '../../lib/cli/command.js';
-import type { Transport } from '../../lib/cli/target/target.js';
+import type { RpcTransport } from '../../lib/cli/target/target.js';
 import { groupLine } from './views.js';
 import { documentOf, run } from './world.js';
 
@@ -33,7 +33,7 @@ describe('holdfast console', () => {
   });
 
   it('tells the page when the credentials may only read', async () => {
-    const connect = async (): Promise<Transport> => ({
+    const connect = async (): Promise<RpcTransport> => ({
       name: 'stack prod on AWS',
       send: async () => ({ jsonrpc: '2.0', id: 1, result: { Groups: [] } }),
       whyReadOnly: async () => 'your AWS credentials may only read this control plane',

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { prometheusText, type Scraped } from '../../lib/cli/render/prometheus.js';
+import { prometheusText, type ScrapedStack } from '../../lib/cli/render/prometheus.js';
 import { testFolder } from '../support/test-folder.js';
 import { blocked, counts, groupLine, state } from './views.js';
 
@@ -16,7 +16,7 @@ if (!isThere)
   console.warn(`SKIPPED: Grafana's dashboard was not asked for data, since there is no ${PROMETHEUS}`);
 
 /** A fleet in which every panel has something to tell. */
-const FLEET: readonly Scraped[] = [
+const FLEET: readonly ScrapedStack[] = [
   {
     stack: 'prod-eu',
     groups: [

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Committed } from '../../lib/app/api-types.js';
+import type { GroupCommitResult } from '../../lib/app/api-types.js';
 import { ApiError, documentOf, requestIds, run } from './world.js';
 
 const WEB = JSON.stringify({ groups: { web: { Properties: { Allocation: { Size: 3 } } } } });
 const BOTH = JSON.stringify({ groups: { web: { Properties: { a: 1 } }, db: { Properties: { b: 2 } } } });
 
-const committed = (more: Partial<Committed> = {}): Committed => ({
+const committed = (more: Partial<GroupCommitResult> = {}): GroupCommitResult => ({
   ID: 'web',
   Plan: 'Managing 3 instances',
   Changed: true,

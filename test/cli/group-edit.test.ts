@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Failure } from '../../lib/cli/failure.js';
+import { CommandFailure } from '../../lib/cli/failure.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { run } from './world.js';
 
@@ -58,7 +58,7 @@ const edits = (text: string) => text.replace('t3.small', 't3.large');
 
 it('reports a change that was made while the editor was open', async () => {
   const refuse = () => {
-    throw new Failure('Conflict', 'group "web" was changed meanwhile');
+    throw new CommandFailure('Conflict', 'group "web" was changed meanwhile');
   };
   const ran = await run('group edit web', {
     ...given,

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { GroupLine, Params } from '../../lib/app/api-types.js';
+import type { ApiParams, GroupSummaryView } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { type Answers, ApiError, documentOf, type Given, run } from './world.js';
@@ -18,7 +18,7 @@ const FILES = {
   'api.yml': textOf('api'),
 };
 
-const commitGroups = ({ Specs = [] }: Params<'Group.CommitGroups'>) => ({
+const commitGroups = ({ Specs = [] }: ApiParams<'Group.CommitGroups'>) => ({
   Groups: Specs.map(({ ID }) => ({
     ID,
     Plan: 'Managing 1 instances',
@@ -150,7 +150,7 @@ describe('a folder', () => {
     );
   const fleet = () => ({
     Groups: Object.entries({ web: 'watched', left: 'watched', ending: 'destroying' }).map(
-      ([ID, Watch]) => ({ ID, Watch }) as GroupLine,
+      ([ID, Watch]) => ({ ID, Watch }) as GroupSummaryView,
     ),
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
-import { STARTING_KINDS } from '../../lib/config/init-templates.js';
+import { INIT_TEMPLATE_NAMES } from '../../lib/config/init-templates.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { documentOf, run } from './world.js';
 
@@ -21,7 +21,7 @@ const IDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 describe('group init', () => {
-  it.each(STARTING_KINDS)(
+  it.each(INIT_TEMPLATE_NAMES)(
     'writes a valid document for %s, also with all optional keys enabled',
     async (kind) => {
       const { out, exitCode } = await run(`group init ${kind}`);
@@ -33,7 +33,7 @@ describe('group init', () => {
     },
   );
 
-  it.each(STARTING_KINDS)('gives each group of %s an alarm of its own', async (kind) => {
+  it.each(INIT_TEMPLATE_NAMES)('gives each group of %s an alarm of its own', async (kind) => {
     const groups = await groupsOf((await run(`group init ${kind}`)).out);
     expect(groups).toMatchObject((IDS[kind] ?? []).map(() => ({ Properties: { Alarm: true } })));
   });
@@ -67,7 +67,7 @@ describe('group init', () => {
     expect(quorum).toMatchObject({ Properties: { Updating: { Duration: '3m' } } });
   });
 
-  it.each(STARTING_KINDS)('explains every key for %s at its first occurrence', async (kind) => {
+  it.each(INIT_TEMPLATE_NAMES)('explains every key for %s at its first occurrence', async (kind) => {
     const lines = (await run(`group init ${kind}`)).out.split('\n');
     const seen = new Set<string>();
     const bare = lines.filter((line, index) => {
@@ -115,7 +115,7 @@ describe('group init', () => {
   scenario.slow(
     'writes documents that converge on the local cloud unchanged',
     async (world) => {
-      for (const kind of STARTING_KINDS) {
+      for (const kind of INIT_TEMPLATE_NAMES) {
         const parsed = await parseGroupFile((await run(`group init ${kind}`)).out, 'start.yaml');
         if ('issues' in parsed) throw new Error(`${kind} is refused`);
         await world.api('Group.CommitGroups', { Specs: parsed.groups.map(({ spec }) => spec) });

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Committed } from '../../lib/app/api-types.js';
+import type { GroupCommitResult } from '../../lib/app/api-types.js';
 import type { SignText } from '../../lib/cli/command.js';
 import { documentSigners } from '../../lib/config/signing/document-signers.js';
 import { type SshOwner, sshOwner } from '../support/ssh-keys.js';
@@ -31,7 +31,9 @@ const given = (owner: SshOwner, files: Given['files'] = {}): Given => ({
       Keys: shop.keys.map(({ key, name }) => ({ Name: name, Key: key })),
     }),
     'Group.CommitGroups': () => ({
-      Groups: [{ ID: 'web', Plan: 'Noop', Changed: false, Warnings: [], Destroys: 0 } satisfies Committed],
+      Groups: [
+        { ID: 'web', Plan: 'Noop', Changed: false, Warnings: [], Destroys: 0 } satisfies GroupCommitResult,
+      ],
     }),
   },
 });

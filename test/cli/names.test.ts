@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { GroupLine, InstanceDescriptionView } from '../../lib/app/api-types.js';
+import type { GroupSummaryView, InstanceDescriptionView } from '../../lib/app/api-types.js';
 import { ApiError, NOW, run } from './world.js';
 
 const answers = {
-  'Group.List': () => ({ Groups: ['web', 'workers'].map((ID) => ({ ID }) as GroupLine) }),
+  'Group.List': () => ({ Groups: ['web', 'workers'].map((ID) => ({ ID }) as GroupSummaryView) }),
   'Group.History': ({ ID }: { ID: string }) => {
     throw new ApiError('NotFound', `Group '${ID}' is not being watched`);
   },

@@ -9,7 +9,7 @@ import { Template } from 'aws-cdk-lib/assertions';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { gitlabPipelineRoles, pipelineRoles } from '../../examples/pipelines/roles.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
-import { type Served, serve } from '../../lib/local/serve.js';
+import { type RunningHttpServer, serveJsonEndpoints } from '../../lib/local/serve.js';
 import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -19,7 +19,7 @@ import { GIT_COMMIT, gitlab, PIPELINES } from './pipeline-scripts.js';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 let plane: LocalPlane;
-let server: Served;
+let server: RunningHttpServer;
 let folder: string;
 beforeAll(async () => {
   plane = await startLocalPlane();
@@ -38,7 +38,7 @@ beforeAll(async () => {
     last = last.then(() => rpc(request));
     return last;
   };
-  server = await serve(0, { rpc: inTurn });
+  server = await serveJsonEndpoints(0, { rpc: inTurn });
   folder = mkdtempSync(join(tmpdir(), 'holdfast-pipeline-'));
   mkdirSync(join(folder, 'groups'));
 });

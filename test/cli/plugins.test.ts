@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { InstanceDescriptionView, Params } from '../../lib/app/api-types.js';
+import type { ApiParams, InstanceDescriptionView } from '../../lib/app/api-types.js';
 import { documentOf, run } from './world.js';
 
 describe('holdfast instance', () => {
@@ -57,9 +57,9 @@ describe('holdfast instance', () => {
   });
 
   it('validates properties, alone or in a spec, in YAML too', async () => {
-    const sent: Params<'Instance.Validate'>[] = [];
+    const sent: ApiParams<'Instance.Validate'>[] = [];
     const answers = {
-      'Instance.Validate': (params: Params<'Instance.Validate'>) => {
+      'Instance.Validate': (params: ApiParams<'Instance.Validate'>) => {
         sent.push(params);
         return { Valid: true as const, Warnings: ['not validated: throttled'] };
       },

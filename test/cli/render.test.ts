@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { camelDocument } from '../../lib/cli/camel.js';
+import { toCamelCaseJson } from '../../lib/cli/camel.js';
 import { renderTable } from '../../lib/cli/render/table.js';
-import { durationText, timeText } from '../../lib/cli/render/time.js';
-import { wrap } from '../../lib/cli/render/wrap.js';
+import { compactDurationText, utcTimeText } from '../../lib/cli/render/time.js';
+import { wrapText } from '../../lib/cli/render/wrap.js';
 import { parseDuration } from '../../lib/core/base/duration.js';
 import { widest } from './world.js';
 
@@ -19,7 +19,7 @@ describe('durationText', () => {
     [8_100_000, '2h15m'],
     [86_400_000 * 12 + 3_600_000 * 4 + 59_000, '12d4h'],
   ])('formats %d ms as %s', (milliseconds, text) => {
-    expect(durationText(milliseconds)).toBe(text);
+    expect(compactDurationText(milliseconds)).toBe(text);
   });
 });
 
@@ -43,7 +43,7 @@ describe('parseDuration', () => {
 
 describe('timeText', () => {
   it('drops the fraction of a second', () => {
-    expect(timeText('2026-11-22T13:56:05.123Z')).toBe('2026-11-22 13:56:05');
+    expect(utcTimeText('2026-11-22T13:56:05.123Z')).toBe('2026-11-22 13:56:05');
   });
 });
 
@@ -57,11 +57,11 @@ describe('camelDocument', () => {
     ['UpToDate', 'upToDate'],
     ['usesLeft', 'usesLeft'],
   ])('prints %s as %s', (key, camel) => {
-    expect(camelDocument({ [key]: 1 })).toEqual({ [camel]: 1 });
+    expect(toCamelCaseJson({ [key]: 1 })).toEqual({ [camel]: 1 });
   });
 
   it("omits undefined values and keeps the user's own keys unchanged", () => {
-    expect(camelDocument({ A: undefined, Tags: { ID: 'x' }, Spec: { Properties: { B: [1] } } })).toEqual({
+    expect(toCamelCaseJson({ A: undefined, Tags: { ID: 'x' }, Spec: { Properties: { B: [1] } } })).toEqual({
       tags: { ID: 'x' },
       spec: { Properties: { B: [1] } },
     });
@@ -73,7 +73,7 @@ describe('wrap', () => {
     const word = fc.string({ minLength: 1, maxLength: 60 }).map((text) => text.replace(/\s/g, '') || 'x');
     fc.assert(
       fc.property(fc.array(word), fc.integer({ min: 1, max: 40 }), (words, width) => {
-        const lines = wrap(words.join(' '), width);
+        const lines = wrapText(words.join(' '), width);
         expect(lines.join('').replace(/ /g, '')).toBe(words.join(''));
         for (const line of lines) expect(line.length).toBeLessThanOrEqual(width);
       }),

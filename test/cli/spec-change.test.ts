@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Committed } from '../../lib/app/api-types.js';
+import type { GroupCommitResult } from '../../lib/app/api-types.js';
 import { ApiError, run } from './world.js';
 
-const planned = (ID: string, Changed: boolean): Committed => ({
+const planned = (ID: string, Changed: boolean): GroupCommitResult => ({
   ID,
   Plan: Changed ? 'Adding 1 instances to increase the group size to 4' : 'Noop',
   Changed,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { EvacuationView, GroupLine } from '../../lib/app/api-types.js';
+import type { EvacuationView, GroupSummaryView } from '../../lib/app/api-types.js';
 import { NoAnswerError } from '../../lib/cli/target/target.js';
 import { groupLine } from './views.js';
 import { documentOf, type Given, run } from './world.js';
 
-const blocked = (ID: string): GroupLine =>
+const blocked = (ID: string): GroupSummaryView =>
   groupLine({
     ID,
     Converged: false,
@@ -15,7 +15,7 @@ const blocked = (ID: string): GroupLine =>
     },
   });
 
-const fleet = (Groups: readonly GroupLine[], Evacuations: readonly EvacuationView[] = []): Given => ({
+const fleet = (Groups: readonly GroupSummaryView[], Evacuations: readonly EvacuationView[] = []): Given => ({
   answers: { 'Group.List': () => ({ Groups }), 'Group.Evacuations': () => ({ Evacuations }) },
 });
 

@@ -10,7 +10,7 @@ import { GetParameterCommand, ParameterNotFound, SSMClient } from '@aws-sdk/clie
 import { mockClient } from 'aws-sdk-client-mock';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { GROUP_API_FUNCTION } from '../../lib/core/deployment.js';
+import { GROUP_API_FUNCTION_VARIABLE } from '../../lib/core/deployment.js';
 import { ApiError, run } from './world.js';
 
 const FILE = 'cdk.out/Prod.template.json';
@@ -52,7 +52,7 @@ const template = (declared: Declared = {}, resources: object = {}, sections: obj
       Api: { Type: 'AWS::Lambda::Function' },
       Handler: {
         Type: 'AWS::Lambda::Function',
-        Properties: { Environment: { Variables: { [GROUP_API_FUNCTION]: api } } },
+        Properties: { Environment: { Variables: { [GROUP_API_FUNCTION_VARIABLE]: api } } },
       },
       Profile: { Type: 'AWS::IAM::InstanceProfile' },
       Subnet: subnetOf('10.0.1.0/24'),

@@ -1,18 +1,18 @@
 import {
-  type Method,
-  type Params,
-  type Result,
+  type ApiMethod,
+  type ApiParams,
+  type ApiResult,
   RPC_CODES,
   type RpcRequest,
 } from '../../lib/app/api-types.js';
-import type { CliWorld, ParseGroups } from '../../lib/cli/command.js';
-import type { Io } from '../../lib/cli/io.js';
+import type { CliDependencies, ParseGroups } from '../../lib/cli/command.js';
+import type { ProcessIo } from '../../lib/cli/io.js';
 import { runCli } from '../../lib/cli/run-cli.js';
 import type { CloudMethod, CloudParams, CloudResult } from '../../lib/cli/target/cloud-api.js';
-import type { TargetChoice, Transport } from '../../lib/cli/target/target.js';
+import type { RpcTransport, TargetChoice } from '../../lib/cli/target/target.js';
 
 /** An API of whatever the test answers. */
-export type Answers = { [M in Method]?: (params: Params<M>) => Result<M> } & {
+export type Answers = { [M in ApiMethod]?: (params: ApiParams<M>) => ApiResult<M> } & {
   [M in CloudMethod]?: (params: CloudParams<M>) => CloudResult<M>;
 };
 
@@ -41,16 +41,16 @@ export interface Given {
   readonly tty?: boolean;
   readonly columns?: number;
   readonly parseGroups?: ParseGroups;
-  readonly runLocalCloud?: CliWorld['runLocalCloud'];
-  readonly runConsole?: CliWorld['runConsole'];
-  readonly serveMetrics?: CliWorld['serveMetrics'];
-  readonly openSession?: CliWorld['openSession'];
-  readonly accountClients?: CliWorld['accountClients'];
-  readonly readTemplate?: CliWorld['readTemplate'];
-  readonly signText?: CliWorld['signText'];
-  readonly connect?: CliWorld['connect'];
-  readonly readAccount?: CliWorld['readAccount'];
-  readonly openAsgAccount?: CliWorld['openAsgAccount'];
+  readonly runLocalCloud?: CliDependencies['runLocalCloud'];
+  readonly runConsole?: CliDependencies['runConsole'];
+  readonly serveMetrics?: CliDependencies['serveMetrics'];
+  readonly openSession?: CliDependencies['openSession'];
+  readonly accountClients?: CliDependencies['accountClients'];
+  readonly readTemplate?: CliDependencies['readTemplate'];
+  readonly signText?: CliDependencies['signText'];
+  readonly connect?: CliDependencies['connect'];
+  readonly readAccount?: CliDependencies['readAccount'];
+  readonly openAsgAccount?: CliDependencies['openAsgAccount'];
   /** Lets time pass elsewhere, too. */
   readonly onSleep?: (milliseconds: number) => Promise<void>;
   /** Ctrl-C at this time, in milliseconds from the start. */
@@ -96,7 +96,7 @@ export async function run(line: string | readonly string[], given: Given = {}): 
   const tty = given.tty ?? given.types !== undefined;
 
   const edited = new Map<string, string>();
-  const io: Io = {
+  const io: ProcessIo = {
     stdout: {
       write: (text) => {
         out += text;
@@ -158,7 +158,7 @@ export async function run(line: string | readonly string[], given: Given = {}): 
     },
   };
 
-  const transport = (choice: TargetChoice): Transport => ({
+  const transport = (choice: TargetChoice): RpcTransport => ({
     name: choice.kind === 'local' ? `local cloud at ${choice.url}` : `stack ${choice.stack} on AWS`,
     send: async (request, to) => {
       sent.push({ method: request.method, params: paramsOf(request), to });
@@ -166,7 +166,7 @@ export async function run(line: string | readonly string[], given: Given = {}): 
     },
   });
 
-  const world: CliWorld = {
+  const world: CliDependencies = {
     clock: {
       now: () => now,
       sleep: async (milliseconds) => {

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { checkDeclared } from '../../lib/config/check-declared.js';
+import { validateDeclaredGroup } from '../../lib/config/check-declared.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 
 const TOKEN = '<token>';
@@ -19,7 +19,7 @@ const scaling = (Min: unknown, Max: unknown, source: object = { CPU: 60 }) => ({
   Updating: { MaxUnavailable: 2 },
 });
 const check = (more: object) =>
-  checkDeclared(
+  validateDeclaredGroup(
     { id: 'web', properties: { Allocation: { Size: 8 }, ...instance(), ...init(), ...more } },
     flavorRegistry(),
     parts,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { parseDocument } from '../../lib/config/parse-document.js';
-import { schemaText } from '../../lib/config/reference/schema-text.js';
+import { schemaFileText } from '../../lib/config/reference/schema-text.js';
 import { issueText } from '../../lib/core/base/issue.js';
 import { flavorRegistry, flavorSchemas } from '../../lib/flavors/index.js';
 
@@ -67,7 +67,7 @@ describe('holdfast.schema.json', () => {
   const schema = z.fromJSONSchema(JSON.parse(shipped));
 
   it('is what the zod schemas generate; run `node --import tsx bin/build/schema.ts` to write it', () => {
-    expect(schemaText(flavorSchemas)).toBe(shipped);
+    expect(schemaFileText(flavorSchemas)).toBe(shipped);
   });
 
   it.each(files)('accepts %s', (file) => {

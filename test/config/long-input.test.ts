@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readText } from '../../lib/config/read/read-text.js';
+import { parseJsonOrYaml } from '../../lib/config/read/read-text.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { withoutConsequences } from '../../lib/core/text/schema-issues.js';
+import { withoutFollowOnMistakes } from '../../lib/core/text/schema-issues.js';
 import { goodProperties, issuesOf, mistakesIn } from './group-text.js';
 
 const withCommand = (key: string, Command: string): Json => ({
@@ -24,7 +24,7 @@ describe('long input', () => {
     ['a key', `{? ${'x'.repeat(100_000)}: null}`],
   ])('is refused before any check reads it when aliases repeat %s', (_, long) => {
     const text = `ID: g\nProperties: {Allow: [&long ${long}${', *long'.repeat(199)}]}`;
-    expect(readText(text).mistakes).toEqual([]);
+    expect(parseJsonOrYaml(text).mistakes).toEqual([]);
     expect(issuesOf(text)).toEqual([
       'f:1:1 has 20,000,018 characters of text after its anchors are expanded, and a commit can have 5,000,000 bytes: split it into several files',
     ]);
@@ -44,7 +44,7 @@ describe('long input', () => {
         { path: counted([index, 'Nme']), message: 'unknown key', meant: 'Name' },
         { path: counted([index, 'Name']), message: 'is missing' },
       ]).flat();
-      expect(withoutConsequences(mistakes, [])).toHaveLength(count);
+      expect(withoutFollowOnMistakes(mistakes, [])).toHaveLength(count);
       return reads;
     };
     expect(steps(400)).toBe(4 * steps(100));

@@ -4,7 +4,7 @@ import { parseDocument } from '../../lib/config/parse-document.js';
 import { parseGroup } from '../../lib/config/parse-group.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
 import type { Flavor } from '../../lib/ports/flavor.js';
 import { isThorough } from '../support/thorough.js';
 import { goodProperties, issuesOf, parse } from './group-text.js';
@@ -184,7 +184,7 @@ describe('parseDocument', () => {
 
   it('reports no flavor error about LogicalIDs when the Allocation is invalid', () => {
     const picky: Flavor = {
-      ...vanilla,
+      ...vanillaFlavor,
       name: 'picky',
       validate: (properties, allocation) => [
         ...(allocation.kind === 'size' ? [{ path: '', message: 'LogicalIDs are required' }] : []),
@@ -224,7 +224,7 @@ describe('parseDocument', () => {
 
   it('reads the oldest form: addresses in the flavor and no Allocation', () => {
     const zookeeper: Flavor = {
-      ...vanilla,
+      ...vanillaFlavor,
       name: 'flavor-zookeeper',
       validate: (properties) =>
         JSON.stringify(properties) === '{"Type":"member"}'
@@ -232,7 +232,7 @@ describe('parseDocument', () => {
           : [{ path: 'Type', message: 'Unrecognized node Type' }],
       prepare: () => ({ init: '', tags: {} }),
     };
-    const flavors = flavorRegistry([vanilla, zookeeper]);
+    const flavors = flavorRegistry([vanillaFlavor, zookeeper]);
     const text = (type: string, ips: string) => `{ "groups": { "my_zookeeper_nodes": { "Properties": {
       "Instance": { "Plugin": "aws/ec2-instance", "Properties": { "RunInstancesInput": { "ImageId": "ami-0abc", "SubnetId": "subnet-1" } } },
       "Flavor": { "Plugin": "flavor-zookeeper", "Properties": { "type": "${type}", "IPs": ${ips} } } } } } }`;

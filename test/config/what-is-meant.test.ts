@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { groupJsonSchema } from '../../lib/config/document-schema.js';
-import { isKnownZone } from '../../lib/config/keys/time-zone.js';
+import { isKnownTimeZone } from '../../lib/config/keys/time-zone.js';
 import { parseGroup } from '../../lib/config/parse-group.js';
-import { leavesOf } from '../../lib/config/reference/leaf-keys.js';
+import { schemaLeavesOf } from '../../lib/config/reference/leaf-keys.js';
 import type { Json, JsonObject } from '../../lib/core/base/json.js';
 import { flavorRegistry, flavorSchemas } from '../../lib/flavors/index.js';
 import { goodProperties, mistakesIn, parse } from './group-text.js';
@@ -213,16 +213,16 @@ describe('a time zone', () => {
   });
 
   it('is known to this runtime for every name in the list', async () => {
-    const { allZones } = await import('../../lib/config/keys/iana-zones.js');
-    expect(allZones).toHaveLength(597);
-    expect(allZones.filter((name) => !isKnownZone(name))).toEqual([]);
+    const { ianaTimeZones } = await import('../../lib/config/keys/iana-zones.js');
+    expect(ianaTimeZones).toHaveLength(597);
+    expect(ianaTimeZones.filter((name) => !isKnownTimeZone(name))).toEqual([]);
   });
 });
 
 const JOBS = { Queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs', PerInstance: 100 };
 
 describe('a documented default', () => {
-  const leaves = leavesOf(groupJsonSchema(flavorSchemas)).filter(
+  const leaves = schemaLeavesOf(groupJsonSchema(flavorSchemas)).filter(
     ({ path, schema }) => schema.default !== undefined && !/^(?:Instance|Flavor)\./.test(path),
   );
   const [needs, opens] = [{ Size: 1 }, { Cron: '0 2 * * *', Duration: '1h' }];

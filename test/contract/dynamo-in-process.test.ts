@@ -3,7 +3,7 @@ import { documentClient } from '../../lib/aws/clients.js';
 import { dynamoGroupStore } from '../../lib/aws/dynamo/dynamo-group-store.js';
 import { dynamoInProcess } from '../../lib/local/dynamodb/dynamo-in-process.js';
 import { interceptDynamo } from '../../lib/local/dynamodb/intercept-dynamo.js';
-import { oneAtATime } from '../../lib/local/dynamodb/one-at-a-time.js';
+import { serialRequestQueue } from '../../lib/local/dynamodb/one-at-a-time.js';
 import { groupStoreContract } from './group-store-contract.js';
 import { itemStoreContract } from './item-store-contract.js';
 import { rolloutStoreContract } from './rollout-store-contract.js';
@@ -14,7 +14,7 @@ const inProcess = async () => {
   const { answer, createTable } = dynamoInProcess();
   createTable(TABLE);
   const asked = documentClient(new DynamoDBClient({ region: 'eu-west-1' }));
-  const client = interceptDynamo(asked, [], () => {}, oneAtATime(), answer);
+  const client = interceptDynamo(asked, [], () => {}, serialRequestQueue(), answer);
   return {
     store: dynamoGroupStore({ client, table: TABLE }),
     newer: dynamoGroupStore({ client, table: TABLE, schemaVersion: 2 }),

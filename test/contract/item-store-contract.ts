@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { instanceId, launchHash, orderId, specHash } from '../../lib/core/base/ids.js';
 import { groupEvent } from '../../lib/core/group/group-event.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { FailureRecord } from '../../lib/core/state/failure.js';
+import type { ControlPlaneFailureSeries } from '../../lib/core/state/failure.js';
 import type { GroupStore, OpenCommit } from '../../lib/ports/group-store.js';
 import { eventually, type StoreWorld } from './group-store-contract.js';
 import { freshGroupId, freshInstanceId, NEW_YEAR, sampleGroup, sampleInstance } from './sample-group.js';
@@ -53,7 +53,7 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
     describe('failures', () => {
       test('it keeps one record for each function and action, until that has ended', async () => {
         const times = { since: NEW_YEAR, at: NEW_YEAR, until: NEW_YEAR + 1, times: 1 };
-        const one: FailureRecord = {
+        const one: ControlPlaneFailureSeries = {
           function: 'check-health',
           action: 'ssm:SendCommand',
           kind: 'denied',
@@ -61,7 +61,7 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
           groups: [],
           ...times,
         };
-        const other: FailureRecord = { ...one, function: 'sweep' };
+        const other: ControlPlaneFailureSeries = { ...one, function: 'sweep' };
         await store.putFailures([one, other], []);
         expect(await store.failures()).toEqual(expect.arrayContaining([one, other]));
         await store.putFailures([{ ...one, times: 2 }], [one, other]);

@@ -4,7 +4,7 @@ import { instanceId } from '../../lib/core/base/ids.js';
 import { localEc2 } from '../../lib/local/ec2/index.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import { scriptedFaults } from '../../lib/local/faults/faults.js';
-import { routeClient, type SdkCall } from '../../lib/local/route-client.js';
+import { routeClientInProcess, type SdkCall } from '../../lib/local/route-client.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
 import type { Ec2World } from './instance-provider-contract.js';
@@ -17,7 +17,7 @@ export function localEc2World() {
   const faults = scriptedFaults(clock, random);
   const ec2 = localEc2({ clock, faults, random, emit: () => {}, pages: { byDefault: 3, atMost: 3 } });
   const calls: SdkCall[] = [];
-  const client = routeClient(new EC2Client({ region: 'eu-west-1' }), ec2.answer, [
+  const client = routeClientInProcess(new EC2Client({ region: 'eu-west-1' }), ec2.answer, [
     (call, next) => {
       calls.push(call);
       return next();

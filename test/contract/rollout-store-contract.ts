@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { configHash, rolloutId } from '../../lib/core/base/ids.js';
-import type { HealthChecks } from '../../lib/core/member/instance.js';
+import type { RolloutHealthChecks } from '../../lib/core/member/instance.js';
 import type { Rollout } from '../../lib/core/rollout.js';
-import { learnProfile } from '../../lib/core/scaling/pattern/profile.js';
-import { packProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
+import { learnLoadProfile } from '../../lib/core/scaling/pattern/profile.js';
+import { packLoadProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 import type { StoreWorld } from './group-store-contract.js';
 import { freshGroupId, freshInstanceId, NEW_YEAR, sampleGroup, sampleInstance } from './sample-group.js';
@@ -34,14 +34,14 @@ export const sampleRollout = (change: Partial<Rollout> = {}): Rollout => ({
   ...change,
 });
 
-const healthyOnce: HealthChecks = {
+const healthyOnce: RolloutHealthChecks = {
   at: NEW_YEAR + 10_000,
   health: 'healthy',
   reason: 'joined',
   healthy: 1,
   healthySince: NEW_YEAR + 10_000,
 };
-const healthyTwice: HealthChecks = { ...healthyOnce, at: NEW_YEAR + 20_000, healthy: 2 };
+const healthyTwice: RolloutHealthChecks = { ...healthyOnce, at: NEW_YEAR + 20_000, healthy: 2 };
 
 /** What every `GroupStore` promises about rollouts and the checks that prove new members. */
 export function rolloutStoreContract(name: string, makeWorld: () => Promise<StoreWorld>): void {
@@ -77,7 +77,7 @@ export function rolloutStoreContract(name: string, makeWorld: () => Promise<Stor
     test('it keeps the last profile of each load source, apart from rollouts and events', async () => {
       const group = freshGroupId();
       const history = { through: NEW_YEAR / 60_000, roots: Float32Array.of(1, Number.NaN, 2) };
-      const profile = packProfile(learnProfile(undefined, { share: 0.01, ahead: 4 }, history));
+      const profile = packLoadProfile(learnLoadProfile(undefined, { share: 0.01, ahead: 4 }, history));
       await store.putProfile(group, 'a', { ...profile, roots: '' });
       await store.putProfile(group, 'a', profile);
       expect([await store.profile(group, 'a'), await store.profile(group, 'b')]).toEqual([

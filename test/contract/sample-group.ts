@@ -8,7 +8,7 @@ import {
   orderId,
   specHash,
 } from '../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord } from '../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../lib/core/member/instance.js';
 import type { LaunchOrder } from '../../lib/core/order.js';
 
@@ -57,7 +57,7 @@ export const sampleGroup = (change: Partial<GroupRecord> = {}): GroupRecord => (
     divergence: 3,
     reasons: ['3 missing'],
   },
-  lookAgainAt: FAR_AWAY,
+  lookAgainAt: FAR_FUTURE,
   digest: '',
   impaired: [],
   alarm: false,

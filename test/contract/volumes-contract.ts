@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type GroupId, groupId, type InstanceId, logicalId, orderId } from '../../lib/core/base/ids.js';
 import type { DeclaredVolume, VolumeDescription } from '../../lib/core/volumes/volume.js';
-import type { Volumes } from '../../lib/ports/volumes.js';
+import type { VolumeProvider } from '../../lib/ports/volumes.js';
 
 export interface VolumeWorld {
   readonly zone: string;
-  volumes(stack: string): Volumes;
+  volumes(stack: string): VolumeProvider;
   /** One that boots in the zone. */
   launch(): Promise<InstanceId>;
   terminate(instance: InstanceId): Promise<void>;
@@ -22,7 +22,7 @@ const DATA: DeclaredVolume = { name: 'data', mount: '/data', type: 'gp3', sizeGi
 export function volumesContract(name: string, makeWorld: () => Promise<VolumeWorld>): void {
   describe(`${name} satisfies the Volumes contract`, () => {
     let world: VolumeWorld;
-    let volumes: Volumes;
+    let volumes: VolumeProvider;
     const stack = `contract-${randomUUID()}`;
     beforeAll(async () => {
       world = await makeWorld();

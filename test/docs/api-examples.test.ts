@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { apiMethods } from '../../lib/config/requests/api-params.js';
+import { apiMethodNames } from '../../lib/config/requests/api-params.js';
 import { codeSpans, documentedMethods } from '../architecture/documented.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { fencedUnder } from './markdown.js';
@@ -8,7 +8,7 @@ import { fencedUnder } from './markdown.js';
 const page = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
 
 describe('docs/reference/api.md', () => {
-  it.each(apiMethods)('describes the result of %s', (method) => {
+  it.each(apiMethodNames)('describes the result of %s', (method) => {
     expect(codeSpans(documentedMethods(page).get(method)?.result ?? '')).not.toEqual([]);
   });
 

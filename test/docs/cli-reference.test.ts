@@ -1,24 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { isFamily } from '../../lib/cli/command.js';
-import { COMMANDS } from '../../lib/cli/commands/index.js';
+import { isCommandFamily } from '../../lib/cli/command.js';
+import { CLI_COMMANDS } from '../../lib/cli/commands/index.js';
 import { buildProgram, readCommandLine } from '../../lib/cli/program.js';
-import { referencePage } from '../../lib/cli/reference-page.js';
+import { cliReferencePage } from '../../lib/cli/reference-page.js';
 
 const page = readFileSync(new URL('../../docs/reference/cli.md', import.meta.url), 'utf8');
 
 describe('docs/reference/cli.md', () => {
   it('matches the commands; run `npm run docs` to write it', () => {
-    expect(referencePage(COMMANDS)).toBe(page);
+    expect(cliReferencePage(CLI_COMMANDS)).toBe(page);
   });
 
   it('lists every command, argument and option, and --help explains each', () => {
-    const program = buildProgram(COMMANDS, '0', () => undefined);
+    const program = buildProgram(CLI_COMMANDS, '0', () => undefined);
     const leaves = program.commands.flatMap((child) =>
       child.commands.length > 0 ? child.commands : [child],
     );
     expect(leaves.length).toBe(
-      COMMANDS.flatMap((entry) => (isFamily(entry) ? entry.commands : [entry])).length,
+      CLI_COMMANDS.flatMap((entry) => (isCommandFamily(entry) ? entry.commands : [entry])).length,
     );
     for (const command of leaves) {
       const path =
@@ -26,7 +26,7 @@ describe('docs/reference/cli.md', () => {
       const line = page.split('\n').find((it) => new RegExp(`^\\| \`${path}[ \`]`).test(it));
       const row = (line ?? expect.fail(`${path} is missing`)).replaceAll('\\|', '|');
       const help = JSON.stringify(
-        readCommandLine([...path.split(' '), '--help'], COMMANDS, { version: '0', width: 1_000 }),
+        readCommandLine([...path.split(' '), '--help'], CLI_COMMANDS, { version: '0', width: 1_000 }),
       );
       for (const term of [...command.options, ...command.registeredArguments]) {
         expect(row).toContain('long' in term ? term.long : term.name());

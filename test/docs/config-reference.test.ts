@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupLeafKeys } from '../../lib/config/document-schema.js';
-import { effectOf } from '../../lib/config/reference/field-effects.js';
-import { keyTables, withKeyTables } from '../../lib/config/reference/schema-tables.js';
-import { typeWords } from '../../lib/config/reference/schema-types.js';
+import { effectOfFieldChange } from '../../lib/config/reference/field-effects.js';
+import { keyReferenceTables, withKeyReferenceTables } from '../../lib/config/reference/schema-tables.js';
+import { schemaTypeText } from '../../lib/config/reference/schema-types.js';
 import { flavorSchemas } from '../../lib/flavors/index.js';
 import { codeSpans, sections, tableRows } from '../architecture/documented.js';
 
 const page = readFileSync(new URL('../../docs/reference/config.md', import.meta.url), 'utf8');
-const tables = keyTables(flavorSchemas);
+const tables = keyReferenceTables(flavorSchemas);
 
 describe('docs/reference/config.md', () => {
   it('matches the schema; run `npm run docs` to write it', () => {
-    expect(withKeyTables(page, tables)).toBe(page);
+    expect(withKeyReferenceTables(page, tables)).toBe(page);
   });
 
   it("has a marker for every key table except combo's, whose properties are a list of flavors", () => {
@@ -43,7 +43,7 @@ describe('docs/reference/config.md', () => {
     );
     const own = keys.filter((key) => !OF_EC2.test(key));
     expect(Object.fromEntries(effects)).toMatchObject(
-      Object.fromEntries(own.map((key) => [key, effectOf(key)])),
+      Object.fromEntries(own.map((key) => [key, effectOfFieldChange(key)])),
     );
   });
 
@@ -55,7 +55,7 @@ describe('docs/reference/config.md', () => {
   });
 
   it('refuses a marker for an unknown table', () => {
-    expect(() => withKeyTables('<!-- keys of none -->\n<!-- end of keys -->\n', tables)).toThrow(
+    expect(() => withKeyReferenceTables('<!-- keys of none -->\n<!-- end of keys -->\n', tables)).toThrow(
       /no keys of "none"; known: group, limits, updating/,
     );
   });
@@ -70,6 +70,6 @@ describe('typeWords', () => {
     [{ anyOf: [{ const: 'drain' }, { type: 'null' }] }, '`drain`'],
     [{ type: 'string', shape: 'duration' }, 'duration'],
   ])('describes %j as %s', (schema, words) => {
-    expect(typeWords(schema)).toBe(words);
+    expect(schemaTypeText(schema)).toBe(words);
   });
 });

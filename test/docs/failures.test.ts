@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CLUSTER_COMMANDS } from '../../lib/core/spec/cluster-commands.js';
+import { CLUSTER_COMMAND_KEYS } from '../../lib/core/spec/cluster-commands.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { PROTOCOL_PAGES } from './protocol-pages.js';
 
@@ -13,7 +13,7 @@ it('says what the failure of each command of each flavor leads to', () => {
     name === 'cluster-act' ? [] : name.slice(name.indexOf('-') + 1),
   );
   const listed = page.split('\n').map((row) => row.split('|')[1]);
-  const missing = [...names, ...CLUSTER_COMMANDS].filter(
+  const missing = [...names, ...CLUSTER_COMMAND_KEYS].filter(
     (name) => !listed.some((it) => it?.includes(`\`${name}\``)),
   );
   expect(names).toContain('tidy');

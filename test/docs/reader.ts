@@ -5,15 +5,15 @@ import { join, resolve } from 'node:path';
 import { asgAccount } from '../../bin/commands/asg-account.js';
 import { MACHINE_TIMING, TIMING } from '../../bin/commands/local-timing.js';
 import { signText } from '../../bin/commands/sign.js';
-import type { Method } from '../../lib/app/api-types.js';
-import type { CliWorld, RunLocalCloud } from '../../lib/cli/command.js';
-import type { Io } from '../../lib/cli/io.js';
+import type { ApiMethod } from '../../lib/app/api-types.js';
+import type { CliDependencies, RunLocalCloud } from '../../lib/cli/command.js';
+import type { ProcessIo } from '../../lib/cli/io.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { runCli } from '../../lib/cli/run-cli.js';
 import { launchCheckEnvironment } from '../../lib/core/deployment.js';
-import { localTemplate } from '../../lib/local/account/template-groups.js';
+import { parseTemplateForLocalCloud } from '../../lib/local/account/template-groups.js';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
-import { playDisks } from '../../lib/local/models/disks.js';
+import { simulateDiskMounts } from '../../lib/local/models/disks.js';
 import { pluginHost } from '../../lib/local/plugin-host.js';
 import { ROOT } from '../architecture/source-files.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
@@ -70,7 +70,7 @@ export const startReader = async () => {
       ...(signers && { signers }),
     });
     started.cloud.cloudwatch.measureEachMinute();
-    playDisks(started.cloud);
+    simulateDiskMounts(started.cloud);
     return started;
   };
   let plane = await up();
@@ -82,7 +82,7 @@ export const startReader = async () => {
     return last;
   };
 
-  const world: CliWorld = {
+  const world: CliDependencies = {
     clock: {
       now: () => plane.clock.now(),
       sleep: (milliseconds) => plane.clock.advance(Math.max(milliseconds, SHORTEST_SLEEP_MS)),
@@ -97,14 +97,14 @@ export const startReader = async () => {
         send: (request, to) =>
           to === 'cloud'
             ? cloudEndpoint(plane.cloud, plane.faults, plane.bucket, plane.machines)(request)
-            : inTurn(() => plane.api(request.method as Method, request.params as never)).then(
+            : inTurn(() => plane.api(request.method as ApiMethod, request.params as never)).then(
                 (result) => ({ result }),
                 (error: Error) => ({ error: JSON.parse(error.message) }),
               ),
       };
     },
     parseGroups: parseGroupFile,
-    readTemplate: async (...given) => localTemplate(...given),
+    readTemplate: async (...given) => parseTemplateForLocalCloud(...given),
     openAsgAccount: (where) =>
       where.kind === 'local' ? asgAccount(where) : Promise.reject(new Error('it needs AWS')),
     signText: (wish) => signText({ ...wish, key: at(wish.key ?? 'no --key') }),
@@ -123,7 +123,7 @@ export const startReader = async () => {
         printed[stream] += chunk;
       },
     });
-    const io: Io = {
+    const io: ProcessIo = {
       stdout: output('out'),
       stderr: output('err'),
       env: { NO_COLOR: '1' },

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { withQuotedRows } from '../../bench/published-counts.js';
-import { COMMANDS } from '../../lib/cli/commands/index.js';
+import { CLI_COMMANDS } from '../../lib/cli/commands/index.js';
 import { readCommandLine } from '../../lib/cli/program.js';
 import { commandLines, isRunAsTask, shellBlocks, wordsOf } from './shell-commands.js';
 
@@ -103,7 +103,7 @@ const wrongWith = (line: string): string | undefined => {
 
 const wrongArguments = (words: readonly string[]): string | undefined => {
   try {
-    const reading = readCommandLine(words, COMMANDS, { version: '0', width: 80 });
+    const reading = readCommandLine(words, CLI_COMMANDS, { version: '0', width: 80 });
     if (reading.kind !== 'run' && !words.includes('--help')) return 'it only shows help';
   } catch (error) {
     return error instanceof Error ? error.message : 'it is refused';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { STARTS } from '../../lib/config/init-templates.js';
+import { INIT_TEMPLATES } from '../../lib/config/init-templates.js';
 import { parseDocument } from '../../lib/config/parse-document.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
@@ -90,7 +90,7 @@ describe("at AWS's timings", () => {
     expect(await outcomeOf(...files.map(groupsOf))).toEqual({ converged: true, terminated: 0 });
   });
 
-  it.each(Object.entries(STARTS))(
+  it.each(Object.entries(INIT_TEMPLATES))(
     'the template %s converges without a termination',
     async (_, { groups }) => {
       expect(await outcomeOf(groups)).toEqual({ converged: true, terminated: 0 });

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { packedUserData } from '../../lib/core/spec/user-data.js';
-import { bootScript } from '../../lib/flavors/node/boot-script.js';
+import { buildBootScript } from '../../lib/flavors/node/boot-script.js';
 import { testFolder } from '../support/test-folder.js';
 
 const UNITS = ['holdfast-etcd', 'mariadb', 'containerd', 'kubelet', 'nats', 'ssh'];
@@ -23,7 +23,7 @@ const PACKAGES = [
 const writtenTo = (path: string, flavor: string): string => {
   const root = testFolder();
   mkdirSync(root + path, { recursive: true });
-  spawnSync('bash', ['-c', bootScript(flavor, {}).replaceAll('/etc/', `${root}/etc/`)]);
+  spawnSync('bash', ['-c', buildBootScript(flavor, {}).replaceAll('/etc/', `${root}/etc/`)]);
   return root + path;
 };
 
@@ -60,7 +60,7 @@ describe('a boot script', () => {
 
   it('keeps the exemption in a script of any length', () => {
     const noise = createHash('shake256', { outputLength: 18_000 }).update('').digest('base64');
-    const packed = (length: number) => packedUserData(bootScript('cluster', {}, noise.slice(0, length)));
+    const packed = (length: number) => packedUserData(buildBootScript('cluster', {}, noise.slice(0, length)));
     const sizes = Array.from({ length: 100 }, (_, at) => packed(20_000 + at * 20));
     expect(new Set(sizes.map(({ length }) => length <= 16_384))).toEqual(new Set([true, false]));
     expect(sizes.filter((it) => !gunzipSync(it).includes('needrestart'))).toEqual([]);

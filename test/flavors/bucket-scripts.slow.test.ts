@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { GetObjectCommand, HeadObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { afterEach, describe, expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
-import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
-import { newRoleKeys } from '../../lib/local/real/metadata-service.js';
+import { s3EndpointForNodes } from '../../lib/local/real/bucket-endpoint.js';
+import { newRoleCredentials } from '../../lib/local/real/metadata-service.js';
 import { aCloud } from '../local/a-cloud.js';
 import { testFolder } from '../support/test-folder.js';
 
@@ -23,7 +23,7 @@ const SCRIPTS = [
 ]
   .map((file) => shellFile(import.meta.url, `../../lib/flavors/node/${file}`))
   .join('\n');
-const KEYS = newRoleKeys();
+const KEYS = newRoleCredentials();
 const REGION = 'eu-west-1';
 const FOLDER = 'holdfast/prod/kv';
 /** This program also covers the tests that replace the function `curl`. */
@@ -47,7 +47,7 @@ const start = async () => {
     instanceProfile: 'kv',
     keys: KEYS,
   };
-  const listener = bucketEndpoint({
+  const listener = s3EndpointForNodes({
     instanceAt: () => instance,
     clientOf: (id) => cloud.clients(`node/${id}`).s3,
   });

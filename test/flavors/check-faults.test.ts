@@ -1,9 +1,9 @@
 /** The judges recognize a failed check by its error text, so these tests give them the output of the real scripts. */
 
 import { describe, expect, it } from 'vitest';
-import { viewOf as kubernetesView } from '../../lib/flavors/kubernetes/judge.js';
-import { viewOf as galeraView } from '../../lib/flavors/mysql/judge.js';
-import { viewOf as swarmView } from '../../lib/flavors/swarm/judge.js';
+import { kubernetesClusterView as kubernetesView } from '../../lib/flavors/kubernetes/judge.js';
+import { galeraClusterView as galeraView } from '../../lib/flavors/mysql/judge.js';
+import { swarmClusterView as swarmView } from '../../lib/flavors/swarm/judge.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
 import { answers } from './kubernetes-answers.js';
 import { flavorScript, runFunctions } from './run-functions.js';

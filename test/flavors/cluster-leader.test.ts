@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
-import type { CurrentMembers } from '../../lib/core/cluster/current-members.js';
+import type { MembersWithCurrentData } from '../../lib/core/cluster/current-members.js';
 import { configHashOf } from '../../lib/core/spec/config-hash.js';
-import { cluster } from '../../lib/flavors/cluster/index.js';
-import { said } from '../../lib/local/models/machine.js';
+import { clusterFlavor } from '../../lib/flavors/cluster/index.js';
+import { successResult } from '../../lib/local/models/machine.js';
 import type { ProbeAnswer } from '../../lib/ports/flavor.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 
@@ -24,24 +24,26 @@ const WAITING = ['stage waiting'];
 const SILENT: string[] = [];
 
 /** The instances that are current, by place. `i-0` to `i-2` run now. */
-const stored = (...ids: readonly string[]): CurrentMembers => ({
+const stored = (...ids: readonly string[]): MembersWithCurrentData => ({
   version: 7,
   members: Object.fromEntries(ids.flatMap((id, at) => (id === '' ? [] : [[addressOf(at), instanceId(id)]]))),
 });
 const ALL = stored('i-0', 'i-1', 'i-2');
 
-const check = (current: CurrentMembers, lines: readonly string[][], Quorum = 'leader') => {
+const check = (current: MembersWithCurrentData, lines: readonly string[][], Quorum = 'leader') => {
   const members = lines.map((_, at) => ({ id: instanceId(`i-${at}`), privateIp: addressOf(at) }));
   const answer: ProbeAnswer = {
     kind: 'output',
-    byInstance: new Map(members.map(({ id }, at) => [id, said(lines[at] ?? [])])),
+    byInstance: new Map(members.map(({ id }, at) => [id, successResult(lines[at] ?? [])])),
   };
   const [properties, context] = [
     { ...COMMANDS, Quorum },
     { stack: 'us', group: groupId('db'), allocation, current },
   ];
-  const health = [...cluster.judge(properties, context, members, answer).values()].map((it) => it.health);
-  return { health, view: cluster.members(properties, context, answer, members) };
+  const health = [...clusterFlavor.judge(properties, context, members, answer).values()].map(
+    (it) => it.health,
+  );
+  return { health, view: clusterFlavor.members(properties, context, answer, members) };
 };
 
 describe('the leader of a cluster', () => {

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId, volumeId } from '../../lib/core/base/ids.js';
-import { cluster } from '../../lib/flavors/cluster/index.js';
-import { scriptOf } from '../../lib/flavors/node/documents.js';
+import { clusterFlavor } from '../../lib/flavors/cluster/index.js';
+import { documentScriptText } from '../../lib/flavors/node/documents.js';
 import type { NodeCommand } from '../../lib/ports/flavor.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { testFolder } from '../support/test-folder.js';
@@ -60,20 +60,21 @@ const aSite = (hasVolumes: boolean) => {
       return { exitCode: status ?? -1, stdout, stderr };
     };
     const run = (task: { readonly command: NodeCommand } | undefined, values = {}) => {
-      const document = cluster.documents.find(({ name }) => name === task?.command.document) ?? expect.fail();
+      const document =
+        clusterFlavor.documents.find(({ name }) => name === task?.command.document) ?? expect.fail();
       const all: Record<string, string> = { ...task?.command.parameters, ...values };
-      return bash(scriptOf(document).replace(/\{\{ (\w+) \}\}/g, (_, name) => all[name] ?? ''));
+      return bash(documentScriptText(document).replace(/\{\{ (\w+) \}\}/g, (_, name) => all[name] ?? ''));
     };
     const check = (Members: string, values = {}, commands = {}) => {
-      const probe = cluster.probe({ ...COMMANDS, Members, ...commands }, context, []);
+      const probe = clusterFlavor.probe({ ...COMMANDS, Members, ...commands }, context, []);
       const byInstance = new Map([[id, run(probe.kind === 'each' ? probe : undefined, values)]]);
-      return cluster
+      return clusterFlavor
         .judge(COMMANDS, context, [{ id, privateIp: ADDRESS }], { kind: 'output', byInstance })
         .get(id);
     };
     const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK_TAG $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; ${more}exit ${exitCode}`;
     const restoredVolume = restored === '' ? undefined : volumeId(restored);
-    bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume, isStale }).init);
+    bash(clusterFlavor.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume, isStale }).init);
     const read = (file: string) =>
       existsSync(`${root}/${file}`) ? readFileSync(`${root}/${file}`, 'utf8') : undefined;
     return { id, run, check, read, DataDir, founds: read('founds') ?? 'waits' };
@@ -94,7 +95,7 @@ const ghost = (name: string, address: string) => ({
   leader: false,
 });
 const leave = (Leave: string) =>
-  cluster.drain({ ...COMMANDS, Leave }, context, { id: instanceId('i-1') }, false);
+  clusterFlavor.drain({ ...COMMANDS, Leave }, context, { id: instanceId('i-1') }, false);
 
 describe('the boot script of the flavor cluster', () => {
   it('has one founder, starts each founding address once, and later members only when admitted', () => {
@@ -159,8 +160,8 @@ describe('the boot script of the flavor cluster', () => {
       const [first, second] = [launch(A), launch(B)];
       const commands = { ...COMMANDS, Remove: 'true', Recover: 'true' };
       if (action === 'Leave') second.run(leave('true'));
-      else if (action === 'Remove') first.run(cluster.tidy?.(commands, context, [ghost('b', B)]));
-      else first.run(cluster.recover?.(commands, context, first));
+      else if (action === 'Remove') first.run(clusterFlavor.tidy?.(commands, context, [ghost('b', B)]));
+      else first.run(clusterFlavor.recover?.(commands, context, first));
       expect([launch(A).founds, launch(B).founds]).toEqual(['0', 'waits']);
       const { id, DataDir } = launch(B, ADMITTED);
       const files = readdirSync(DataDir, { recursive: true, encoding: 'utf8' }).filter((name) =>
@@ -179,7 +180,7 @@ it.each([
   const root = `${member.DataDir}/../${member.id}`;
   writeFileSync(`${root}/run/holdfast-cluster.note`, 'failed cannot restore the archive: ERROR: [064]\n');
   writeFileSync(`${root}/var/log/holdfast-restore.log`, `${line}\n`);
-  const probe = cluster.probe(COMMANDS, context, []);
+  const probe = clusterFlavor.probe(COMMANDS, context, []);
   const { stdout, stderr } = member.run(probe.kind === 'each' ? probe : undefined);
   expect(/^holdfast: disk too-small .*\/data$/m.test(stderr)).toBe(isFull);
   expect(stdout).toMatch(
@@ -189,7 +190,7 @@ it.each([
 
 describe('a member with old data', () => {
   const released = (word: string) => ({ isStale: true, waiting: `echo ${word} >"$Released"; WAITING=exit` });
-  const probe = cluster.probe(COMMANDS, context, []);
+  const probe = clusterFlavor.probe(COMMANDS, context, []);
   const look = probe.kind === 'each' ? probe : undefined;
 
   it('is held if it is stale, even when admitted, and names no cluster after a destroy', () => {
@@ -197,9 +198,9 @@ describe('a member with old data', () => {
     const [first] = [launch(A), launch(B)];
     const held = launch(B, { ...ADMITTED, isStale: true });
     expect(held.run(look).stderr).toContain('holdfast: held\nholdfast: data stale\n');
-    held.run(cluster.admit?.(COMMANDS, context, 'stale'));
+    held.run(clusterFlavor.admit?.(COMMANDS, context, 'stale'));
     expect([held.founds, held.read('run/holdfast-cluster.released')]).toEqual(['waits', 'stale\n']);
-    first.run(cluster.recover?.({ ...COMMANDS, Recover: 'true' }, context, first));
+    first.run(clusterFlavor.recover?.({ ...COMMANDS, Recover: 'true' }, context, first));
     destroy();
     expect([launch(B, { isStale: true }).founds, launch(A).founds]).toEqual(['waits', '0']);
   });
@@ -223,7 +224,7 @@ describe('a member with old data', () => {
     destroy();
     expect(launch(A, released('last')).run(look).stdout).toContain('stage waiting old');
     const survivor = launch(A, released('chosen'));
-    survivor.run(cluster.recover?.({ ...COMMANDS, Recover: 'true' }, context, survivor));
+    survivor.run(clusterFlavor.recover?.({ ...COMMANDS, Recover: 'true' }, context, survivor));
     expect([launch(A).founds, existsSync(`${first.DataDir}/${first.id}`)]).toEqual(['0', true]);
   });
 
@@ -231,7 +232,9 @@ describe('a member with old data', () => {
     const { launch } = aSite(true);
     launch(A);
     const held = launch(A, { isStale: true });
-    const { stderr } = held.run(cluster.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, held));
+    const { stderr } = held.run(
+      clusterFlavor.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, held),
+    );
     expect([stderr, held.read('ran')]).toEqual([
       expect.stringContaining('Init has not succeeded'),
       undefined,
@@ -266,7 +269,7 @@ describe('the documents of the flavor cluster', () => {
         2,
       );
       const commands = { ...COMMANDS, Members: `echo '${list}'`, Recover: 'touch ran' };
-      const { exitCode, stderr } = member.run(cluster.recover?.(commands, context, member));
+      const { exitCode, stderr } = member.run(clusterFlavor.recover?.(commands, context, member));
       expect([exitCode, member.read('ran') === undefined]).toEqual([code, code === 65]);
       expect(stderr.includes(`a quorum that includes ${B}\n`)).toBe(code === 65);
     },
@@ -278,14 +281,14 @@ describe('the documents of the flavor cluster', () => {
     const commands = { ...COMMANDS, Quorum: 'leader', Members: `echo '${list}'`, Recover: 'true' };
     const exitCodes = [{}, { isClaimed: true as const }].map((claim) => {
       const loss = { kind: 'lost', reason: '', ...claim } as const;
-      return member.run(cluster.recover?.(commands, { ...context, loss }, member)).exitCode;
+      return member.run(clusterFlavor.recover?.(commands, { ...context, loss }, member)).exitCode;
     });
     expect(exitCodes).toEqual([65, 0]);
   });
 
   it('report a full disk, and whether a member has voted', () => {
     const { launch } = aSite(true);
-    const probe = cluster.probe(COMMANDS, context, [
+    const probe = clusterFlavor.probe(COMMANDS, context, [
       { id: instanceId('i-1'), privateIp: A, isEstablished: true },
     ]);
     const notes = [A, B, B, '10.0.1.1'].map(
@@ -318,7 +321,7 @@ describe('the documents of the flavor cluster', () => {
       Members: 'echo list',
       Remove: '{ printenv MEMBERS; holdfast_members; } >seen',
     };
-    run(cluster.tidy?.(commands, context, [ghost('rabbit@b', B), ghost('c:1', C)]));
+    run(clusterFlavor.tidy?.(commands, context, [ghost('rabbit@b', B), ghost('c:1', C)]));
     expect(read('seen')).toBe('rabbit@b c:1\nlist\n');
   });
 
@@ -326,7 +329,9 @@ describe('the documents of the flavor cluster', () => {
     const { launch } = aSite(false);
     launch(A);
     const empty = launch(A);
-    const { exitCode } = empty.run(cluster.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, empty));
+    const { exitCode } = empty.run(
+      clusterFlavor.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, empty),
+    );
     expect([exitCode, empty.read('ran')]).toEqual([66, undefined]);
   });
 });

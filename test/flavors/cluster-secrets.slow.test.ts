@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 import type { ClusterRole } from '../../lib/infra/iam/cluster-statements.js';
-import { softwareOf } from '../../lib/local/models/software.js';
+import { parseBootScriptSettings } from '../../lib/local/models/software.js';
 import { completed } from '../support/completed.js';
 import { callsAllowedBy, nodeStatements } from '../support/iam/node-policy.js';
 import { readStatements } from '../support/iam/policy.js';
@@ -86,8 +86,9 @@ async function form(groups: readonly SpecDocument[]): Promise<void> {
 
 /** The model of PostgreSQL has no secrets, so this runs the lines of the real script that create them, with the member's own key. */
 async function writePostgresSecrets(): Promise<void> {
-  const key = softwareOf(world.members('postgres')[0]?.userData).find((it) => it.flavor === 'cluster')
-    ?.settings.SecretsKey;
+  const key = parseBootScriptSettings(world.members('postgres')[0]?.userData).find(
+    (it) => it.flavor === 'cluster',
+  )?.settings.SecretsKey;
   const script = shellFile(import.meta.url, '../../lib/flavors/postgres/secrets.sh');
   const input = [
     `Secrets=/postgres/${STACK}/postgres HOLDFAST_SECRETS_KEY_ARN=${key ?? ''}`,
@@ -147,11 +148,11 @@ it('keeps every secret of every flavor from unrelated roles, also after a rotati
 describe('the clusters of 0.12.0, after the upgrade', () => {
   async function upgrade(groups: readonly SpecDocument[]): Promise<void> {
     world.plane.deploy(await releasedCode('0.12.0'));
-    world.plane.redeploy({ [ENVIRONMENT.secretsKey]: '' });
+    world.plane.redeploy({ [ENVIRONMENT_VARIABLES.secretsKey]: '' });
     await form(groups);
     const launched = world.books.all().length;
     world.plane.deploy();
-    world.plane.redeploy({ [ENVIRONMENT.secretsKey]: world.plane.secretsKey });
+    world.plane.redeploy({ [ENVIRONMENT_VARIABLES.secretsKey]: world.plane.secretsKey });
     await world.advance(180);
     expect(world.books.all()).toHaveLength(launched);
   }
@@ -181,7 +182,7 @@ describe('the clusters of 0.12.0, after the upgrade', () => {
       JSON.stringify(first).replace(/"InstanceType":"[^"]+"/, '"InstanceType":"t3.large"'),
     );
     world.plane.deploy(await releasedCode('0.12.0'));
-    world.plane.redeploy({ [ENVIRONMENT.secretsKey]: '' });
+    world.plane.redeploy({ [ENVIRONMENT_VARIABLES.secretsKey]: '' });
     await form([larger]);
     await upgrade([first, ...others]);
     await repair(ID);

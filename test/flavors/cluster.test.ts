@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import { configHashOf } from '../../lib/core/spec/config-hash.js';
-import { cluster } from '../../lib/flavors/cluster/index.js';
-import { memberList } from '../../lib/flavors/cluster/member-list.js';
-import { said } from '../../lib/local/models/machine.js';
+import { clusterFlavor } from '../../lib/flavors/cluster/index.js';
+import { parseMajorityMemberList } from '../../lib/flavors/cluster/member-list.js';
+import { successResult } from '../../lib/local/models/machine.js';
 import type { FlavorMember, ProbeAnswer } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 import { COMMANDS } from '../support/cluster-commands.js';
@@ -36,7 +36,7 @@ const WAITING = ['stage waiting'];
 
 const answerOf = (members: readonly FlavorMember[], lines: readonly string[][]): ProbeAnswer => ({
   kind: 'output',
-  byInstance: new Map(members.map(({ id }, at) => [id, said(lines[at] ?? [])])),
+  byInstance: new Map(members.map(({ id }, at) => [id, successResult(lines[at] ?? [])])),
 });
 
 /** The first `established` members have been healthy. */
@@ -49,15 +49,15 @@ const check = (established: number, ...lines: readonly string[][]) => {
     }),
   );
   const answer = answerOf(members, lines);
-  const reports = [...cluster.judge(COMMANDS, context, members, answer).values()];
+  const reports = [...clusterFlavor.judge(COMMANDS, context, members, answer).values()];
   return {
     reports,
     health: reports.map(({ health }) => health),
-    view: cluster.members(COMMANDS, context, answer, members),
+    view: clusterFlavor.members(COMMANDS, context, answer, members),
   };
 };
 
-flavorContract('cluster', () => cluster, {
+flavorContract('cluster', () => clusterFlavor, {
   good: [
     { title: 'Init and three commands', properties: COMMANDS, allocation },
     {
@@ -111,7 +111,7 @@ describe('a member list', () => {
     ['only 1 of the 3 members', list({})],
     ['only 1 of the 3 members', list({}, { Votes: false }, { Votes: false })],
   ])('is not usable: %s (%#)', (why, output) => {
-    expect(memberList(output, ADDRESSES[0], ADDRESSES)).toMatchObject({
+    expect(parseMajorityMemberList(output, ADDRESSES[0], ADDRESSES)).toMatchObject({
       kind: 'unusable',
       why: expect.stringContaining(why),
     });

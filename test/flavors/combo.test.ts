@@ -3,11 +3,18 @@ import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { Health } from '../../lib/core/member/instance.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
-import { combo } from '../../lib/flavors/combo/combo.js';
+import { comboFlavor } from '../../lib/flavors/combo/combo.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
-import { zookeeper } from '../../lib/flavors/zookeeper/index.js';
-import type { Flavor, FlavorMember, Leaving, NodeTask, Probe, ProbeAnswer } from '../../lib/ports/flavor.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
+import { zookeeperFlavor } from '../../lib/flavors/zookeeper/index.js';
+import type {
+  Flavor,
+  FlavorMember,
+  HealthProbe,
+  MemberDeparture,
+  NodeTask,
+  ProbeAnswer,
+} from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
 const size = (count: number): Allocation => ({ kind: 'size', size: count });
@@ -17,7 +24,7 @@ const one = instanceId('i-1');
 
 /** Says what its properties want it to say. */
 const parrot: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'parrot',
   documents: [
     {
@@ -40,9 +47,9 @@ const task: NodeTask = {
   on: 'itself',
   command: { document: 'parrot-look', parameters: {}, timeoutSeconds: 5 },
 };
-const drainer: Flavor = { ...vanilla, name: 'drainer', drain: () => task, recover: () => task };
+const drainer: Flavor = { ...vanillaFlavor, name: 'drainer', drain: () => task, recover: () => task };
 const ensemble: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'ensemble',
   probe: parrot.probe,
   quorum: () => ({ majorityOf: 3 }),
@@ -56,16 +63,16 @@ const leave: NodeTask = { ...task, byHand: 'leave' };
 const halt: NodeTask = { ...task, byHand: 'halt' };
 const member: Flavor = { ...ensemble, name: 'member', drain: () => leave, stop: () => halt };
 const bashful: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'bashful',
   prepare: () => ({ init: '#!/bin/bash\n(\ntrue\n)\n', tags: {} }),
 };
 
-const flavor = combo(flavorRegistry([vanilla, parrot, drainer, ensemble, bashful, member]));
+const flavor = comboFlavor(flavorRegistry([vanillaFlavor, parrot, drainer, ensemble, bashful, member]));
 const says = (health: Health, reason: string): Json => ({ Plugin: 'parrot', Properties: { health, reason } });
 const gives = (init: string, tags: Json = {}): Json => ({ Plugin: 'parrot', Properties: { init, tags } });
 
-const wellAnswer = (members: readonly { id: typeof one }[], probe: Probe): ProbeAnswer =>
+const wellAnswer = (members: readonly { id: typeof one }[], probe: HealthProbe): ProbeAnswer =>
   probe.kind === 'several'
     ? { kind: 'several', answers: probe.probes.map((each) => wellAnswer(members, each)) }
     : {
@@ -75,7 +82,7 @@ const wellAnswer = (members: readonly { id: typeof one }[], probe: Probe): Probe
 
 const two = [{ Plugin: 'vanilla', Properties: { Init: ['one'] } }, { Plugin: 'flavor-vanilla' }];
 
-flavorContract('combo', () => combo(flavorRegistry([vanilla])), {
+flavorContract('combo', () => comboFlavor(flavorRegistry([vanillaFlavor])), {
   good: [
     { title: 'two flavors', properties: two, allocation: size(3) },
     { title: 'one flavor for pets', properties: [{ Plugin: 'vanilla' }], allocation: pets },
@@ -123,46 +130,50 @@ const three: Allocation = {
   logicalIds: ['10.0.1.10', '10.0.1.11', '10.0.1.12'].map(logicalId),
 };
 
-flavorContract('combo of vanilla and ZooKeeper', () => combo(flavorRegistry([vanilla, zookeeper])), {
-  good: [
-    {
-      title: 'a script before an ensemble',
-      properties: [{ Plugin: 'vanilla', Properties: { Init: ['true'] } }, { Plugin: 'zookeeper' }],
-      allocation: three,
-    },
-  ],
-  bad: [
-    {
-      title: 'two ensembles',
-      properties: [{ Plugin: 'zookeeper' }, { Plugin: 'zookeeper' }],
-      allocation: three,
-      path: '[1]',
-    },
-    {
-      title: 'an ensemble of cattle',
-      properties: [{ Plugin: 'zookeeper' }],
-      allocation: size(3),
-      path: '[0].Properties',
-    },
-  ],
-  healthyAnswer: (members, probe) => ({
-    kind: 'several',
-    answers: [
-      wellAnswer(members, { kind: 'status-checks' }),
-      ...(probe.kind === 'several' ? probe.probes.slice(1) : []).map(
-        (): ProbeAnswer => ({
-          kind: 'output',
-          byInstance: new Map(
-            members.map(({ id }, index) => [
-              id,
-              { exitCode: 0, stdout: serverOf(members, index), stderr: '' },
-            ]),
-          ),
-        }),
-      ),
+flavorContract(
+  'combo of vanilla and ZooKeeper',
+  () => comboFlavor(flavorRegistry([vanillaFlavor, zookeeperFlavor])),
+  {
+    good: [
+      {
+        title: 'a script before an ensemble',
+        properties: [{ Plugin: 'vanilla', Properties: { Init: ['true'] } }, { Plugin: 'zookeeper' }],
+        allocation: three,
+      },
     ],
-  }),
-});
+    bad: [
+      {
+        title: 'two ensembles',
+        properties: [{ Plugin: 'zookeeper' }, { Plugin: 'zookeeper' }],
+        allocation: three,
+        path: '[1]',
+      },
+      {
+        title: 'an ensemble of cattle',
+        properties: [{ Plugin: 'zookeeper' }],
+        allocation: size(3),
+        path: '[0].Properties',
+      },
+    ],
+    healthyAnswer: (members, probe) => ({
+      kind: 'several',
+      answers: [
+        wellAnswer(members, { kind: 'status-checks' }),
+        ...(probe.kind === 'several' ? probe.probes.slice(1) : []).map(
+          (): ProbeAnswer => ({
+            kind: 'output',
+            byInstance: new Map(
+              members.map(({ id }, index) => [
+                id,
+                { exitCode: 0, stdout: serverOf(members, index), stderr: '' },
+              ]),
+            ),
+          }),
+        ),
+      ],
+    }),
+  },
+);
 
 describe('combo', () => {
   const issues = (...properties: readonly Json[]) =>
@@ -247,7 +258,7 @@ describe('combo', () => {
       { Plugin: 'drainer' },
     ];
     expect(issues(...properties)).toEqual([]);
-    const steps = (leaving: Leaving) => flavor.drainSteps?.(properties, IN, { id: one }, leaving);
+    const steps = (leaving: MemberDeparture) => flavor.drainSteps?.(properties, IN, { id: one }, leaving);
     expect(steps({ ending: false, returning: false })).toEqual([leave, task, task]);
     expect(steps({ ending: false, returning: true })).toEqual([halt, task, task]);
   });

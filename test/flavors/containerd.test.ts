@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { groupId, instanceId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
-import { containerd } from '../../lib/flavors/containerd/index.js';
+import { containerdFlavor } from '../../lib/flavors/containerd/index.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
@@ -16,7 +16,7 @@ const id = instanceId('i-00');
 const output = (stdout: string, exitCode = 0, stderr = ''): NodeOutput => ({ exitCode, stdout, stderr });
 const RUNS = output('task RUNNING\nprobe ok\nend 2\n');
 
-flavorContract('containerd', () => containerd, {
+flavorContract('containerd', () => containerdFlavor, {
   good: [
     {
       title: 'an image in the European Sovereign Cloud',
@@ -116,7 +116,7 @@ flavorContract('containerd', () => containerd, {
 });
 
 const judged = (answer: NodeOutput | undefined) =>
-  containerd
+  containerdFlavor
     .judge({ Image: ecr }, { stack: 'us', group: groupId('g'), allocation: three }, [{ id }], {
       kind: 'output',
       byInstance: answer === undefined ? new Map() : new Map([[id, answer]]),
@@ -172,14 +172,14 @@ describe('containerd', () => {
 
   it('it has nothing to drain, no quorum and no member list', () => {
     const context = { stack: 'us', group: groupId('g'), allocation: three };
-    expect(containerd.drain({ Image: ecr }, context, { id }, false)).toBeUndefined();
-    expect(containerd.quorum({ Image: ecr }, three)).toBeUndefined();
+    expect(containerdFlavor.drain({ Image: ecr }, context, { id }, false)).toBeUndefined();
+    expect(containerdFlavor.quorum({ Image: ecr }, three)).toBeUndefined();
   });
 });
 
 const settings = (properties: Json) => {
   const context = { stack: 'us', group: groupId('g'), allocation: three };
-  const { init } = containerd.prepare(properties, context);
+  const { init } = containerdFlavor.prepare(properties, context);
   const strings = (name: string): readonly string[] => {
     const base64 = new RegExp(`^${name}='([A-Za-z0-9+/=]*)'$`, 'm').exec(init)?.[1] ?? '';
     return Buffer.from(base64, 'base64').toString().split('\0').slice(0, -1);

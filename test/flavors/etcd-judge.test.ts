@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { groupId, type InstanceId, instanceId, logicalId } from '../../lib/core/base/ids.js';
-import { etcd } from '../../lib/flavors/etcd/index.js';
-import { answerOf } from '../../lib/flavors/etcd/member-status.js';
+import { etcdFlavor } from '../../lib/flavors/etcd/index.js';
+import { parseEtcdAnswer } from '../../lib/flavors/etcd/member-status.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../lib/ports/flavor.js';
 import { thoroughly } from '../support/thorough.js';
 
@@ -62,11 +62,11 @@ const answers = (...said: readonly string[]): ProbeAnswer => ({
   ),
 });
 
-const judged = (answer: ProbeAnswer) => etcd.judge({}, IN, MEMBERS, answer);
+const judged = (answer: ProbeAnswer) => etcdFlavor.judge({}, IN, MEMBERS, answer);
 const healths = (answer: ProbeAnswer) =>
   [...judged(answer).values()].map(({ health, leader }) => `${health}${leader ? '*' : ''}`).join(' ');
 const reasonOf = (n: number, answer: ProbeAnswer) => judged(answer).get(instanceId(`i-${n}`))?.reason;
-const viewOf = (answer: ProbeAnswer) => etcd.members({}, IN, answer);
+const viewOf = (answer: ProbeAnswer) => etcdFlavor.members({}, IN, answer);
 const viewInWords = (answer: ProbeAnswer) => {
   const view = viewOf(answer);
   if (view?.kind !== 'read') return view === undefined ? 'none' : `${view.kind}: ${view.reason}`;
@@ -147,7 +147,7 @@ describe("etcd's health check", () => {
 
   it('reports a member without an address as unknown, unless it can read', () => {
     const [id] = [instanceId('i-9')];
-    expect(etcd.judge({}, IN, [{ id }], answers(...WELL)).get(id)?.health).toBe('unknown');
+    expect(etcdFlavor.judge({}, IN, [{ id }], answers(...WELL)).get(id)?.health).toBe('unknown');
   });
 });
 
@@ -191,7 +191,7 @@ describe('the output of etcd-look', () => {
 
   it('keeps 64-bit IDs exact', () => {
     const stdout = good.replaceAll(/\ba(\d)/g, 'ffffffffffffff0$1');
-    const answer = answerOf({ exitCode: 0, stdout, stderr: '' });
+    const answer = parseEtcdAnswer({ exitCode: 0, stdout, stderr: '' });
     expect(answer?.kind === 'look' && answer.look.self).toBe('ffffffffffffff01');
   });
 
@@ -203,13 +203,13 @@ describe('the output of etcd-look', () => {
     ['with a broken id', good.replace('self a1', 'self 0xa1')],
     ['of nothing', ''],
   ])('is ignored: %s', (_, stdout) => {
-    expect(answerOf({ exitCode: 0, stdout, stderr: '' })).toBeUndefined();
+    expect(parseEtcdAnswer({ exitCode: 0, stdout, stderr: '' })).toBeUndefined();
   });
 
   it('is ignored with any other exit code', () => {
     for (const exitCode of [1, 2, 124, 137])
-      expect(answerOf({ exitCode, stdout: good, stderr: '' })).toBeUndefined();
-    expect(answerOf({ exitCode: 67, stdout: good, stderr: '' })).toBeUndefined();
+      expect(parseEtcdAnswer({ exitCode, stdout: good, stderr: '' })).toBeUndefined();
+    expect(parseEtcdAnswer({ exitCode: 67, stdout: good, stderr: '' })).toBeUndefined();
   });
 });
 
@@ -300,18 +300,18 @@ describe('a full etcd', () => {
   };
 
   it('has healthy members, because replacing them frees no space', () => {
-    expect(etcd.judge({}, IN, MEMBERS, answer).get(instanceId('i-2'))).toEqual({
+    expect(etcdFlavor.judge({}, IN, MEMBERS, answer).get(instanceId('i-2'))).toEqual({
       health: 'healthy',
       reason: 'voter, reads through a quorum; alarm NOSPACE',
     });
   });
 
   it('reports its alarm with the member list', () => {
-    expect(etcd.members({}, IN, answer)).toMatchObject({
+    expect(etcdFlavor.members({}, IN, answer)).toMatchObject({
       kind: 'read',
       alarm: expect.stringMatching(/^etcd has the alarm NOSPACE: its database is full/),
     });
-    expect(etcd.members({}, IN, answers('reads 1*23'))).not.toHaveProperty('alarm');
+    expect(etcdFlavor.members({}, IN, answers('reads 1*23'))).not.toHaveProperty('alarm');
   });
 });
 

@@ -4,7 +4,7 @@ import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
 import { packedUserData } from '../../lib/core/spec/user-data.js';
-import { etcd } from '../../lib/flavors/etcd/index.js';
+import { etcdFlavor } from '../../lib/flavors/etcd/index.js';
 import type { FlavorMember } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 import { flavorScript } from './run-functions.js';
@@ -32,7 +32,7 @@ const looks = (members: readonly FlavorMember[]) => {
 const URL = 'https://mirror.example/etcd-v3.5.21-linux-amd64.tar.gz';
 const SHA256 = 'ab'.repeat(32);
 
-flavorContract('etcd', () => etcd, {
+flavorContract('etcd', () => etcdFlavor, {
   good: [
     { title: 'nothing', properties: {}, allocation: three },
     { title: 'no properties', properties: null, allocation: three },
@@ -90,7 +90,7 @@ flavorContract('etcd', () => etcd, {
 describe('etcd', () => {
   it('reports all errors at once', () => {
     const messages = (properties: Json, allocation: Allocation) =>
-      etcd.validate(properties, allocation).map(({ message }) => message);
+      etcdFlavor.validate(properties, allocation).map(({ message }) => message);
     expect(messages({ Cluster: '' }, { kind: 'size', size: 3 })).toEqual([
       'must be 1 to 64 of letters, digits, ".", "_" and "-", not ""',
       'private IPv4 addresses are required as LogicalIDs for an etcd cluster',
@@ -102,7 +102,7 @@ describe('etcd', () => {
   });
 
   it('gives all members the same boot script, with its settings at the top', () => {
-    const [first, second] = addresses(2).map((slot) => etcd.prepare({}, IN, logicalId(slot)));
+    const [first, second] = addresses(2).map((slot) => etcdFlavor.prepare({}, IN, logicalId(slot)));
     expect(first).toEqual(second);
     expect(first?.init.split('\n').slice(0, 13)).toEqual([
       '#!/bin/bash',
@@ -126,27 +126,30 @@ describe('etcd', () => {
     [{ Compaction: { KeepFor: '90m' } }, "CompactionMode='periodic'\nRetention='90m'"],
     [{ Compaction: { KeepRevisions: 1000 } }, "CompactionMode='revision'\nRetention='1000'"],
   ])('passes %j to the boot script', (properties, settings) => {
-    const { init } = etcd.prepare(properties, { stack: 'us', group: groupId('kv'), allocation: three });
+    const { init } = etcdFlavor.prepare(properties, { stack: 'us', group: groupId('kv'), allocation: three });
     expect(init).toContain(settings);
   });
 
   it('leaves room in the user data for the longest names, and for other flavors', () => {
     const names = { stack: 's'.repeat(128), group: groupId('g'.repeat(128)) };
-    const { init } = etcd.prepare({ Archive: { URL, SHA256 } }, { ...names, allocation: three });
+    const { init } = etcdFlavor.prepare({ Archive: { URL, SHA256 } }, { ...names, allocation: three });
     expect(packedUserData(`${init}\n${init}`).length).toBeLessThan(14_000);
   });
 
   it("stores shared parameters under the cluster's name, or the group's", () => {
-    expect(etcd.cluster?.({}, IN)).toEqual({ path: '/holdfast/us/kv', founds: true });
-    expect(etcd.cluster?.({ Cluster: 'shop' }, IN)).toEqual({ path: '/holdfast/us/shop', founds: true });
+    expect(etcdFlavor.cluster?.({}, IN)).toEqual({ path: '/holdfast/us/kv', founds: true });
+    expect(etcdFlavor.cluster?.({ Cluster: 'shop' }, IN)).toEqual({
+      path: '/holdfast/us/shop',
+      founds: true,
+    });
   });
 
   it('requires a majority of the LogicalIDs for quorum', () => {
-    expect(etcd.quorum({}, three)).toEqual({ majorityOf: 3, joinNeedsAllVoters: true });
+    expect(etcdFlavor.quorum({}, three)).toEqual({ majorityOf: 3, joinNeedsAllVoters: true });
   });
 
   it('removes a member from another node by instance ID, unless the group is being destroyed', () => {
-    expect(etcd.drain({}, IN, member, false)).toEqual({
+    expect(etcdFlavor.drain({}, IN, member, false)).toEqual({
       on: 'others',
       command: {
         document: 'etcd-drain',
@@ -154,7 +157,7 @@ describe('etcd', () => {
         timeoutSeconds: 30,
       },
     });
-    expect(etcd.drain({}, IN, member, true)).toBeUndefined();
+    expect(etcdFlavor.drain({}, IN, member, true)).toBeUndefined();
   });
 
   it.each([
@@ -165,7 +168,7 @@ describe('etcd', () => {
     [5, '3'],
   ])('keeps a majority of %i declared members in service, if the cluster can lose any', (count, least) => {
     const allocation = pets(...addresses(count));
-    const drain = etcd.drain({}, { ...IN, allocation }, member, false);
+    const drain = etcdFlavor.drain({}, { ...IN, allocation }, member, false);
     expect(drain?.command.parameters.Least).toBe(least);
   });
 
@@ -178,13 +181,13 @@ describe('etcd', () => {
       reachable: false,
       leader: false,
     };
-    const tidy = etcd.tidy?.({}, IN, [ghost, { ...ghost, name: 'fee2' }]);
+    const tidy = etcdFlavor.tidy?.({}, IN, [ghost, { ...ghost, name: 'fee2' }]);
     expect(tidy).toMatchObject({
       on: 'others',
       command: { document: 'etcd-tidy', parameters: { Members: 'fee1 fee2' } },
     });
-    expect(etcd.tidy?.({}, IN, [])).toBeUndefined();
-    expect(etcd.recover?.({}, IN, member)).toMatchObject({
+    expect(etcdFlavor.tidy?.({}, IN, [])).toBeUndefined();
+    expect(etcdFlavor.recover?.({}, IN, member)).toMatchObject({
       on: 'itself',
       command: { document: 'etcd-recover', parameters: { Path: '/holdfast/us/kv' } },
     });

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { groupId } from '../../lib/core/base/ids.js';
-import { kubernetesManager, kubernetesWorker } from '../../lib/flavors/kubernetes/index.js';
+import { kubernetesManagerFlavor, kubernetesWorkerFlavor } from '../../lib/flavors/kubernetes/index.js';
 import { KubernetesMachine } from './kubernetes-machine.js';
 
 const IN = { stack: 'us', group: groupId('g'), allocation: { kind: 'size', size: 3 } } as const;
-const MANAGER = kubernetesManager.prepare(
+const MANAGER = kubernetesManagerFlavor.prepare(
   {
     Cluster: 'shop',
     Endpoint: 'shop.example.com:6443',
@@ -18,7 +18,7 @@ const MANAGER = kubernetesManager.prepare(
   },
   IN,
 ).init;
-const WORKER = kubernetesWorker.prepare({ Cluster: 'shop' }, IN).init;
+const WORKER = kubernetesWorkerFlavor.prepare({ Cluster: 'shop' }, IN).init;
 
 const yaml = (text: string): readonly unknown[] => parseAllDocuments(text).map((document) => document.toJS());
 const SECRET = /[a-z0-9]{6}\.[a-z0-9]{16}|[0-9a-f]{64}/;

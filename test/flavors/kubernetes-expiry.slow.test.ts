@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { endingCertificates } from '../../lib/app/health/ending-certificates.js';
+import { expiringCertificatesIn } from '../../lib/app/health/ending-certificates.js';
 import { instanceId } from '../../lib/core/base/ids.js';
 import { KubernetesNode } from './kubernetes-node.js';
 
@@ -10,7 +10,7 @@ it('reports the first certificate that ends within 14 days, also from a manager 
   const reported = async () => {
     const output = await node.run('kubernetes-look');
     expect(output.stderr).toMatch(/^(?:holdfast: certificate .*\n)?holdfast: has not joined this cluster\n$/);
-    return endingCertificates({ kind: 'output', byInstance: new Map([[instance, output]]) });
+    return expiringCertificatesIn({ kind: 'output', byInstance: new Map([[instance, output]]) });
   };
   expect(await reported()).toEqual([]);
 

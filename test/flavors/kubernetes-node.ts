@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { ssmDocument } from '../../lib/flavors/node/documents.js';
+import { ssmDocumentContent } from '../../lib/flavors/node/documents.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
 
 export const hasKubectl = spawnSync('kubectl', ['version', '--client']).status === 0;
@@ -112,7 +112,7 @@ export class KubernetesNode {
     const found = nodeDocuments.find(({ name }) => name === document);
     if (found === undefined) throw new Error(`no document "${document}"`);
     const values: Readonly<Record<string, string>> = { Path, ...parameters };
-    const script = ssmDocument(found)
+    const script = ssmDocumentContent(found)
       .mainSteps.flatMap(({ inputs }) => inputs.runCommand)
       .join('\n')
       .replace(/\{\{ (\w+) \}\}/g, (_, name: string) => values[name] ?? '')

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { ownLastMessage } from '../../lib/core/text/last-line.js';
+import { lastHoldfastMessage } from '../../lib/core/text/last-line.js';
 import { KubernetesApi } from './kubernetes-api.js';
 import { hasKubectl, KubernetesNode } from './kubernetes-node.js';
 
@@ -157,7 +157,7 @@ describe.skipIf(!hasKubectl)('on a node of the control plane, with the real kube
       await planned(node, 1200);
       const { exitCode, stderr } = await drain(node);
       expect(exitCode).toBe(1);
-      expect(ownLastMessage(stderr.slice(0, 8_000))).toContain(
+      expect(lastHoldfastMessage(stderr.slice(0, 8_000))).toContain(
         'off i-0d in time; 110 remaining: shop/web-0, shop/web-1, ',
       );
       expect(api.isCordoned('i-0d')).toBe(false);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
-import { kubernetesManager, kubernetesWorker } from '../../lib/flavors/kubernetes/index.js';
+import { kubernetesManagerFlavor, kubernetesWorkerFlavor } from '../../lib/flavors/kubernetes/index.js';
 import type { FlavorMember, NodeOutput } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 import { answers, said, WELL, wellBut } from './kubernetes-answers.js';
@@ -25,7 +25,7 @@ const wellAnswer = (role: 'control-plane' | 'worker') => (members: readonly Flav
     ),
   );
 
-flavorContract('kubernetes/manager', () => kubernetesManager, {
+flavorContract('kubernetes/manager', () => kubernetesManagerFlavor, {
   good: [
     { title: 'three pets', properties: manager, allocation: pets },
     {
@@ -66,7 +66,7 @@ flavorContract('kubernetes/manager', () => kubernetesManager, {
   healthyAnswer: wellAnswer('control-plane'),
 });
 
-flavorContract('kubernetes/worker', () => kubernetesWorker, {
+flavorContract('kubernetes/worker', () => kubernetesWorkerFlavor, {
   good: [
     { title: 'cattle', properties: worker, allocation: size(3) },
     { title: 'pets', properties: { ...worker, Labels: { tier: 'web' } }, allocation: pets },
@@ -89,10 +89,10 @@ const members = ['i-0a', 'i-0b', 'i-0c'].map((id) => ({ id: instanceId(id) }));
 
 describe('kubernetes/manager', () => {
   const judged = (...lines: readonly string[]) =>
-    kubernetesManager.judge(manager, IN, members, answers(said(...lines))).get(instanceId('i-0b'));
+    kubernetesManagerFlavor.judge(manager, IN, members, answers(said(...lines))).get(instanceId('i-0b'));
 
   it('reports a Ready node with a voting etcd member as healthy, and identifies the leader', () => {
-    const reports = kubernetesManager.judge(manager, IN, members, answers(said(...WELL)));
+    const reports = kubernetesManagerFlavor.judge(manager, IN, members, answers(said(...WELL)));
     expect([...reports]).toEqual([
       ['i-0a', { health: 'healthy', reason: 'node i-0a is Ready' }],
       ['i-0b', { health: 'healthy', reason: 'node i-0b is Ready', leader: true }],
@@ -127,9 +127,9 @@ describe('kubernetes/manager', () => {
     fc.assert(
       fc.property(fc.nat(stdout.length - 2), (length) => {
         const cut = answers({ exitCode: 0, stdout: stdout.slice(0, length), stderr: '' });
-        for (const { health } of kubernetesManager.judge(manager, IN, members, cut).values())
+        for (const { health } of kubernetesManagerFlavor.judge(manager, IN, members, cut).values())
           expect(health).toBe('unknown');
-        expect(kubernetesManager.members(manager, IN, cut)?.kind).toBe('unreadable');
+        expect(kubernetesManagerFlavor.members(manager, IN, cut)?.kind).toBe('unreadable');
       }),
     );
   });
@@ -138,7 +138,7 @@ describe('kubernetes/manager', () => {
     const nothing = { exitCode: 66, stdout: '', stderr: 'holdfast: is not a control plane node' };
     const lost = { exitCode: 67, stdout: '', stderr: 'holdfast: etcd has no leader' };
     const view = (...outputs: readonly NodeOutput[]) =>
-      kubernetesManager.members(manager, IN, answers(...outputs));
+      kubernetesManagerFlavor.members(manager, IN, answers(...outputs));
     expect(view(nothing, lost, said(...WELL))?.kind).toBe('read');
     expect(view(nothing, lost)).toEqual({
       kind: 'lost',
@@ -152,12 +152,12 @@ describe('kubernetes/manager', () => {
 
   it('reports no cluster until one is founded', () => {
     const none = { exitCode: 66, stdout: 'cluster none\n', stderr: 'holdfast: has not joined this cluster' };
-    expect(kubernetesManager.members(manager, IN, answers(none))).toBeUndefined();
-    expect(kubernetesManager.members(manager, IN, answers(none, said(...WELL)))?.kind).toBe('read');
+    expect(kubernetesManagerFlavor.members(manager, IN, answers(none))).toBeUndefined();
+    expect(kubernetesManagerFlavor.members(manager, IN, answers(none, said(...WELL)))?.kind).toBe('read');
   });
 
   it('lists nodes by instance, with control plane nodes as voters', () => {
-    const view = kubernetesManager.members(
+    const view = kubernetesManagerFlavor.members(
       manager,
       IN,
       answers(said(...wellBut('node i-0c i-0c control-plane Unknown schedulable'))),
@@ -190,7 +190,7 @@ describe('kubernetes/manager', () => {
   it('counts a member of etcd that has no node', () => {
     const list = WELL.filter((line) => !line.startsWith('node i-0c'));
     const stray = (...lines: readonly string[]) => {
-      const view = kubernetesManager.members(manager, IN, answers(said(...lines)));
+      const view = kubernetesManagerFlavor.members(manager, IN, answers(said(...lines)));
       return view?.kind === 'read' ? view.members.at(-1) : undefined;
     };
     const fd = { name: 'fd422379fda50e48', role: 'voter', votes: true, leader: false };
@@ -204,7 +204,7 @@ describe('kubernetes/manager', () => {
 
   it('drains a manager from another manager, and skips the drain when the group is being destroyed', () => {
     const [member = { id: instanceId('i-0') }] = members;
-    expect(kubernetesManager.drain(manager, IN, member, false)).toEqual({
+    expect(kubernetesManagerFlavor.drain(manager, IN, member, false)).toEqual({
       on: 'others',
       command: {
         document: 'kubernetes-drain',
@@ -212,12 +212,12 @@ describe('kubernetes/manager', () => {
         timeoutSeconds: 30,
       },
     });
-    expect(kubernetesManager.drain(manager, IN, member, true)).toBeUndefined();
-    expect(kubernetesWorker.drain(worker, IN, member, true)?.on).toEqual({ path: '/holdfast/us/shop' });
+    expect(kubernetesManagerFlavor.drain(manager, IN, member, true)).toBeUndefined();
+    expect(kubernetesWorkerFlavor.drain(worker, IN, member, true)?.on).toEqual({ path: '/holdfast/us/shop' });
   });
 
   it('puts its settings at the top of the boot script, without secrets', () => {
-    const { init } = kubernetesManager.prepare({ ...manager, Labels: { tier: 'a', zone: 'b' } }, IN);
+    const { init } = kubernetesManagerFlavor.prepare({ ...manager, Labels: { tier: 'a', zone: 'b' } }, IN);
     expect(init.split('\n').slice(0, 9)).toEqual([
       '#!/bin/bash',
       '(',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../lib/core/base/ids.js';
-import { judgeMembers, viewOf } from '../../lib/flavors/mysql/judge.js';
+import { galeraClusterView, judgeGaleraMembers } from '../../lib/flavors/mysql/judge.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
 
 const SUSPECT = { id: instanceId('i-0'), privateIp: '10.0.0.0' };
@@ -23,13 +23,13 @@ const answerOf = (outputs: Outputs) => ({
   byInstance: new Map(outputs.flatMap((one, n) => (one ? [[instanceId(`i-${n}`), one] as const] : []))),
 });
 const reportOf = (outputs: Outputs, declared = 3) =>
-  judgeMembers([SUSPECT], answerOf(outputs), declared).get(SUSPECT.id);
+  judgeGaleraMembers([SUSPECT], answerOf(outputs), declared).get(SUSPECT.id);
 
 describe('a Galera member that does not answer', () => {
   it('is stalled when its own check hangs and all others get no answer', () => {
     const outputs = [HANGS, peer(), peer()];
     expect(reportOf(outputs)?.health).toBe('unhealthy');
-    expect(viewOf(answerOf(outputs), 3)).toMatchObject({
+    expect(galeraClusterView(answerOf(outputs), 3)).toMatchObject({
       members: [false, true, true].map((reachable) => ({ reachable })),
     });
   });

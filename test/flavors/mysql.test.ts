@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { groupId, type InstanceId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
-import { mysql } from '../../lib/flavors/mysql/index.js';
+import { mysqlFlavor } from '../../lib/flavors/mysql/index.js';
 import type { FlavorMember, NodeOutput } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
@@ -51,14 +51,14 @@ const answerOf = (answers: Answers) => {
   return { kind: 'output', byInstance: new Map(said) } as const;
 };
 const judged = (...answers: Answers): readonly string[] =>
-  [...mysql.judge(properties, context, members, answerOf(answers)).values()].map(
+  [...mysqlFlavor.judge(properties, context, members, answerOf(answers)).values()].map(
     ({ health, reason }) => `${health}: ${reason}`,
   );
-const view = (...answers: Answers) => mysql.members(properties, context, answerOf(answers));
+const view = (...answers: Answers) => mysqlFlavor.members(properties, context, answerOf(answers));
 
 const SYNCED = 'healthy: Primary, Synced, ready';
 
-flavorContract('mysql', () => mysql, {
+flavorContract('mysql', () => mysqlFlavor, {
   good: [
     { title: 'three members', properties, allocation: three },
     {
@@ -224,18 +224,18 @@ describe('mysql', () => {
   it('it drains a member on its own node, never below a majority of the declared members', () => {
     const [member] = members;
     if (member === undefined) throw new Error('no member');
-    expect(mysql.drain(properties, context, member, false)).toMatchObject({
+    expect(mysqlFlavor.drain(properties, context, member, false)).toMatchObject({
       on: 'itself',
       command: { document: 'mysql-drain', parameters: { Majority: '2' } },
     });
-    expect(mysql.drain(properties, context, { ...member, isUnhealthy: true }, false)).toMatchObject({
+    expect(mysqlFlavor.drain(properties, context, { ...member, isUnhealthy: true }, false)).toMatchObject({
       command: { document: 'mysql-drain-unhealthy', parameters: { Majority: '2' } },
     });
-    expect(mysql.drain(properties, context, member, true)).toBeUndefined();
+    expect(mysqlFlavor.drain(properties, context, member, true)).toBeUndefined();
   });
 
   it('it gives every member the peer addresses and the parameter path, and no secret', () => {
-    const { init } = mysql.prepare(properties, context, logicalId('10.0.1.11'));
+    const { init } = mysqlFlavor.prepare(properties, context, logicalId('10.0.1.11'));
     expect(init).toContain(
       "\nFlavor='mysql'\nPath='/holdfast/us/shop'\nPeers='10.0.1.10,10.0.1.11,10.0.1.12'\n",
     );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
-import { preparedPins } from '../../lib/core/spec/prepared.js';
+import { pinPreparedOutputs } from '../../lib/core/spec/prepared.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { pluginFlavor } from '../../lib/flavors/plugin/plugin-flavor.js';
 import type { FlavorMember, ProbeAnswer } from '../../lib/ports/flavor.js';
@@ -42,7 +42,9 @@ describe('a third-party flavor', () => {
   const id = instanceId('i-1');
 
   it('returns what was prepared at the commit, only for the same properties', () => {
-    const prepared = preparedPins([{ flavor, prepared: { init: '#!/bin/sh', tags: { role: 'cache' } } }]);
+    const prepared = pinPreparedOutputs([
+      { flavor, prepared: { init: '#!/bin/sh', tags: { role: 'cache' } } },
+    ]);
     const pinned = { ...context, prepared };
     expect(own.prepare(flavor.properties, pinned)).toEqual({ init: '#!/bin/sh', tags: { role: 'cache' } });
     expect(own.prepare({}, pinned)).toEqual({ init: '', tags: {} });
@@ -51,7 +53,9 @@ describe('a third-party flavor', () => {
   it('describes an instance with its tags, placement and address, as InfraKit does', () => {
     const slot = logicalId('10.0.1.20');
     const pets = { ...context, allocation: { kind: 'logicalIds', logicalIds: [slot] } } as const;
-    const prepared = preparedPins([{ flavor, slot, prepared: { init: '', tags: { role: 'primary' } } }]);
+    const prepared = pinPreparedOutputs([
+      { flavor, slot, prepared: { init: '', tags: { role: 'primary' } } },
+    ]);
     const probe = own.probe(flavor.properties, { ...pets, prepared }, [
       { id, logicalId: slot, privateIp: '10.0.1.20' },
     ]);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ENCRYPTION_STEPS } from '../../lib/core/spec/encryption.js';
 import { DATA_FOLDERS } from '../../lib/flavors/data-folders.js';
-import { FLAVOR_PORTS, portsOf } from '../../lib/flavors/ports.js';
+import { FLAVOR_PORTS, flavorPortsOf } from '../../lib/flavors/ports.js';
 import { codeSpans, sections, tableRows } from '../architecture/documented.js';
 import { ROOT } from '../architecture/source-files.js';
 
@@ -22,7 +22,7 @@ describe('the table of ports in docs/reference/flavors.md', () => {
           clients: numbersIn(clients),
           members: numbersIn(members),
         }));
-      expect(documented, step).toEqual([portsOf(flavor, step)]);
+      expect(documented, step).toEqual([flavorPortsOf(flavor, step)]);
     }
   });
 
@@ -43,7 +43,7 @@ describe('portsOf', () => {
   });
 
   it('knows no ports for software that the user brings', () => {
-    expect(['cluster', 'vanilla', 'constructor'].map((it) => portsOf(it))).toEqual([
+    expect(['cluster', 'vanilla', 'constructor'].map((it) => flavorPortsOf(it))).toEqual([
       undefined,
       undefined,
       undefined,

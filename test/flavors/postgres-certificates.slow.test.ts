@@ -2,9 +2,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { endingCertificates } from '../../lib/app/health/ending-certificates.js';
+import { expiringCertificatesIn } from '../../lib/app/health/ending-certificates.js';
 import { instanceId } from '../../lib/core/base/ids.js';
-import { look } from '../../lib/flavors/cluster/documents.js';
+import { clusterCheckDocument } from '../../lib/flavors/cluster/documents.js';
 import { testFolder } from '../support/test-folder.js';
 
 /** A member of `postgres` in a folder, whose certificates are all valid for months. */
@@ -36,13 +36,13 @@ function aMember() {
       files.map((file) => new X509Certificate(readFileSync(`${folder}/${file}`)).toString()).join(''),
     );
   const reported = () => {
-    const script = look.script.replace(/\/(?:etc|run|usr\/local|var\/lib)\//g, `${root}$&`);
+    const script = clusterCheckDocument.script.replace(/\/(?:etc|run|usr\/local|var\/lib)\//g, `${root}$&`);
     const input = `curl() { return 7; }\n${script}`;
     const { stdout, stderr } = spawnSync('bash', ['-s'], { input, cwd: root, encoding: 'utf8' });
     expect(stdout).toMatch(/^stage .*end 3\n$/s);
     const byInstance = new Map([[instanceId('i-1'), { exitCode: 0, stdout, stderr }]]);
     return Object.fromEntries(
-      endingCertificates({ kind: 'output', byInstance }).map((it) => [it.name, it.endsAt]),
+      expiringCertificatesIn({ kind: 'output', byInstance }).map((it) => [it.name, it.endsAt]),
     );
   };
   issue('ca.pem', 1_000);

@@ -4,14 +4,14 @@ import { createServer, type Server } from 'node:http';
 import { promisify } from 'node:util';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterEach, expect, it } from 'vitest';
-import { backup } from '../../lib/flavors/postgres/documents.js';
-import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
-import { newRoleKeys } from '../../lib/local/real/metadata-service.js';
+import { postgresBackupDocument } from '../../lib/flavors/postgres/documents.js';
+import { s3EndpointForNodes } from '../../lib/local/real/bucket-endpoint.js';
+import { newRoleCredentials } from '../../lib/local/real/metadata-service.js';
 import { archivePagesAnswer, archivePagesScript } from '../account/archive-pages.js';
 import { aCloud } from '../local/a-cloud.js';
 import { testFolder } from '../support/test-folder.js';
 
-const KEYS = newRoleKeys();
+const KEYS = newRoleCredentials();
 const CREDENTIALS = JSON.stringify({
   AccessKeyId: KEYS.accessKeyId,
   SecretAccessKey: KEYS.secretAccessKey,
@@ -78,7 +78,7 @@ async function runOnMember(script: string, denied?: RegExp) {
     await cloud
       .clients('test')
       .s3.send(new PutObjectCommand({ Bucket: 'backups', Key: `db/${key}`, Body: 'x' }));
-  const bucket = bucketEndpoint({
+  const bucket = s3EndpointForNodes({
     instanceAt: () => ({
       id: 'i-1',
       privateIp: '127.0.0.1',
@@ -114,13 +114,13 @@ async function runOnMember(script: string, denied?: RegExp) {
 }
 
 it('lists every page of the archive, and starts the base backup that is due', async () => {
-  const { stdout, stderr, requests } = await runOnMember(backup.script);
+  const { stdout, stderr, requests } = await runOnMember(postgresBackupDocument.script);
   expect({ stdout, stderr }).toEqual({ stdout: 'a base backup begins\n', stderr: '' });
   expect(requests.filter((url) => url.includes('continuation-token=%2B%2F')).length).toBeGreaterThan(1);
 });
 
 it('starts no base backup after a failed listing', async () => {
-  const { stdout, stderr } = await runOnMember(backup.script, /continuation-token/);
+  const { stdout, stderr } = await runOnMember(postgresBackupDocument.script, /continuation-token/);
   expect(stdout).toBe('');
   expect(stderr).toMatch(/cannot list the archive: .*403/);
 });

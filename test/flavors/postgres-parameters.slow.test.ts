@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
-import { parametersNotice } from '../../lib/core/cluster/unapplied-parameters.js';
-import { postgres } from '../../lib/flavors/postgres/index.js';
-import { initOf } from '../../lib/flavors/postgres/init.js';
-import { said } from '../../lib/local/models/machine.js';
+import { unappliedParametersNotice } from '../../lib/core/cluster/unapplied-parameters.js';
+import { postgresFlavor } from '../../lib/flavors/postgres/index.js';
+import { postgresInitScript } from '../../lib/flavors/postgres/init.js';
+import { successResult } from '../../lib/local/models/machine.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { flavorScript, runFunctions } from './run-functions.js';
 
@@ -33,7 +33,7 @@ const viewOf = (Parameters: JsonObject, { conf, alterSystem = '', pending, query
   const member = { name: ADDRESS, role: 'leader', state: 'streaming' };
   const members = [{ ...member, ...(pending && { pending_restart_reason: { [pending]: {} } }) }];
   const { status, stdout, stderr } = runFunctions(
-    file('init', initOf(properties, context)),
+    file('init', postgresInitScript(properties, context)),
     file('postgresql.conf', conf.join('\n')),
     file('postgresql.auto.conf', alterSystem),
     flavorScript('postgres/parameters.sh'),
@@ -45,12 +45,17 @@ const viewOf = (Parameters: JsonObject, { conf, alterSystem = '', pending, query
       'init .',
     ),
   );
-  const output = said(['stage started returned', `exit ${status}`, `error ${stderr}`, `output ${stdout}`]);
+  const output = successResult([
+    'stage started returned',
+    `exit ${status}`,
+    `error ${stderr}`,
+    `output ${stdout}`,
+  ]);
   const byInstance = new Map(MEMBERS.map(({ id }) => [id, output]));
-  return postgres.members(properties, context, { kind: 'output', byInstance }, MEMBERS);
+  return postgresFlavor.members(properties, context, { kind: 'output', byInstance }, MEMBERS);
 };
 const noticeOf = (...given: Parameters<typeof viewOf>) =>
-  parametersNotice(viewOf(...given), {}, NO_FINDINGS)?.why;
+  unappliedParametersNotice(viewOf(...given), {}, NO_FINDINGS)?.why;
 
 describe.skipIf(!hasTools)('the notice of parameters that are not in effect', () => {
   it('names what Patroni has left out or changed, what an extension refuses, and what ALTER SYSTEM overrides', () => {
@@ -92,7 +97,7 @@ describe.skipIf(!hasTools)('the notice of parameters that are not in effect', ()
     const declared = Object.fromEntries(names.map((name) => [name, 'é'.repeat(100)]));
     const view = viewOf(declared, { conf: [COMPLETE] });
     expect(view?.kind).toBe('read');
-    expect(parametersNotice(view, {}, NO_FINDINGS)?.why.length).toBeLessThan(2_000);
+    expect(unappliedParametersNotice(view, {}, NO_FINDINGS)?.why.length).toBeLessThan(2_000);
   });
 
   it.each([
@@ -103,15 +108,15 @@ describe.skipIf(!hasTools)('the notice of parameters that are not in effect', ()
     const notice = { name: 'parameters not applied', why: 'as before' } as const;
     expect([
       view?.kind,
-      parametersNotice(view, {}, NO_FINDINGS),
-      parametersNotice(view, {}, { reasons: [], notices: [notice] }),
+      unappliedParametersNotice(view, {}, NO_FINDINGS),
+      unappliedParametersNotice(view, {}, { reasons: [], notices: [notice] }),
     ]).toEqual(['read', undefined, notice]);
   });
 });
 
 describe('the parameters of TLS', () => {
   const issues = (name: string) =>
-    postgres.validate({ ...POSTGRES_KEYS, Parameters: { [name]: 'x' } }, allocation).length;
+    postgresFlavor.validate({ ...POSTGRES_KEYS, Parameters: { [name]: 'x' } }, allocation).length;
 
   it("may set the protocols and the ciphers, but not the flavor's certificates", () => {
     expect(['ssl_min_protocol_version', 'ssl_ciphers'].map(issues)).toEqual([0, 0]);

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
-import { backup } from '../../lib/flavors/postgres/documents.js';
+import { postgresBackupDocument } from '../../lib/flavors/postgres/documents.js';
 import { testFolder } from '../support/test-folder.js';
 
 const BASE_BACKUPS = 7;
@@ -98,7 +98,7 @@ async function prove(segments: number): Promise<number> {
     JSON.stringify([{ status: { code: 0 }, archive: [{ id: '17-1' }], backup: bases }]),
   );
   writeFileSync(`${cwd}/last`, last);
-  const script = backup.script
+  const script = postgresBackupDocument.script
     .replaceAll('/usr/local/bin/patroni-api', 'true')
     .replaceAll(/\/(?:etc\/pgbackrest|run|var\/cache|data\/postgres)\//g, `${cwd}/`);
   const AWS_ENDPOINT_URL_S3 = `http://127.0.0.1:${Object(server.address()).port}`;

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { withNeeds } from '../../lib/flavors/script/build-script.js';
+import { loadScriptsWithDependencies } from '../../lib/flavors/script/build-script.js';
 import { testFolder } from '../support/test-folder.js';
 
 const MINUTE = 60;
@@ -32,7 +32,7 @@ const aNode = (flavor: string, setUp: string, ownStubs: string) => {
   bash(`echo old >cluster; echo 1000 >size; echo 900 >free; echo 0 >seconds; ${setUp}`);
   const withStubs = (path: string, stubs: string, main?: string) => {
     const url = new URL(`../../lib/flavors/${path}.sh`, import.meta.url);
-    const texts = withNeeds(url, (it) => readFileSync(it, 'utf8')).map(({ text }) => text);
+    const texts = loadScriptsWithDependencies(url, (it) => readFileSync(it, 'utf8')).map(({ text }) => text);
     const entry = texts.pop();
     return [NODE, ...texts, SERVICES, ownStubs, stubs, main ?? entry].join('\n');
   };

@@ -2,12 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { parseGroup } from '../../lib/config/parse-group.js';
-import { leavesOf } from '../../lib/config/reference/leaf-keys.js';
+import { schemaLeavesOf } from '../../lib/config/reference/leaf-keys.js';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../lib/core/base/json.js';
-import { bootText } from '../../lib/core/spec/boot-text.js';
+import { runnableScriptText } from '../../lib/core/spec/boot-text.js';
 import { flavorRegistry, flavorSchemas } from '../../lib/flavors/index.js';
-import { keepScript } from '../../lib/flavors/node/kept-script.js';
+import { saveScriptLines } from '../../lib/flavors/node/kept-script.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 
 const LogicalIDs = ['10.0.1.10', '10.0.1.11', '10.0.1.12'];
@@ -43,7 +43,7 @@ const sentToNodes = (plugin: string, properties: Json) => {
   const member = { id: instanceId('i-1') };
   const ghost = { name: 'n1', address: '10.0.1.10', isVoter: true, isReachable: false } as never;
   return {
-    init: bootText(flavor.prepare(properties, context).init),
+    init: runnableScriptText(flavor.prepare(properties, context).init),
     probe: flavor.probe(properties, context, [member]),
     drain: flavor.drain(properties, context, member, false),
     stop: flavor.stop?.(properties, context, member),
@@ -71,7 +71,7 @@ const textKeys = flavorSchemas
     const schema = z.toJSONSchema(properties, { io: 'input' }) as JsonObject;
     const [example] = schema.examples as readonly Json[];
     const forms = [(text: string) => text, (text: string) => [text], (text: string) => ({ NAME: text })];
-    return leavesOf(schema).flatMap(({ path }) => {
+    return schemaLeavesOf(schema).flatMap(({ path }) => {
       const keys = path.split('.');
       const form = forms.find((one) => {
         const issues = properties.safeParse(withValue(example, keys, one(UNIX))).error?.issues ?? [];
@@ -196,5 +196,5 @@ describe('a combo', () => {
 
 it('finds a delimiter for a script that has thousands of the candidates as lines', () => {
   const lines = ['HOLDFAST', ...Array.from({ length: 15_000 }, (_, at) => `HOLDFAST${at + 1}`)];
-  expect(keepScript(lines.join('\n'), 'f')[0]).toBe("cat >f <<'HOLDFAST15001'");
+  expect(saveScriptLines(lines.join('\n'), 'f')[0]).toBe("cat >f <<'HOLDFAST15001'");
 });

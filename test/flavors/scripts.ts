@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { parseDocument } from '../../lib/config/parse-document.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import { flavorRegistry, nodeDocuments } from '../../lib/flavors/index.js';
-import { scriptOf } from '../../lib/flavors/node/documents.js';
-import { withNeeds } from '../../lib/flavors/script/build-script.js';
+import { documentScriptText } from '../../lib/flavors/node/documents.js';
+import { loadScriptsWithDependencies } from '../../lib/flavors/script/build-script.js';
 
 export interface Script {
   readonly title: string;
@@ -17,7 +17,7 @@ const EXAMPLES = new URL('../../examples/', import.meta.url);
 const documentScripts = (): readonly Script[] =>
   nodeDocuments.map((document) => ({
     title: document.name,
-    text: scriptOf(document),
+    text: documentScriptText(document),
   }));
 
 /** The boot script of the first instance of every group in the examples that is for bash. */
@@ -62,7 +62,7 @@ export const otherScripts = (): readonly Script[] => {
     ...paths.filter((path) => /^lib\/flavors\/(?!postgres\/)[^/]+\/boot\.sh$/.test(path)),
   ];
   const seen = new Set(
-    withNeeds(
+    loadScriptsWithDependencies(
       built.map((path) => new URL(path, ROOT)),
       read,
     ).map(({ url }) => url.href),
@@ -71,7 +71,7 @@ export const otherScripts = (): readonly Script[] => {
     const url = new URL(title, ROOT);
     if (seen.has(url.href)) return [];
     const texts = title.startsWith('lib/flavors/')
-      ? withNeeds(url, read).map(({ text }) => text)
+      ? loadScriptsWithDependencies(url, read).map(({ text }) => text)
       : [read(url)];
     return [{ title, text: texts.join('') }];
   });

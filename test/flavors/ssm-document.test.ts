@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { RE2JS } from 're2js';
 import { describe, expect, it } from 'vitest';
-import { DEADLINE_CHECK } from '../../lib/core/command-deadline.js';
+import { DEADLINE_CHECK_SCRIPT } from '../../lib/core/command-deadline.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { defineDocument, ssmDocument } from '../../lib/flavors/node/documents.js';
+import { defineDocument, ssmDocumentContent } from '../../lib/flavors/node/documents.js';
 import type { NodeDocument } from '../../lib/ports/flavor.js';
 
 const documentOf = (script: string): NodeDocument => ({
@@ -16,7 +16,7 @@ const documentOf = (script: string): NodeDocument => ({
 });
 
 const linesOf = (document: NodeDocument): readonly string[] => {
-  const [step] = ssmDocument(document).mainSteps;
+  const [step] = ssmDocumentContent(document).mainSteps;
   return step?.inputs.runCommand ?? [];
 };
 
@@ -77,7 +77,7 @@ describe('the content of a document', () => {
   it.each(nodeDocuments.filter(({ kind }) => kind === 'act'))(
     '$name runs no program but date after its deadline',
     (document) => {
-      expect(document.script.startsWith(DEADLINE_CHECK)).toBe(true);
+      expect(document.script.startsWith(DEADLINE_CHECK_SCRIPT)).toBe(true);
       const text = linesOf(document).join('\n').replace('{{ Deadline }}', '1090');
       // `source <(sed ...)` only restores braces. Any other program would be reported as not found.
       const programs = 'date() { echo 1091; }; sed() { command -p sed "$@"; }; PATH=/nowhere';
@@ -89,7 +89,7 @@ describe('the content of a document', () => {
         stdout: '',
         stderr: 'holdfast: the command expired at 1090, and the time on this node is 1091\n',
       });
-      expect(ssmDocument(document).parameters.Deadline).toMatchObject({ default: 'none' });
+      expect(ssmDocumentContent(document).parameters.Deadline).toMatchObject({ default: 'none' });
     },
   );
 
@@ -103,7 +103,8 @@ describe('the content of a document', () => {
   });
 
   it('is ASCII, because CloudFormation turns other characters into question marks', () => {
-    for (const document of nodeDocuments) expect(JSON.stringify(ssmDocument(document))).toMatch(/^[ -~]*$/);
+    for (const document of nodeDocuments)
+      expect(JSON.stringify(ssmDocumentContent(document))).toMatch(/^[ -~]*$/);
   });
 
   it('keeps a script without braces unchanged, in one string', () => {
@@ -111,6 +112,6 @@ describe('the content of a document', () => {
   });
 
   it('is refused for a script that contains the escape sequence for braces', () => {
-    expect(() => ssmDocument(documentOf("echo '{{' '{~~'"))).toThrow('cannot have');
+    expect(() => ssmDocumentContent(documentOf("echo '{{' '{~~'"))).toThrow('cannot have');
   });
 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { groupId, type InstanceId, instanceId } from '../../lib/core/base/ids.js';
-import { parseLook } from '../../lib/flavors/swarm/answer.js';
-import { swarmManager, swarmWorker } from '../../lib/flavors/swarm/index.js';
+import { parseSwarmNodes } from '../../lib/flavors/swarm/answer.js';
+import { swarmManagerFlavor, swarmWorkerFlavor } from '../../lib/flavors/swarm/index.js';
 import type { Flavor, NodeOutput, ProbeAnswer } from '../../lib/ports/flavor.js';
 import { thoroughly } from '../support/thorough.js';
 
@@ -51,7 +51,7 @@ describe('the health check of swarm/manager', () => {
     ['unhealthy: is not in the swarm', '- manager ready active reachable'],
   ])('reports %s, when the node is listed as %s', (expected, node) => {
     const rest = node.includes('leader') ? OTHERS.slice(1) : OTHERS;
-    expect(words(swarmManager, 'i-1', oneAnswer(node, ...rest))).toBe(expected);
+    expect(words(swarmManagerFlavor, 'i-1', oneAnswer(node, ...rest))).toBe(expected);
   });
 
   it('reports a manager with two votes as unhealthy', () => {
@@ -60,15 +60,15 @@ describe('the health check of swarm/manager', () => {
       'i-1 manager down active unreachable',
       ...OTHERS,
     );
-    expect(words(swarmManager, 'i-1', twice)).toBe('unhealthy: is listed 2 times in the swarm');
+    expect(words(swarmManagerFlavor, 'i-1', twice)).toBe('unhealthy: is listed 2 times in the swarm');
   });
 
   it.each(['worker ready active -', 'manager down active -'])(
     'ignores a second entry "%s" for a manager',
     (second) => {
       const twice = oneAnswer(`i-1 ${second}`, 'i-1 manager ready active reachable', ...OTHERS);
-      expect(report(swarmManager, 'i-1', twice)?.health).toBe('healthy');
-      const { members, falseClaims = [] } = Object(swarmManager.members(PROPERTIES, CONTEXT, twice));
+      expect(report(swarmManagerFlavor, 'i-1', twice)?.health).toBe('healthy');
+      const { members, falseClaims = [] } = Object(swarmManagerFlavor.members(PROPERTIES, CONTEXT, twice));
       expect([members[0].instance, members[1].instance]).toEqual([undefined, 'i-1']);
       expect(falseClaims).toHaveLength(second.includes('ready') ? 1 : 0);
     },
@@ -76,13 +76,13 @@ describe('the health check of swarm/manager', () => {
 
   it('names the manager without overlay networking, and keeps it healthy', () => {
     const answer = answers({ 'i-8': output(look(...OTHERS), 0, 'holdfast: no-overlay\n') });
-    expect(words(swarmManager, 'i-8', answer)).toMatch(/^healthy: .*overlay networking is down/);
-    expect(words(swarmManager, 'i-9', answer)).not.toContain('overlay');
+    expect(words(swarmManagerFlavor, 'i-8', answer)).toMatch(/^healthy: .*overlay networking is down/);
+    expect(words(swarmManagerFlavor, 'i-9', answer)).not.toContain('overlay');
   });
 
   it('identifies the leader', () => {
-    expect(report(swarmManager, 'i-8', oneAnswer(...OTHERS))?.leader).toBe(true);
-    expect(report(swarmManager, 'i-9', oneAnswer(...OTHERS))?.leader).toBeUndefined();
+    expect(report(swarmManagerFlavor, 'i-8', oneAnswer(...OTHERS))?.leader).toBe(true);
+    expect(report(swarmManagerFlavor, 'i-9', oneAnswer(...OTHERS))?.leader).toBeUndefined();
   });
 
   it('trusts a list backed by a majority, not that of a leader that was just partitioned', () => {
@@ -92,12 +92,12 @@ describe('the health check of swarm/manager', () => {
       'i-9 manager ready active unreachable',
     );
     const rest = look('i-1 manager ready active unreachable', ...OTHERS);
-    expect(words(swarmManager, 'i-8', answers({ 'i-1': output(cutOff) }))).toBe(
+    expect(words(swarmManagerFlavor, 'i-8', answers({ 'i-1': output(cutOff) }))).toBe(
       'unknown: i-1 reaches 1 of 3 managers',
     );
     const both = answers({ 'i-1': output(cutOff), 'i-8': output(rest) });
-    expect(words(swarmManager, 'i-8', both)).toBe('healthy: leads the swarm');
-    expect(words(swarmManager, 'i-1', both)).toBe('unhealthy: is unreachable for the other managers');
+    expect(words(swarmManagerFlavor, 'i-8', both)).toBe('healthy: leads the swarm');
+    expect(words(swarmManagerFlavor, 'i-1', both)).toBe('unhealthy: is unreachable for the other managers');
   });
 });
 
@@ -111,12 +111,12 @@ describe('the health check of swarm/worker', () => {
     ['unhealthy: is a manager of the swarm, not a worker', 'i-1 manager ready active reachable'],
     ['unhealthy: is not in the swarm', '- worker ready active -'],
   ])('reports %s, when the node is listed as %s', (expected, node) => {
-    expect(words(swarmWorker, 'i-1', oneAnswer(node, ...OTHERS))).toBe(expected);
+    expect(words(swarmWorkerFlavor, 'i-1', oneAnswer(node, ...OTHERS))).toBe(expected);
   });
 });
 
 describe('swarm', () => {
-  const view = (answer: ProbeAnswer) => swarmManager.members(PROPERTIES, CONTEXT, answer);
+  const view = (answer: ProbeAnswer) => swarmManagerFlavor.members(PROPERTIES, CONTEXT, answer);
   const cannotSay = (why: string, stdout = '') => output(stdout, 66, `holdfast: ${why}\n`);
   const lost = output('', 67, 'holdfast: the swarm has no leader: 1 of 3 managers can be reached\n');
 
@@ -152,7 +152,7 @@ describe('swarm', () => {
       kind: 'lost',
       reason: 'i-1: the swarm has no leader: 1 of 3 managers can be reached',
     });
-    expect(words(swarmManager, 'i-1', answers({ 'i-1': lost }))).toMatch(
+    expect(words(swarmManagerFlavor, 'i-1', answers({ 'i-1': lost }))).toMatch(
       /^unknown: i-1: the swarm has no leader/,
     );
   });
@@ -166,16 +166,16 @@ describe('swarm', () => {
   it('has no member list before it is founded, and an unreadable one when no manager responds', () => {
     const unfounded = answers({ 'i-1': cannotSay('no swarm is founded yet', 'cluster none\n') });
     expect(view(unfounded)).toBeUndefined();
-    expect(words(swarmManager, 'i-1', unfounded)).toBe('unknown: no swarm is founded yet');
+    expect(words(swarmManagerFlavor, 'i-1', unfounded)).toBe('unknown: no swarm is founded yet');
     expect(view(answers({}))).toEqual({ kind: 'unreadable', reason: 'no manager answered' });
   });
 
   it('parses only complete output', () => {
     const whole = look(...OTHERS);
-    expect(parseLook(whole)).toHaveLength(2);
+    expect(parseSwarmNodes(whole)).toHaveLength(2);
     for (let length = 0; length < whole.length - 1; length++)
-      expect(parseLook(whole.slice(0, length))).toBeUndefined();
-    expect(parseLook(whole.replace('reachable', 'a b'))).toBeUndefined();
+      expect(parseSwarmNodes(whole.slice(0, length))).toBeUndefined();
+    expect(parseSwarmNodes(whole.replace('reachable', 'a b'))).toBeUndefined();
   });
 
   it('never reports a node as unhealthy without a list backed by a majority', () => {
@@ -210,7 +210,7 @@ describe('swarm', () => {
     const ids = ['i-1', 'i-2', 'i-3'].map(instanceId);
     fc.assert(
       fc.property(fc.dictionary(word('i-1', 'i-2', 'i-3'), said), fc.boolean(), (byNode, isManager) => {
-        const flavor = isManager ? swarmManager : swarmWorker;
+        const flavor = isManager ? swarmManagerFlavor : swarmWorkerFlavor;
         const members = ids.map((id) => ({ id }));
         const reports = flavor.judge(PROPERTIES, CONTEXT, members, answers(byNode));
         expect([...reports.values()].map(({ health }) => health)).toEqual(['unknown', 'unknown', 'unknown']);

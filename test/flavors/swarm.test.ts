@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { swarmManager, swarmWorker } from '../../lib/flavors/swarm/index.js';
+import { swarmManagerFlavor, swarmWorkerFlavor } from '../../lib/flavors/swarm/index.js';
 import type { Flavor, FlavorMember, ProbeAnswer } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
@@ -61,7 +61,7 @@ const refusedAlike = [
   })),
 ];
 
-flavorContract('swarm/manager', () => swarmManager, {
+flavorContract('swarm/manager', () => swarmManagerFlavor, {
   good: [
     { title: 'three managers', properties: CLUSTER, allocation: size(3) },
     { title: 'one manager', properties: CLUSTER, allocation: size(1) },
@@ -96,7 +96,7 @@ flavorContract('swarm/manager', () => swarmManager, {
   healthyAnswer: (members) => allWell(members, 'manager'),
 });
 
-flavorContract('swarm/worker', () => swarmWorker, {
+flavorContract('swarm/worker', () => swarmWorkerFlavor, {
   good: [
     { title: 'any number of workers', properties: FULL, allocation: size(4) },
     { title: 'named workers', properties: CLUSTER, allocation: pets('a', 'b') },
@@ -123,7 +123,7 @@ describe('swarm', () => {
     flavor.prepare(properties, context).init.split('\n').slice(0, 8);
 
   it('has boot scripts that differ only in the settings at the top', () => {
-    expect(head(swarmManager, { ...FULL, Heartbeat: '1.5s' })).toEqual([
+    expect(head(swarmManagerFlavor, { ...FULL, Heartbeat: '1.5s' })).toEqual([
       '#!/bin/bash',
       '(',
       "Flavor='swarm/manager'",
@@ -133,7 +133,7 @@ describe('swarm', () => {
       `Labels='"tier=web","zone.name=a \\"b\\" \\\\c"'`,
       "Heartbeat='1500ms'",
     ]);
-    expect(head(swarmWorker, CLUSTER).slice(2)).toEqual([
+    expect(head(swarmWorkerFlavor, CLUSTER).slice(2)).toEqual([
       "Flavor='swarm/worker'",
       `Path='${PATH}'`,
       "Role='worker'",
@@ -145,18 +145,18 @@ describe('swarm', () => {
 
   it("suggests replacements for InfraKit's properties", () => {
     const said = (properties: Json) =>
-      swarmManager.validate(properties, size(3)).map(({ message }) => message);
+      swarmManagerFlavor.validate(properties, size(3)).map(({ message }) => message);
     expect(said({ Cluster: 'a', SwarmJoinIP: '10.0.0.1' })[0]).toMatch(/the first manager creates the swarm/);
     expect(said({ Cluster: 'a', Docker: {} })[0]).toMatch(/health checks run on the node/);
-    expect(swarmManager.validate(CLUSTER, size(2))[0]?.message).toBe(
+    expect(swarmManagerFlavor.validate(CLUSTER, size(2))[0]?.message).toBe(
       'must have odd number for quorum, not 2',
     );
   });
 
   it("checks each manager on itself, and checks workers through the cluster's managers", () => {
     const command = { document: 'swarm-look', parameters: { Path: PATH }, timeoutSeconds: 60 };
-    expect(swarmManager.probe(CLUSTER, context, [])).toEqual({ kind: 'each', command });
-    expect(swarmWorker.probe(CLUSTER, context, [])).toEqual({
+    expect(swarmManagerFlavor.probe(CLUSTER, context, [])).toEqual({ kind: 'each', command });
+    expect(swarmWorkerFlavor.probe(CLUSTER, context, [])).toEqual({
       kind: 'speakers',
       speakers: { path: PATH },
       command,
@@ -164,11 +164,11 @@ describe('swarm', () => {
   });
 
   it('requires a majority of the declared managers, and no quorum of workers', () => {
-    expect(swarmManager.quorum(CLUSTER, size(5))).toEqual({ majorityOf: 5 });
-    expect(swarmManager.quorum(CLUSTER, pets('a', 'b', 'c'))).toEqual({ majorityOf: 3 });
-    expect(swarmWorker.quorum(CLUSTER, size(5))).toBeUndefined();
-    expect(swarmManager.cluster?.(CLUSTER, context)).toMatchObject({ path: PATH, founds: true });
-    expect(swarmWorker.cluster?.(CLUSTER, context)).toMatchObject({ path: PATH, founds: false });
+    expect(swarmManagerFlavor.quorum(CLUSTER, size(5))).toEqual({ majorityOf: 5 });
+    expect(swarmManagerFlavor.quorum(CLUSTER, pets('a', 'b', 'c'))).toEqual({ majorityOf: 3 });
+    expect(swarmWorkerFlavor.quorum(CLUSTER, size(5))).toBeUndefined();
+    expect(swarmManagerFlavor.cluster?.(CLUSTER, context)).toMatchObject({ path: PATH, founds: true });
+    expect(swarmWorkerFlavor.cluster?.(CLUSTER, context)).toMatchObject({ path: PATH, founds: false });
   });
 
   it('drains nodes from another manager, but skips managers of a group that is being destroyed', () => {
@@ -177,40 +177,49 @@ describe('swarm', () => {
       parameters: { Path: PATH, Instance: 'i-1' },
       timeoutSeconds: 60,
     };
-    expect(swarmManager.drain(CLUSTER, context, MEMBER, false)).toMatchObject({ on: 'others', command });
-    expect(swarmManager.drain(CLUSTER, context, MEMBER, true)).toBeUndefined();
-    expect(swarmWorker.drain(CLUSTER, context, MEMBER, false)).toMatchObject({ on: { path: PATH }, command });
-    expect(swarmWorker.drain(CLUSTER, context, MEMBER, true)).toMatchObject({ on: { path: PATH }, command });
+    expect(swarmManagerFlavor.drain(CLUSTER, context, MEMBER, false)).toMatchObject({
+      on: 'others',
+      command,
+    });
+    expect(swarmManagerFlavor.drain(CLUSTER, context, MEMBER, true)).toBeUndefined();
+    expect(swarmWorkerFlavor.drain(CLUSTER, context, MEMBER, false)).toMatchObject({
+      on: { path: PATH },
+      command,
+    });
+    expect(swarmWorkerFlavor.drain(CLUSTER, context, MEMBER, true)).toMatchObject({
+      on: { path: PATH },
+      command,
+    });
   });
 
   it('removes stale nodes by their swarm names, at most fifty at once', () => {
-    expect(swarmManager.tidy?.(CLUSTER, context, [])).toBeUndefined();
+    expect(swarmManagerFlavor.tidy?.(CLUSTER, context, [])).toBeUndefined();
     const ghosts = Array.from({ length: 60 }, () => GHOST);
-    const task = swarmWorker.tidy?.(CLUSTER, context, ghosts);
+    const task = swarmWorkerFlavor.tidy?.(CLUSTER, context, ghosts);
     expect(task?.on).toEqual({ path: PATH });
-    const pattern = swarmWorker.documents.find(({ name }) => name === 'swarm-tidy')?.parameters.Nodes
+    const pattern = swarmWorkerFlavor.documents.find(({ name }) => name === 'swarm-tidy')?.parameters.Nodes
       ?.pattern;
     expect(task?.command.parameters.Nodes).toMatch(new RegExp(pattern ?? 'none'));
     expect(task?.command.parameters.Nodes?.split(' ')).toHaveLength(50);
   });
 
   it('recovers on the survivor and rotates tokens on a manager; workers support neither', () => {
-    expect(swarmManager.recover?.(CLUSTER, context, MEMBER)).toMatchObject({
+    expect(swarmManagerFlavor.recover?.(CLUSTER, context, MEMBER)).toMatchObject({
       on: 'itself',
       command: { document: 'swarm-recover' },
     });
-    expect(swarmManager.rotate?.(CLUSTER, context)).toMatchObject({
+    expect(swarmManagerFlavor.rotate?.(CLUSTER, context)).toMatchObject({
       on: 'others',
       command: { document: 'swarm-rotate' },
     });
-    expect(swarmWorker.recover).toBeUndefined();
-    expect(swarmWorker.rotate).toBeUndefined();
+    expect(swarmWorkerFlavor.recover).toBeUndefined();
+    expect(swarmWorkerFlavor.rotate).toBeUndefined();
   });
 
   it('has no script that could print a token', () => {
     const scripts = [
-      swarmManager.prepare(FULL, context).init,
-      ...swarmManager.documents.map(({ script }) => script),
+      swarmManagerFlavor.prepare(FULL, context).init,
+      ...swarmManagerFlavor.documents.map(({ script }) => script),
     ];
     for (const script of scripts) {
       expect(script).not.toMatch(/set -[a-z]*x/);

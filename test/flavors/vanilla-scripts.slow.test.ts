@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { groupId, instanceId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { scriptOf } from '../../lib/flavors/node/documents.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
+import { documentScriptText } from '../../lib/flavors/node/documents.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
 import type { NodeCommand } from '../../lib/ports/flavor.js';
 
 const context = { stack: 'us', group: groupId('web'), allocation: { kind: 'size', size: 1 } } as const;
@@ -15,10 +15,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** What a node runs, with its state and its log in a folder of the test, and a clock that the test sets. */
 const run = ({ document, parameters }: NodeCommand, uptime = 100) => {
-  const found = vanilla.documents.find(({ name }) => name === document);
+  const found = vanillaFlavor.documents.find(({ name }) => name === document);
   if (found === undefined) throw new Error(`no document ${document}`);
   const script = Object.entries({ Deadline: 'none', ...parameters })
-    .reduce((text, [name, value]) => text.replace(`{{ ${name} }}`, value), scriptOf(found))
+    .reduce((text, [name, value]) => text.replace(`{{ ${name} }}`, value), documentScriptText(found))
     .replace('/run/', `${folder}/`)
     .replace('/var/log/', `${folder}/`)
     .replace('/proc/uptime', ` <(echo "${uptime}.5 1.0")`);
@@ -27,14 +27,14 @@ const run = ({ document, parameters }: NodeCommand, uptime = 100) => {
 };
 
 const look = (HealthCheck: Json, uptime?: number): string => {
-  const probe = vanilla.probe({ HealthCheck }, context, []);
+  const probe = vanillaFlavor.probe({ HealthCheck }, context, []);
   const [, each] = probe.kind === 'several' ? probe.probes : [];
   if (each?.kind !== 'each') throw new Error('asks no node');
   return run(each.command, uptime).stdout;
 };
 
 const stop = (StopCommand: Json) => {
-  const task = vanilla.drain({ StopCommand }, context, { id: instanceId('i-1') }, false);
+  const task = vanillaFlavor.drain({ StopCommand }, context, { id: instanceId('i-1') }, false);
   if (task === undefined) throw new Error('nothing to stop');
   return run(task.command);
 };

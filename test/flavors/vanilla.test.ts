@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
 import type { CheckStatus } from '../../lib/ports/instance-provider.js';
 import { flavorContract } from '../contract/flavor-contract.js';
@@ -10,7 +10,7 @@ const said = (verdict: string) => ({ exitCode: 0, stdout: `check ${verdict}\nend
 const three = { kind: 'size', size: 3 } as const;
 const pets = { kind: 'logicalIds', logicalIds: ['10.0.1.20', '10.0.1.21'].map(logicalId) } as const;
 
-flavorContract('vanilla', () => vanilla, {
+flavorContract('vanilla', () => vanillaFlavor, {
   good: [
     {
       title: 'a script and tags',
@@ -92,21 +92,21 @@ const WEB = { stack: 'us', group: groupId('web'), allocation: three };
 
 describe('vanilla', () => {
   it('joins the lines of Init and passes the tags on', () => {
-    const prepared = vanilla.prepare({ Init: ['#!/bin/sh', 'echo hello'], Tags: { tier: 'web' } }, WEB);
+    const prepared = vanillaFlavor.prepare({ Init: ['#!/bin/sh', 'echo hello'], Tags: { tier: 'web' } }, WEB);
     expect(prepared).toEqual({ init: '#!/bin/sh\necho hello', tags: { tier: 'web' } });
   });
 
   it('has no boot script without Init', () => {
-    expect(vanilla.prepare(null, WEB)).toEqual({
+    expect(vanillaFlavor.prepare(null, WEB)).toEqual({
       init: '',
       tags: {},
     });
   });
 
   it('uses EC2 status checks, and has no drain and no quorum', () => {
-    expect(vanilla.probe({}, WEB, [])).toEqual({ kind: 'status-checks' });
-    expect(vanilla.drain({}, WEB, { id: instanceId('i-1') }, false)).toBeUndefined();
-    expect(vanilla.quorum({}, pets)).toBeUndefined();
+    expect(vanillaFlavor.probe({}, WEB, [])).toEqual({ kind: 'status-checks' });
+    expect(vanillaFlavor.drain({}, WEB, { id: instanceId('i-1') }, false)).toBeUndefined();
+    expect(vanillaFlavor.quorum({}, pets)).toBeUndefined();
   });
 
   it.each<[CheckStatus, CheckStatus, string, string]>([
@@ -128,12 +128,12 @@ describe('vanilla', () => {
     const id = instanceId('i-1');
     const answer = { kind: 'status-checks', checks: new Map([[id, { instance, system }]]) } as const;
     const initializing = reason === 'instance status check is initializing' || undefined;
-    expect(vanilla.judge({}, WEB, [{ id }], answer).get(id)).toEqual({ health, reason, initializing });
+    expect(vanillaFlavor.judge({}, WEB, [{ id }], answer).get(id)).toEqual({ health, reason, initializing });
   });
 
   const id = instanceId('i-1');
   const judged = (output: NodeOutput | undefined, instance: CheckStatus = 'ok', outdated?: true) =>
-    vanilla
+    vanillaFlavor
       .judge({ HealthCheck: { TCP: { Port: 80 } } }, WEB, [{ id, ...(outdated ? { outdated } : {}) }], {
         kind: 'several',
         answers: [

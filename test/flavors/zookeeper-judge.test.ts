@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { groupId, type InstanceId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { ClusterView } from '../../lib/core/cluster/cluster.js';
-import { zookeeper } from '../../lib/flavors/zookeeper/index.js';
-import { readLook } from '../../lib/flavors/zookeeper/look.js';
+import { zookeeperFlavor } from '../../lib/flavors/zookeeper/index.js';
+import { parseZookeeperReport } from '../../lib/flavors/zookeeper/look.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../lib/ports/flavor.js';
 import { thoroughly } from '../support/thorough.js';
 
@@ -45,7 +45,7 @@ const answers = (...said: readonly string[]): ProbeAnswer => ({
   ),
 });
 
-const judged = (answer: ProbeAnswer) => zookeeper.judge({}, IN, MEMBERS, answer);
+const judged = (answer: ProbeAnswer) => zookeeperFlavor.judge({}, IN, MEMBERS, answer);
 const inWords = (answer: ProbeAnswer) =>
   [...judged(answer).values()].map(
     ({ health, reason, leader }) => `${health}${leader ? '*' : ''}: ${reason}`,
@@ -137,17 +137,17 @@ describe("zookeeper's health check", () => {
       ...IN,
       allocation: { kind: 'logicalIds', logicalIds: [logicalId(addressOf(1))] },
     } as const;
-    expect(zookeeper.judge({}, alone, one, answers('leader 1')).get(instanceId('i-1'))?.health).toBe(
+    expect(zookeeperFlavor.judge({}, alone, one, answers('leader 1')).get(instanceId('i-1'))?.health).toBe(
       'healthy',
     );
-    expect(zookeeper.judge({}, alone, one, answers('leader 12')).get(instanceId('i-1'))?.health).toBe(
+    expect(zookeeperFlavor.judge({}, alone, one, answers('leader 12')).get(instanceId('i-1'))?.health).toBe(
       'unknown',
     );
   });
 
   it('marks a serving voter as unanswered until another confirms it, so that it is not replaced', () => {
     const first = (own: string) =>
-      zookeeper.judge({}, IN, MEMBERS, answers(own, '-', '-')).get(instanceId('i-1'));
+      zookeeperFlavor.judge({}, IN, MEMBERS, answers(own, '-', '-')).get(instanceId('i-1'));
     expect(first('leader 123')).toMatchObject({ health: 'unknown', unanswered: true });
     expect(first('follower 23')?.unanswered).toBeUndefined();
   });
@@ -155,14 +155,14 @@ describe("zookeeper's health check", () => {
   it('reports a member whose address is not known yet as unknown', () => {
     const { id } = MEMBERS[0] as FlavorMember;
     expect(
-      zookeeper.judge({}, IN, [{ id }], answers('leader 123', 'follower 123', '-')).get(id)?.health,
+      zookeeperFlavor.judge({}, IN, [{ id }], answers('leader 123', 'follower 123', '-')).get(id)?.health,
     ).toBe('unknown');
   });
 });
 
 describe("zookeeper's member list", () => {
   const view = (...said: readonly string[]): ClusterView | undefined =>
-    zookeeper.members({}, IN, answers(...said));
+    zookeeperFlavor.members({}, IN, answers(...said));
   const listed = (...said: readonly string[]) => {
     const read = view(...said);
     return read?.kind === 'read'
@@ -265,14 +265,16 @@ describe('zookeeper never', () => {
   it('parses truncated output', () => {
     const { stdout } = output(1, 'leader 123');
     for (let length = 0; length < stdout.length - 1; length += 1)
-      expect(readLook({ exitCode: 0, stdout: stdout.slice(0, length), stderr: '' })).toBeUndefined();
-    expect(readLook({ exitCode: 0, stdout, stderr: '' })?.servers).toHaveLength(3);
+      expect(
+        parseZookeeperReport({ exitCode: 0, stdout: stdout.slice(0, length), stderr: '' }),
+      ).toBeUndefined();
+    expect(parseZookeeperReport({ exitCode: 0, stdout, stderr: '' })?.servers).toHaveLength(3);
   });
 
   it('reports a lost quorum while a member serves', () => {
     fc.assert(
       fc.property(fc.tuple(said, said, said), (all) => {
-        const view = zookeeper.members({}, IN, answers(...all));
+        const view = zookeeperFlavor.members({}, IN, answers(...all));
         const leaders = all.filter((words) => serving(words) && words.startsWith('leader'));
         if (all.some(serving)) expect(view?.kind).toBe(leaders.length > 1 ? 'unreadable' : 'read');
         if (view?.kind === 'lost') expect(all).toContain('none');
@@ -290,7 +292,10 @@ describe('a ZooKeeper ensemble with two leaders', () => {
   });
 
   it('gives no member list, and names both leaders', () => {
-    expect(zookeeper.members({}, IN, split)).toMatchObject({ kind: 'unreadable', leaders: ['i-2', 'i-3'] });
+    expect(zookeeperFlavor.members({}, IN, split)).toMatchObject({
+      kind: 'unreadable',
+      leaders: ['i-2', 'i-3'],
+    });
   });
 });
 
@@ -303,6 +308,6 @@ describe("zookeeper's alarm for servers that cannot connect to each other", () =
     ['no probe was made', false, 'leader 123', 'follower 123', 'follower 123'],
     ['two servers each form an ensemble of one', false, 'leader 1l', 'leader 2l', '-'],
   ])('when %s is %s', (_, isRaised, ...said) => {
-    expect('alarm' in (zookeeper.members({}, IN, answers(...said)) ?? {})).toBe(isRaised);
+    expect('alarm' in (zookeeperFlavor.members({}, IN, answers(...said)) ?? {})).toBe(isRaised);
   });
 });

@@ -5,7 +5,7 @@ import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { zookeeper } from '../../lib/flavors/zookeeper/index.js';
+import { zookeeperFlavor } from '../../lib/flavors/zookeeper/index.js';
 import type { FlavorMember } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
@@ -33,7 +33,7 @@ const looks = (members: readonly FlavorMember[]) => {
 const SHA = 'ab'.repeat(32);
 const URL = 'https://mirror.example/apache-zookeeper-3.8.4-bin.tar.gz';
 
-flavorContract('zookeeper', () => zookeeper, {
+flavorContract('zookeeper', () => zookeeperFlavor, {
   good: [
     { title: 'nothing', properties: {}, allocation: three },
     { title: 'no properties', properties: null, allocation: three },
@@ -88,7 +88,7 @@ flavorContract('zookeeper', () => zookeeper, {
 describe('zookeeper', () => {
   it("reports errors in InfraKit's words", () => {
     const messages = (properties: Json, allocation: Allocation) =>
-      zookeeper.validate(properties, allocation).map(({ message }) => message);
+      zookeeperFlavor.validate(properties, allocation).map(({ message }) => message);
     expect(messages({}, { kind: 'size', size: 3 })).toEqual([
       'IP addresses are required as LogicalIDs for a ZooKeeper ensemble',
     ]);
@@ -103,7 +103,7 @@ describe('zookeeper', () => {
 
   it('gives all members the same boot script, with its settings at the top', () => {
     const [first, second] = ['10.0.1.10', '10.0.1.11'].map((slot) =>
-      zookeeper.prepare({ HeapMegabytes: 64 }, IN, logicalId(slot)),
+      zookeeperFlavor.prepare({ HeapMegabytes: 64 }, IN, logicalId(slot)),
     );
     expect(first).toEqual(second);
     expect(first?.init.split('\n').slice(0, 10)).toEqual([
@@ -121,16 +121,19 @@ describe('zookeeper', () => {
   });
 
   it("stores shared parameters under the cluster's name, or the group's", () => {
-    expect(zookeeper.cluster?.({}, IN)).toEqual({ path: '/holdfast/us/zk', founds: true });
-    expect(zookeeper.cluster?.({ Cluster: 'shop' }, IN)).toEqual({ path: '/holdfast/us/shop', founds: true });
+    expect(zookeeperFlavor.cluster?.({}, IN)).toEqual({ path: '/holdfast/us/zk', founds: true });
+    expect(zookeeperFlavor.cluster?.({ Cluster: 'shop' }, IN)).toEqual({
+      path: '/holdfast/us/shop',
+      founds: true,
+    });
   });
 
   it('requires a majority of the LogicalIDs for quorum', () => {
-    expect(zookeeper.quorum({}, three)).toEqual({ majorityOf: 3 });
+    expect(zookeeperFlavor.quorum({}, three)).toEqual({ majorityOf: 3 });
   });
 
   it('removes a member from another node, unless the group is being destroyed', () => {
-    expect(zookeeper.drain({}, IN, member, false)).toEqual({
+    expect(zookeeperFlavor.drain({}, IN, member, false)).toEqual({
       on: 'others',
       command: {
         document: 'zookeeper-drain',
@@ -138,8 +141,8 @@ describe('zookeeper', () => {
         timeoutSeconds: 30,
       },
     });
-    expect(zookeeper.drain({}, IN, member, true)).toBeUndefined();
-    expect(zookeeper.drain({}, IN, { id: instanceId('i-2') }, false)).toBeUndefined();
+    expect(zookeeperFlavor.drain({}, IN, member, true)).toBeUndefined();
+    expect(zookeeperFlavor.drain({}, IN, { id: instanceId('i-2') }, false)).toBeUndefined();
   });
 
   it('removes stale members by ID and address, and recovers on the survivor', () => {
@@ -151,10 +154,10 @@ describe('zookeeper', () => {
       reachable: false,
       leader: false,
     };
-    const tidy = zookeeper.tidy?.({}, IN, [ghost, { ...ghost, name: '3', address: '10.0.1.12' }]);
+    const tidy = zookeeperFlavor.tidy?.({}, IN, [ghost, { ...ghost, name: '3', address: '10.0.1.12' }]);
     expect([tidy?.on, tidy?.command.parameters.Servers]).toEqual(['others', '2=10.0.1.11 3=10.0.1.12']);
-    expect(zookeeper.tidy?.({}, IN, [])).toBeUndefined();
-    expect(zookeeper.recover?.({}, IN, member)).toMatchObject({
+    expect(zookeeperFlavor.tidy?.({}, IN, [])).toBeUndefined();
+    expect(zookeeperFlavor.recover?.({}, IN, member)).toMatchObject({
       on: 'itself',
       command: { document: 'zookeeper-recover' },
     });

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { readText } from '../../lib/config/read/read-text.js';
+import { parseJsonOrYaml } from '../../lib/config/read/read-text.js';
 import { isJsonObject, type Json } from '../../lib/core/base/json.js';
 
 export interface ValidDocument {
@@ -32,7 +32,7 @@ const fromExamples = (): readonly ValidDocument[] =>
     .filter((name) => /\.(json|ya?ml)$/.test(name))
     .flatMap((name) => {
       const text = readFileSync(new URL(name, folder), 'utf8');
-      return readText(text).documents.map(({ value }) => ({ name, text, value }));
+      return parseJsonOrYaml(text).documents.map(({ value }) => ({ name, text, value }));
     });
 
 /** What mutations start from: every example, so every flavor and form, and the oldest form. */

@@ -8,7 +8,7 @@ import type { RpcResponse } from '../../lib/app/api-types.js';
 import { s3ConfigBucket } from '../../lib/aws/s3-config-bucket.js';
 import type { EventName } from '../../lib/core/group/group-event.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { deployLocal } from '../../lib/local/deploy-local.js';
+import { deployLocalControlPlane } from '../../lib/local/deploy-local.js';
 import { startLocalCloud } from '../../lib/local/local-cloud.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
 import type { WakeQueue } from '../../lib/ports/outbox.js';
@@ -63,7 +63,7 @@ export const startFuzzWorld = async (): Promise<FuzzWorld> => {
     error: (message: string, about?: unknown) => void errors.push(`${message} ${JSON.stringify(about)}`),
   };
   const runtimes = new Map<string, ReturnType<typeof awsRuntime>>();
-  await deployLocal(
+  await deployLocalControlPlane(
     { ...cloud, addRule: () => {}, addSchedule: () => {}, mapQueue: () => {} },
     'holdfast',
     (name, principal, environment) => {

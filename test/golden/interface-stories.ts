@@ -1,10 +1,10 @@
-import type { Interfaces } from '../../lib/core/spec/network-interface.js';
+import type { InterfacesByLogicalId } from '../../lib/core/spec/network-interface.js';
 import { V2, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const at = (zone: string, id: string) => ({ id, subnet: `subnet-${zone}`, zone, address: '10.0.0.1' });
 
-const interfaces: Interfaces = { one: at('c', 'eni-1'), two: at('b', 'eni-2') };
+const interfaces: InterfacesByLogicalId = { one: at('c', 'eni-1'), two: at('b', 'eni-2') };
 const pets = { pets: ['one', 'two'], pools: ZONES, interfaces };
 const LIMITS = { atMost: 2, atLeast: 1 };
 

@@ -1,7 +1,7 @@
-import type { Action } from '../../lib/core/plan.js';
+import type { PlanAction } from '../../lib/core/plan.js';
 
 /** An action as stories tell it. */
-export const sayAction = (action: Action): string => {
+export const sayAction = (action: PlanAction): string => {
   switch (action.kind) {
     case 'destroy':
       return `  - destroy ${action.instance} (${action.reason})`;

@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import { classify } from '../../lib/core/member/classify.js';
+import { classifyMembers } from '../../lib/core/member/classify.js';
 import type { InstanceRecord } from '../../lib/core/member/instance.js';
 import type { Plan } from '../../lib/core/plan.js';
 import type { Revision } from '../../lib/core/spec/group-spec.js';
@@ -12,7 +12,7 @@ export const sayPlan = (
   members: readonly InstanceRecord[],
   now: number,
 ): string => {
-  const words = classify(members, group, revision, now)
+  const words = classifyMembers(members, group, revision, now)
     .filter((entry) => entry.bucket !== 'gone')
     .map(({ member, bucket }) => {
       const hash = plan.rollout === undefined ? '' : `${member.configHash}:`;

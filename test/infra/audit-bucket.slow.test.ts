@@ -2,7 +2,7 @@ import { App, Duration, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../lambdas/runtime.js';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
 import { fakeBundles, synthesizedFrom } from '../support/synthesized.js';
@@ -31,7 +31,7 @@ describe('the audit bucket', () => {
   it('is write-only, and only for the functions that run commands and terminate instances', () => {
     const { stack, plane } = made(true);
     const { environmentOf } = synthesizedFrom(stack, plane);
-    const writers = FUNCTIONS.filter(
+    const writers = FUNCTION_NAMES.filter(
       (name) => awsRuntime({ ...environmentOf(name), AWS_REGION: 'eu-west-1' }).audit !== undefined,
     );
     expect([...writers].sort()).toEqual(['config-uploaded', 'group-api', 'reconcile']);

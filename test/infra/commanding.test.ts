@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { documentName } from '../../lib/aws/ssm-node-shell.js';
+import { deployedDocumentName } from '../../lib/aws/ssm-node-shell.js';
 import type { FunctionName } from '../../lib/core/deployment.js';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
 import type { IamWorld, PolicyEvaluator } from '../support/policy-evaluator.js';
 import { type Synthesized, synthesized } from '../support/synthesized.js';
@@ -31,16 +31,17 @@ describe('access to Systems Manager', () => {
     JSON.parse(stack.environmentOf('reconcile').HOLDFAST_DOCUMENTS ?? '{}');
   const send = (name: FunctionName, document: string, id = 'i-ours') =>
     call(name, 'SSM', 'SendCommand', {
-      DocumentName: documentName(documents(), document),
+      DocumentName: deployedDocumentName(documents(), document),
       InstanceIds: [id],
     });
-  const may = (document: string) => FUNCTIONS.filter((name) => send(name, document) === 'allow');
+  const may = (document: string) => FUNCTION_NAMES.filter((name) => send(name, document) === 'allow');
 
   it('lets only reconcile send commands, except read-only documents, which health checks may send', () => {
     expect(may('tenant-leave')).toEqual(['reconcile']);
     expect(may('tenant-look')).toEqual(['group-api', 'sweep', 'reconcile', 'check-health']);
     const shell = { DocumentName: 'AWS-RunShellScript', InstanceIds: ['i-ours'] };
-    for (const name of FUNCTIONS) expect(call(name, 'SSM', 'SendCommand', shell), name).not.toBe('allow');
+    for (const name of FUNCTION_NAMES)
+      expect(call(name, 'SSM', 'SendCommand', shell), name).not.toBe('allow');
     for (const { name, kind } of nodeDocuments) {
       expect(send('reconcile', name), name).toBe('allow');
       expect(send('sweep', name) === 'allow', name).toBe(kind === 'look');
@@ -52,14 +53,14 @@ describe('access to Systems Manager', () => {
   });
 
   it.each(['i-other-plane', 'i-infrakit', 'i-stranger', 'i-no-group'])('denies commands on %s', (id) => {
-    for (const name of FUNCTIONS) expect(send(name, 'tenant-look', id), name).not.toBe('allow');
+    for (const name of FUNCTION_NAMES) expect(send(name, 'tenant-look', id), name).not.toBe('allow');
   });
 
   it("lets functions list our clusters' managers, and only reconcile delete the nodes' parameters", () => {
     const find = (Path: string) =>
-      FUNCTIONS.filter((name) => call(name, 'SSM', 'GetParametersByPath', { Path }) === 'allow');
+      FUNCTION_NAMES.filter((name) => call(name, 'SSM', 'GetParametersByPath', { Path }) === 'allow');
     const remove = (...Names: string[]) =>
-      FUNCTIONS.filter((name) => call(name, 'SSM', 'DeleteParameters', { Names }) === 'allow');
+      FUNCTION_NAMES.filter((name) => call(name, 'SSM', 'DeleteParameters', { Names }) === 'allow');
     expect(find('/holdfast/Holdfast/shop/managers')).toEqual([
       'group-api',
       'sweep',
@@ -75,7 +76,7 @@ describe('access to Systems Manager', () => {
   });
 
   it('never allows reading a cluster parameter by name, or decrypting one', () => {
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       expect(call(name, 'SSM', 'GetParameter', { Name: '/holdfast/Holdfast/shop/worker-token' })).not.toBe(
         'allow',
       );

@@ -3,7 +3,7 @@ import { Match, Template } from 'aws-cdk-lib/assertions';
 import { Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { SUMMARY_PROJECTION } from '../../lib/aws/dynamo/dynamo-items.js';
-import { FUNCTIONS, STATE_MACHINES } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES, STATE_MACHINES } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
 import { fakeBundles, synthesized } from '../support/synthesized.js';
@@ -155,7 +155,7 @@ describe('the functions', () => {
   });
 
   it('have the environment variables that they read at startup', () => {
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       expect(synthesized().environmentOf(name), name).toMatchObject({
         HOLDFAST_STACK_TAG: 'Holdfast',
         HOLDFAST_TABLE: expect.stringMatching(/Table/),
@@ -169,7 +169,7 @@ describe('the functions', () => {
   });
 
   it('get the names of only the functions and state machines that they call', () => {
-    const whoKnows = (key: string) => FUNCTIONS.filter((name) => synthesized().environmentOf(name)[key]);
+    const whoKnows = (key: string) => FUNCTION_NAMES.filter((name) => synthesized().environmentOf(name)[key]);
     expect(whoKnows('HOLDFAST_RECONCILE_FUNCTION')).toEqual([
       'group-api',
       'config-uploaded',

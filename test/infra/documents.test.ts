@@ -2,10 +2,10 @@ import { statSync } from 'node:fs';
 import { Stack } from 'aws-cdk-lib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { builtDocuments } from '../../bin/build/built-documents.js';
-import { documentName } from '../../lib/aws/ssm-node-shell.js';
-import { FUNCTIONS, type FunctionName } from '../../lib/core/deployment.js';
+import { deployedDocumentName } from '../../lib/aws/ssm-node-shell.js';
+import { FUNCTION_NAMES, type FunctionName } from '../../lib/core/deployment.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { builtDocuments as readDocuments } from '../../lib/infra/bundles.js';
+import { readBuiltDocuments as readDocuments } from '../../lib/infra/bundles.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { releasedTemplate } from '../support/released.js';
 import { TEST_DOCUMENTS } from '../support/scenario/scenario-flavor.js';
@@ -92,7 +92,7 @@ describe('the documents', () => {
     const released = releasedTemplate('0.1.0');
     const older = Object.entries(released.Resources).filter(([, it]) => it.Type === 'AWS::SSM::Document');
     const names = known('reconcile');
-    const found = namesOf(all).map((it) => documentName(names, it));
+    const found = namesOf(all).map((it) => deployedDocumentName(names, it));
     expect(found.sort()).toEqual(
       made()
         .map(([id]) => synthesized().values.text({ Ref: id }))
@@ -105,7 +105,7 @@ describe('the documents', () => {
 
   it('are known to the functions that send them, by name or by prefix', () => {
     const count = (name: FunctionName) => Object.keys(known(name)).length;
-    expect(Object.fromEntries(FUNCTIONS.map((name) => [name, count(name)]))).toEqual({
+    expect(Object.fromEntries(FUNCTION_NAMES.map((name) => [name, count(name)]))).toEqual({
       reconcile: 22,
       'check-health': 7,
       'group-api': 7,
@@ -135,7 +135,7 @@ beforeAll(() => {
 
 describe('limits of AWS', () => {
   it("leave room for the documents' names in the environment of every function (4 KB)", () => {
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       const environment = long.environmentOf(name);
       const bytes = Object.entries(environment).reduce(
         (sum, [key, text]) => sum + key.length + text.length,

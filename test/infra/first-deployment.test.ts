@@ -3,7 +3,7 @@ import { Vpc } from 'aws-cdk-lib/aws-ec2';
 import { Role } from 'aws-cdk-lib/aws-iam';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { describe, expect, it } from 'vitest';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { HoldfastStack } from '../../lib/infra/holdfast-stack.js';
 import { deployedValues, environmentBytes } from '../support/deployed-names.js';
 import {
@@ -94,7 +94,7 @@ describe('the first deployment', () => {
   });
 
   it('denies every function access to secrets, which the AWS managed key would otherwise decrypt', () => {
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       expect(synthesized().policiesOf(name), name).toContainEqual({
         sid: 'KeepSecrets',
         effect: 'Deny',

@@ -1,7 +1,7 @@
 import { CfnParameter, NestedStack, Stack } from 'aws-cdk-lib';
 import { Construct } from 'constructs';
 import { describe, expect, it } from 'vitest';
-import { droppedGroups, type GroupListing } from '../../lib/core/group/group-listing.js';
+import { type AppGroupListing, droppedProtectedGroups } from '../../lib/core/group/group-listing.js';
 import { GroupList } from '../../lib/infra/group-list.js';
 import { testApp } from '../support/test-app.js';
 
@@ -22,7 +22,7 @@ const listingOf = (build: (declare: Declare, prod: Stack, stack: (name: string) 
     return group;
   };
   build(declare, prod, (name) => new Stack(app, name));
-  return prod.resolve(list.properties()) as GroupListing;
+  return prod.resolve(list.properties()) as AppGroupListing;
 };
 
 describe('the list of groups', () => {
@@ -62,7 +62,8 @@ describe('a deployment after one with the protected Live/db and Live/web', () =>
     const live = stack('Live');
     return [declare(live, 'db', DATABASE), declare(live, 'web', PROTECTED)];
   });
-  const dropped = (build: Parameters<typeof listingOf>[0]) => droppedGroups(before, listingOf(build));
+  const dropped = (build: Parameters<typeof listingOf>[0]) =>
+    droppedProtectedGroups(before, listingOf(build));
 
   it('lacks both if their stack is empty', () => {
     expect(dropped((_, __, stack) => stack('Live'))).toEqual(['Live/db', 'Live/web']);

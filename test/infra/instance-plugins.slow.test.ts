@@ -2,7 +2,7 @@ import { Stack } from 'aws-cdk-lib';
 import { AccountRootPrincipal, Role } from 'aws-cdk-lib/aws-iam';
 import { Code, type IFunction, Function as LambdaFunction, Runtime, Version } from 'aws-cdk-lib/aws-lambda';
 import { describe, expect, it } from 'vitest';
-import { ENVIRONMENT, FUNCTIONS } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES, FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { isReadsAlias } from '../../lib/core/spec/instance-rpc.js';
 import { ControlPlane, Group } from '../../lib/index.js';
 import { instancePluginAliases } from '../../lib/infra/instance-plugins.js';
@@ -32,9 +32,9 @@ describe('instancePlugins', () => {
     new Group(stack, 'lab-1', { controlPlane, properties });
     const { environmentOf, policiesOf } = synthesizedFrom(stack, controlPlane);
 
-    const aliases = FUNCTIONS.map((name) => {
+    const aliases = FUNCTION_NAMES.map((name) => {
       const arns = Object.values<string>(
-        JSON.parse(environmentOf(name)[ENVIRONMENT.instancePlugins] ?? '{}'),
+        JSON.parse(environmentOf(name)[ENVIRONMENT_VARIABLES.instancePlugins] ?? '{}'),
       );
       const granted = policiesOf(name).filter(({ sid }) => sid === 'InstancePlugins');
       expect(granted.flatMap(({ resources }) => resources)).toEqual(arns);
@@ -46,9 +46,9 @@ describe('instancePlugins', () => {
       ...{ 'group-api': reads, 'config-uploaded': reads, sweep: reads, 'check-health': reads },
       ...{ 'instance-changed': [], 'start-rollout': [] },
     });
-    expect(JSON.parse(environmentOf('group-api')[ENVIRONMENT.teams] ?? '').lab.instancePlugins).toEqual([
-      'acme/metal',
-    ]);
+    expect(
+      JSON.parse(environmentOf('group-api')[ENVIRONMENT_VARIABLES.teams] ?? '').lab.instancePlugins,
+    ).toEqual(['acme/metal']);
   });
 
   it('adds nothing to the template when it is not set', () => {

@@ -4,12 +4,12 @@ import { SecurityGroup } from 'aws-cdk-lib/aws-ec2';
 import type { IRole } from 'aws-cdk-lib/aws-iam';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { describe, expect, it } from 'vitest';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ClusterRole } from '../../lib/infra/iam/cluster-statements.js';
 import { NodeRole } from '../../lib/infra/node-role.js';
 import { Software } from '../../lib/infra/stateful/software.js';
-import { TemplateValues } from '../../lib/local/account/template-values.js';
+import { TemplateValueResolver } from '../../lib/local/account/template-values.js';
 import { callsAllowedBy } from '../support/iam/node-policy.js';
 import { judge, readStatements } from '../support/iam/policy.js';
 import { COMMANDS, membersOf, statefulApp } from '../support/stateful-app.js';
@@ -37,7 +37,7 @@ function deployed(removalPolicy = RemovalPolicy.RETAIN) {
     secretsEncryptionKey: key,
   });
   const found = synthesizedFrom(stack, plane);
-  const values = new TemplateValues(found.template, PLACE);
+  const values = new TemplateValueResolver(found.template, PLACE);
   const keyArn = values.text({ 'Fn::GetAtt': [logicalIdOf(key), 'Arn'] });
   /** Whether a node may use a key for a parameter of its cluster. */
   const may = (stackTag: string, role: ClusterRole, action: string, name: string, resource = keyArn) => {
@@ -80,7 +80,7 @@ describe('a customer key for cluster secrets', () => {
 
   it("cannot be used by another control plane's nodes, or by the functions", () => {
     for (const role of ROLES) expect(may('Else', role, 'Decrypt', 'worker-token')).toBe(false);
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       const context = {
         'kms:ViaService': 'ssm.eu-west-1.amazonaws.com',
         'kms:EncryptionContext:PARAMETER_ARN': parameterOf('worker-token'),
@@ -91,7 +91,8 @@ describe('a customer key for cluster secrets', () => {
   });
 
   it('is passed to the functions, and to the scripts that change nodes', () => {
-    for (const name of FUNCTIONS) expect(found.environmentOf(name).HOLDFAST_SECRETS_KEY_ARN).toBe(keyArn);
+    for (const name of FUNCTION_NAMES)
+      expect(found.environmentOf(name).HOLDFAST_SECRETS_KEY_ARN).toBe(keyArn);
     const linesOf = (id: string) => {
       const [, document] =
         Object.entries(found.template.Resources).find(([it]) => it.startsWith(`PlaneDocuments${id}`)) ?? [];

@@ -3,7 +3,7 @@ import { Match, Template } from 'aws-cdk-lib/assertions';
 import { Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../lambdas/runtime.js';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { ControlPlane, Group, type Signers } from '../../lib/index.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { sshOwner } from '../support/ssh-keys.js';
@@ -45,7 +45,7 @@ describe('signers', () => {
   it('are passed only to the functions that commit, and to the sweep', () => {
     const { stack, plane } = shop();
     const { environmentOf } = synthesizedFrom(stack, plane);
-    const runtimes = FUNCTIONS.map((name) => ({
+    const runtimes = FUNCTION_NAMES.map((name) => ({
       name,
       ...awsRuntime({ ...environmentOf(name), AWS_REGION: 'eu-west-1' }),
     }));

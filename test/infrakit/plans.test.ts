@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { logicalId } from '../../lib/core/base/ids.js';
-import { explainChange, explainNew } from '../../lib/core/spec/explain-commit.js';
+import { explainGroupChange, explainNewGroup } from '../../lib/core/spec/explain-commit.js';
 import type { Allocation } from '../../lib/core/spec/group-spec.js';
 
 const size = (n: number): Allocation => ({ kind: 'size', size: n });
@@ -9,12 +9,12 @@ const pets = (...ids: readonly string[]): Allocation => ({
   logicalIds: ids.map(logicalId),
 });
 const change = (from: number, to: number, outdated: number): string =>
-  explainChange({ from: size(from), to: size(to), outdated, upToDate: from - outdated });
+  explainGroupChange({ from: size(from), to: size(to), outdated, upToDate: from - outdated });
 
 describe("the plans of InfraKit's scaler", () => {
   it('TestScalerPlanUpdateNoChanges: the same size and config are a Noop', () => {
     expect(change(3, 3, 0)).toBe('Noop');
-    expect(explainNew(size(3))).toBe('Managing 3 instances');
+    expect(explainNewGroup(size(3))).toBe('Managing 3 instances');
   });
 
   it('TestScalerPlanUpdateRollingUpdate: it rolls as many as are outdated', () => {
@@ -48,11 +48,11 @@ describe("the plans of InfraKit's quorum", () => {
   const from = pets('one', 'two', 'three');
 
   it('TestQuorumPlanUpdateNoChanges: the same logical IDs and config are a Noop', () => {
-    expect(explainChange({ from, to: from, outdated: 0, upToDate: 3 })).toBe('Noop');
+    expect(explainGroupChange({ from, to: from, outdated: 0, upToDate: 3 })).toBe('Noop');
   });
 
   it('TestQuorumPlanUpdateRollingUpdate: it rolls the one whose config differs', () => {
-    expect(explainChange({ from, to: from, outdated: 1, upToDate: 1 })).toBe(
+    expect(explainGroupChange({ from, to: from, outdated: 1, upToDate: 1 })).toBe(
       'Performing a rolling update on 1 instances',
     );
   });
@@ -60,7 +60,7 @@ describe("the plans of InfraKit's quorum", () => {
   // InfraKit refuses every change of logical IDs; here members come and go one at a time, and the plan names them.
   it('TestQuorumPlanUpdateLogicalIDChange: it exchanges members instead of refusing', () => {
     const to = pets('one', 'two', 'four');
-    expect(explainChange({ from, to, outdated: 0, upToDate: 3 })).toBe(
+    expect(explainGroupChange({ from, to, outdated: 0, upToDate: 3 })).toBe(
       'Exchanging logical IDs: terminating three, adding four',
     );
   });

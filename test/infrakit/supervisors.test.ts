@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HealthChecks, HealthReport } from '../../lib/core/member/instance.js';
-import { afterCheck, hasEnoughHealthyChecks } from '../../lib/core/rollout/prove.js';
+import type { HealthReport, RolloutHealthChecks } from '../../lib/core/member/instance.js';
+import { checksAfterReport, hasEnoughHealthyChecks } from '../../lib/core/rollout/prove.js';
 import {
   destroyed,
   healthy,
@@ -20,9 +20,9 @@ const checksUntilProved = (
   updating: Parameters<typeof hasEnoughHealthyChecks>[1],
   ...reports: readonly HealthReport[]
 ): number => {
-  let checks: HealthChecks | undefined;
+  let checks: RolloutHealthChecks | undefined;
   for (let asked = 1; asked <= 20; asked += 1) {
-    checks = afterCheck(checks, reports[asked - 1] ?? WELL, NOON + asked * 10 * SECOND);
+    checks = checksAfterReport(checks, reports[asked - 1] ?? WELL, NOON + asked * 10 * SECOND);
     if (hasEnoughHealthyChecks(checks, updating)) return asked;
   }
   return Number.POSITIVE_INFINITY;

@@ -1,22 +1,22 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { type ClockSpeed, cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
+import { type ClockSpeedControl, cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
 import { scriptedFaults } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
-import { type PacedClock, pacedClock } from '../../lib/local/time/paced-clock.js';
+import { type AdjustableSpeedClock, adjustableSpeedClock } from '../../lib/local/time/paced-clock.js';
 import { aCloud } from './a-cloud.js';
 import { aSite } from './models/a-site.js';
 
-let clock: PacedClock | undefined;
+let clock: AdjustableSpeedClock | undefined;
 afterEach(() => clock?.stop());
 
 const aPacedCloud = async () => {
-  const paced = pacedClock({
+  const paced = adjustableSpeedClock({
     onError: (error) => {
       throw error;
     },
   });
   clock = paced;
-  const speed: ClockSpeed = { clock: paced, keeper: { setSpeed: paced.setSpeed } };
+  const speed: ClockSpeedControl = { clock: paced, keeper: { setSpeed: paced.setSpeed } };
   const cloud = await aCloud({ withoutTable: true });
   const faults = scriptedFaults(cloud.clock, seededRandom(1));
   const endpoint = cloudEndpoint(cloud, faults, 'config', undefined, speed);

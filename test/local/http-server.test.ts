@@ -6,12 +6,16 @@ import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { serveMetrics } from '../../bin/commands/metrics.js';
 import { consoleSite } from '../../lib/console/console-site.js';
-import { ACT_PATH, STREAM_PATH, TOKEN_HEADER } from '../../lib/console/protocol.js';
+import { CONSOLE_ACTION_PATH, CONSOLE_STREAM_PATH, TOKEN_HEADER } from '../../lib/console/protocol.js';
 import { httpServer } from '../../lib/local/http-server.js';
-import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
-import { type Described, metadataService, newRoleKeys } from '../../lib/local/real/metadata-service.js';
-import { parameterEndpoint } from '../../lib/local/real/parameter-endpoint.js';
-import { type Endpoint, serve } from '../../lib/local/serve.js';
+import { s3EndpointForNodes } from '../../lib/local/real/bucket-endpoint.js';
+import {
+  type InstanceMetadata,
+  metadataService,
+  newRoleCredentials,
+} from '../../lib/local/real/metadata-service.js';
+import { parameterEndpointForNodes } from '../../lib/local/real/parameter-endpoint.js';
+import { type JsonEndpoint, serveJsonEndpoints } from '../../lib/local/serve.js';
 import { aTarget } from '../console/server/a-target.js';
 import { testFolder } from '../support/test-folder.js';
 import { thoroughly } from '../support/thorough.js';
@@ -89,11 +93,11 @@ interface Subject {
   readonly headers?: Headers;
 }
 
-const withConsole = async (endpoints: Record<string, Endpoint>, key?: string): Promise<Subject> => {
+const withConsole = async (endpoints: Record<string, JsonEndpoint>, key?: string): Promise<Subject> => {
   const page = testFolder();
   const options = { target: aTarget({}), stack: 'local', version: '1', page: async () => page };
   const site = consoleSite({ ...options, where: 'local', ...(key && { key }) });
-  const served = await serve(0, endpoints, site.handle);
+  const served = await serveJsonEndpoints(0, endpoints, site.handle);
   onTestFinished(() => {
     site.stop();
     return served.close();
@@ -101,19 +105,19 @@ const withConsole = async (endpoints: Record<string, Endpoint>, key?: string): P
   const port = Number(new URL(served.url).port);
   return {
     port,
-    paths: ['/rpc', '/?key=', ACT_PATH, `${STREAM_PATH}?group=`],
+    paths: ['/rpc', '/?key=', CONSOLE_ACTION_PATH, `${CONSOLE_STREAM_PATH}?group=`],
     headers: { 'content-type': 'application/json', cookie: `holdfast-console-${port}=${key}` },
   };
 };
 
-const NODE: Described = {
+const NODE: InstanceMetadata = {
   id: 'i-1',
   privateIp: '127.0.0.1',
   zone: 'eu-west-1a',
   imageId: 'ami-1',
   instanceType: 't3.small',
   instanceProfile: 'nodes',
-  keys: newRoleKeys(),
+  keys: newRoleCredentials(),
 };
 
 const signedFor = (service: string): Headers => ({
@@ -142,12 +146,12 @@ const SUBJECTS: Readonly<Record<string, () => Promise<Subject>>> = {
   },
   'the Parameter Store of real nodes': async () => {
     const { ssm } = (await aCloud()).clients('node');
-    const port = await listen(parameterEndpoint({ instanceAt: () => NODE, clientOf: () => ssm }));
+    const port = await listen(parameterEndpointForNodes({ instanceAt: () => NODE, clientOf: () => ssm }));
     return { port, paths: [], headers: { ...signedFor('ssm'), 'x-amz-target': 'AmazonSSM.GetParameter' } };
   },
   'the S3 of real nodes': async () => {
     const { s3 } = (await aCloud()).clients('node');
-    const port = await listen(bucketEndpoint({ instanceAt: () => NODE, clientOf: () => s3 }));
+    const port = await listen(s3EndpointForNodes({ instanceAt: () => NODE, clientOf: () => s3 }));
     return { port, paths: ['/bucket/key?uploadId='], headers: signedFor('s3') };
   },
 };

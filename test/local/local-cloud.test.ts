@@ -4,7 +4,7 @@ import { SendMessageCommand } from '@aws-sdk/client-sqs';
 import { GetCommand, PutCommand, QueryCommand, UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { describe, expect, test } from 'vitest';
 import type { AuthorisedCall } from '../../lib/local/authorise.js';
-import type { Clients } from '../../lib/local/clients.js';
+import type { LocalSdkClients } from '../../lib/local/clients.js';
 import { scriptedFaults } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
@@ -21,7 +21,7 @@ describe('authorisation', () => {
     });
     cloud.createBucket('config');
     const url = cloud.createQueue('wakes');
-    const sends: Record<string, (clients: Clients) => Promise<unknown>> = {
+    const sends: Record<string, (clients: LocalSdkClients) => Promise<unknown>> = {
       UnauthorizedOperation: ({ ec2 }) =>
         ec2.send(new RunInstancesCommand({ ImageId: 'ami-0abc', MinCount: 1, MaxCount: 1 })),
       AccessDenied: ({ s3 }) => s3.send(new PutObjectCommand({ Bucket: 'config', Key: 'k', Body: 'v' })),

@@ -9,7 +9,7 @@ import { noFaults } from '../../lib/local/faults/faults.js';
 import { startLocalCloud } from '../../lib/local/local-cloud.js';
 import { models } from '../../lib/local/models/index.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
-import { CATCH_UP_MS } from '../../lib/local/time/keep-time.js';
+import { MAX_CLOCK_CATCH_UP_MS } from '../../lib/local/time/keep-time.js';
 import { completed } from '../support/completed.js';
 import { testFolder } from '../support/test-folder.js';
 import { START } from './a-cloud.js';
@@ -107,7 +107,7 @@ describe('a restart of the local cloud', () => {
       await first.clock.advance(ms);
       expect((await plane.workers()).Rollout?.EndedAt).toBeUndefined();
       for (const downMs of [1_000, DAY_MS]) {
-        const catchUpMs = Math.min(downMs, CATCH_UP_MS);
+        const catchUpMs = Math.min(downMs, MAX_CLOCK_CATCH_UP_MS);
         const cloud = await restart(first, downMs - catchUpMs + 1);
         const { workers } = await up(cloud, catchUpMs);
         await cloud.clock.advance(180_000);

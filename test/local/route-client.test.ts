@@ -6,10 +6,14 @@ import {
   waitUntilInstanceRunning,
 } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
-import { type Answer, type Interceptor, routeClient } from '../../lib/local/route-client.js';
+import {
+  routeClientInProcess,
+  type SdkCallInterceptor,
+  type SdkOperationHandler,
+} from '../../lib/local/route-client.js';
 
-const routed = (answer: Answer, interceptors: readonly Interceptor[] = []) =>
-  routeClient(new EC2Client({ region: 'eu-west-1' }), answer, interceptors);
+const routed = (answer: SdkOperationHandler, interceptors: readonly SdkCallInterceptor[] = []) =>
+  routeClientInProcess(new EC2Client({ region: 'eu-west-1' }), answer, interceptors);
 
 test('it answers a command of a real client by operation name and input', async () => {
   const calls: unknown[] = [];
@@ -69,13 +73,13 @@ test('it lets typed exceptions through unchanged', async () => {
 
 test('it layers interceptors, the first outermost, each of which may refuse', async () => {
   const trail: string[] = [];
-  const outer: Interceptor = async (call, next) => {
+  const outer: SdkCallInterceptor = async (call, next) => {
     trail.push(`${call.service} ${call.operation}`);
     const result = await next();
     trail.push('outer after');
     return result;
   };
-  const inner: Interceptor = async (_call, next) => {
+  const inner: SdkCallInterceptor = async (_call, next) => {
     trail.push('inner');
     if (trail.length > 5) throw new Error('refused');
     return next();

@@ -1,9 +1,9 @@
 import { request } from 'node:http';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { PortTakenError, type Served, serve } from '../../lib/local/serve.js';
+import { PortTakenError, type RunningHttpServer, serveJsonEndpoints } from '../../lib/local/serve.js';
 
-let served: Served | undefined;
+let served: RunningHttpServer | undefined;
 afterEach(async () => {
   await served?.close();
   served = undefined;
@@ -19,7 +19,7 @@ const freePort = (): Promise<number> =>
 
 const start = async (): Promise<number> => {
   const port = await freePort();
-  served = await serve(port, { rpc: async (body) => ({ echoed: body }) });
+  served = await serveJsonEndpoints(port, { rpc: async (body) => ({ echoed: body }) });
   return port;
 };
 
@@ -100,7 +100,7 @@ describe('the local server', () => {
 
   it('reports a port that is in use', async () => {
     const port = await start();
-    const second = serve(port, {});
+    const second = serveJsonEndpoints(port, {});
     await expect(second).rejects.toBeInstanceOf(PortTakenError);
     await expect(second).rejects.toThrow(
       `port ${port} is taken, perhaps by another "holdfast up": stop it, or give another with --port`,

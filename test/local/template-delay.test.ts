@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { localTemplate } from '../../lib/local/account/template-groups.js';
+import { parseTemplateForLocalCloud } from '../../lib/local/account/template-groups.js';
 
 it.each([
   ['10', { 'deregistration-delay': '10' }],
@@ -7,5 +7,7 @@ it.each([
 ])("takes a template's deregistration delay only if it is a number: %s", (Value, fields) => {
   const Properties = { TargetGroupAttributes: [{ Key: 'deregistration_delay.timeout_seconds', Value }] };
   const Resources = { Web: { Type: 'AWS::ElasticLoadBalancingV2::TargetGroup', Properties } };
-  expect(localTemplate(JSON.stringify({ Resources }), 'eu-west-1').facts[0]?.Fields).toEqual(fields);
+  expect(parseTemplateForLocalCloud(JSON.stringify({ Resources }), 'eu-west-1').facts[0]?.Fields).toEqual(
+    fields,
+  );
 });

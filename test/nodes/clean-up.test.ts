@@ -5,8 +5,8 @@ import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { worldsWithCgroups } from '../../lib/local/real/cgroups.js';
-import { removeLeftovers } from '../../lib/local/real/leftovers.js';
+import { cgroupOwnerNames } from '../../lib/local/real/cgroups.js';
+import { removeDeadProcessLeftovers } from '../../lib/local/real/leftovers.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 
 const DOOMED = fileURLToPath(new URL('./support/doomed.ts', import.meta.url));
@@ -58,16 +58,16 @@ describeOnNodes('clean-up of real nodes', () => {
       const { child, pids, scratch } = doomed;
       const running = besideThem(pids);
       expect(running.length).toBeGreaterThanOrEqual(6);
-      expect(worldsWithCgroups()).toContain(basename(scratch));
+      expect(cgroupOwnerNames()).toContain(basename(scratch));
       // Somebody who is alive keeps what is theirs.
-      expect(removeLeftovers()).not.toContain(basename(scratch));
+      expect(removeDeadProcessLeftovers()).not.toContain(basename(scratch));
       child.kill(signal);
       await once(child, 'exit');
       expect(await soon(() => running.every((pid) => !existsSync(`/proc/${pid}`)))).toBe(true);
       expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(scratch);
-      removeLeftovers();
+      removeDeadProcessLeftovers();
       expect(existsSync(scratch)).toBe(false);
-      expect(worldsWithCgroups()).not.toContain(basename(scratch));
+      expect(cgroupOwnerNames()).not.toContain(basename(scratch));
     },
   );
 });

@@ -10,7 +10,7 @@ import type { InstanceId } from '../../lib/core/base/ids.js';
 import type { HealthReport } from '../../lib/core/member/instance.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { shellFile } from '../../lib/flavors/shell-file.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
 import type { Flavor } from '../../lib/ports/flavor.js';
 import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
@@ -22,7 +22,7 @@ const PATH = `/holdfast/${STACK}/shop`;
 
 /** Healthy while a file is there, asked of each node. */
 const filed: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'filed',
   documents: [
     {
@@ -70,7 +70,7 @@ describeOnNodes('real nodes', () => {
     world = await startRealWorld({
       ports: [7777],
       image: 'plain',
-      flavors: flavorRegistry([vanilla, filed]),
+      flavors: flavorRegistry([vanillaFlavor, filed]),
       loseEvery: 10,
       timing: { registerMs: 2_000 },
     });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { swarmWorker } from '../../lib/flavors/swarm/index.js';
+import { swarmWorkerFlavor } from '../../lib/flavors/swarm/index.js';
 import type { Flavor } from '../../lib/ports/flavor.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeScript } from './support/node-script.js';
@@ -20,9 +20,9 @@ import {
 
 /** A worker whose engine label says `broken`: its token is not the swarm's. */
 const brokenWorker: Flavor = {
-  ...swarmWorker,
+  ...swarmWorkerFlavor,
   prepare: (properties, context, slot) => {
-    const { init, tags } = swarmWorker.prepare(properties, context, slot);
+    const { init, tags } = swarmWorkerFlavor.prepare(properties, context, slot);
     const isBroken = JSON.stringify(properties).includes('broken');
     return { init: isBroken ? init.replace('"$address" "$token"', '"$address" "$token"0') : init, tags };
   },
@@ -31,7 +31,7 @@ const FLAVORS = flavorRegistry([
   ...flavorRegistry().known.flatMap((name) => {
     const flavor = flavorRegistry().find(name);
     if (flavor === undefined) return [];
-    return [name === swarmWorker.name ? brokenWorker : flavor];
+    return [name === swarmWorkerFlavor.name ? brokenWorker : flavor];
   }),
 ]);
 

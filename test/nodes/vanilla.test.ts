@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ssmNodeShell } from '../../lib/aws/ssm-node-shell.js';
 import { instanceId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { stopTask } from '../../lib/flavors/vanilla/documents.js';
+import { vanillaStopCommand } from '../../lib/flavors/vanilla/documents.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
@@ -78,7 +78,7 @@ describeOnNodes('instances with custom health checks and a stop command', () => 
     const documents = { 'vanilla-stop': world.plane.documentName('vanilla-stop') };
     const shell = ssmNodeShell(world.cloud.clients('tester').ssm, documents, { clock, expires: () => true });
     const command = await shell.start([id], {
-      ...stopTask({ Command: 'touch /srv/stopped' }),
+      ...vanillaStopCommand({ Command: 'touch /srv/stopped' }),
       timeoutSeconds: -120,
     });
     await world.until('its result', async () => (await shell.read(command, id)).kind !== 'running', 30);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
-import { zookeeper } from '../../lib/flavors/zookeeper/index.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
+import { zookeeperFlavor } from '../../lib/flavors/zookeeper/index.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
@@ -51,7 +51,7 @@ describeOnNodes('a ZooKeeper ensemble on real nodes', () => {
   beforeAll(async () => {
     world = await startRealWorld({
       image: softwareImageWith(),
-      flavors: flavorRegistry([vanilla, zookeeper]),
+      flavors: flavorRegistry([vanillaFlavor, zookeeperFlavor]),
       loseEvery: 10,
     });
   });

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleLambdas } from '../../bin/build/bundle-lambdas.js';
 import { deferSchemas } from '../../bin/build/defer-schemas.js';
 import { UNUSED_CLIENTS } from '../../bin/build/omit-clients.js';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { type Synthesized, synthesizedWith } from '../support/synthesized.js';
 import { testFolder } from '../support/test-folder.js';
@@ -100,7 +100,7 @@ const IAM_PREFIXES: Readonly<Record<string, string>> = {
 
 let stack: Synthesized | undefined;
 
-it.each(FUNCTIONS)('%s is built with the client of every service that its role may call', (name) => {
+it.each(FUNCTION_NAMES)('%s is built with the client of every service that its role may call', (name) => {
   const [queue, hook] = ['sqs:eu-west-1:000000000000:jobs', 'lambda:eu-west-1:000000000000:function:hook'];
   stack ??= synthesizedWith({
     auditBucket: true,

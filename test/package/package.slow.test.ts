@@ -14,8 +14,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_LAMBDA_BYTES } from '../../bin/build/build.js';
 import { NOTICES_FILE } from '../../bin/build/write-notices.js';
-import { FUNCTIONS } from '../../lib/core/deployment.js';
-import { STACK_LAMBDAS } from '../../lib/infra/bundles.js';
+import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
+import { CUSTOM_RESOURCE_LAMBDAS } from '../../lib/infra/bundles.js';
 import { pack, ROOT } from './pack.js';
 
 const SLOW = 120_000;
@@ -65,7 +65,7 @@ describe('the package', () => {
         'dist/bin/main.js',
         'dist/lib/index.js',
         'dist/types/lib/index.d.ts',
-        ...[...FUNCTIONS, ...STACK_LAMBDAS].map((name) => `dist/lambdas/${name}/index.mjs`),
+        ...[...FUNCTION_NAMES, ...CUSTOM_RESOURCE_LAMBDAS].map((name) => `dist/lambdas/${name}/index.mjs`),
         'statemachines/health-check.asl.json',
         'statemachines/rolling-update.asl.json',
         'terraform/control-plane/main.tf',
@@ -128,7 +128,7 @@ describe('the package', () => {
 });
 
 describe('a lambda of the package', () => {
-  it.each([...FUNCTIONS, ...STACK_LAMBDAS])('%s is smaller than 2 MB', (name) => {
+  it.each([...FUNCTION_NAMES, ...CUSTOM_RESOURCE_LAMBDAS])('%s is smaller than 2 MB', (name) => {
     const bundle = `package/dist/lambdas/${name}/index.mjs`;
     const { length } = execFileSync('tar', ['-xzOf', tarball, bundle], { maxBuffer: 8e6 });
     expect(length).toBeGreaterThan(100_000);
@@ -223,7 +223,7 @@ describe('the library of the package', () => {
       const types: readonly string[] = Object.values<{ Type: string }>(Resources).map((it) => it.Type);
       expect(types.filter((it) => it === 'AWS::DynamoDB::Table')).toHaveLength(2);
       const bundles = readdirSync(out).filter((it) => existsSync(join(out, it, 'index.mjs')));
-      expect(bundles).toHaveLength(FUNCTIONS.length + STACK_LAMBDAS.length);
+      expect(bundles).toHaveLength(FUNCTION_NAMES.length + CUSTOM_RESOURCE_LAMBDAS.length);
     },
     SLOW,
   );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { looksInvented } from '../../lib/app/group-resource.js';
+import { looksLikeGeneratedId } from '../../lib/app/group-resource.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -128,9 +128,9 @@ describe("the rollback of a change of the group's ID", () => {
 describe('a cancelled Create', () => {
   it('is recognized by a long ID whose parts are shortened', () => {
     const address = 'ShopProductionFrankfurtApplication swarmWorkersfrontendGroup1A2B3C4D';
-    expect(looksInvented(address, 'ShopProductionFrankfurtAp-swarmWorkersfrontendGrou-1K7Q2ZP0XW3MB')).toBe(
-      true,
-    );
+    expect(
+      looksLikeGeneratedId(address, 'ShopProductionFrankfurtAp-swarmWorkersfrontendGrou-1K7Q2ZP0XW3MB'),
+    ).toBe(true);
   });
 
   scenario(

@@ -1,6 +1,6 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
-import { addThing } from '../../lib/local/account/account.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
 import { refusal } from '../../lib/local/ec2/errors.js';
 import { completed } from '../support/completed.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -149,7 +149,7 @@ describe('a group that waits while a cluster without a healthy member is destroy
 describe('a destroy that waits for a network interface', () => {
   const waiting = async (world: World) => {
     const [address = ''] = addressesOf([20]);
-    await addThing(world.cloud, 'network-interfaces', 'eni-0a1', { subnet: 'subnet-1', address });
+    await addAccountResource(world.cloud, 'network-interfaces', 'eni-0a1', { subnet: 'subnet-1', address });
     const { ID, Properties } = pets('a', [address], { plugin: 'etcd', flavor: { Cluster: 'shop' } });
     const Instance = {
       Plugin: 'aws/ec2-instance',

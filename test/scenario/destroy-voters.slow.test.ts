@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import { ssmClusterParameters } from '../../lib/aws/ssm-cluster-parameters.js';
-import { addThing } from '../../lib/local/account/account.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
 import { holdfast } from '../advice/operator.js';
 import { completed } from '../support/completed.js';
 import { postgresGroup } from '../support/postgres-group.js';
@@ -62,7 +62,7 @@ describe('the destroy of one of two groups of voters', () => {
   story('removes no server for a copy that has the same addresses in another VPC', async (world) => {
     const hosts = [20, 21, 22];
     await converge(world, inShop('a', 'zookeeper', hosts));
-    await addThing(world.cloud, 'subnets', 'subnet-9', { vpc: 'vpc-9', cidr: '10.0.1.0/24' });
+    await addAccountResource(world.cloud, 'subnets', 'subnet-9', { vpc: 'vpc-9', cidr: '10.0.1.0/24' });
     const run = { SubnetId: 'subnet-9', InstanceType: 't3.medium' };
     // The destroy of an earlier copy by 0.10.0 has deleted the cluster's ID, so this copy founds an ensemble of its own.
     await completed(world.clock, () =>

@@ -1,6 +1,6 @@
 import { Stack as CdkStack } from 'aws-cdk-lib';
 import { afterEach, describe, expect, it } from 'vitest';
-import { UNREADABLE_STATUS } from '../../lib/app/group-resource.js';
+import { UNREADABLE_STACK_STATUS } from '../../lib/app/group-resource.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { Account } from '../simulation/deployments/account.js';
 import { type App, IMAGES, OLD_TYPE, type Stateful } from '../simulation/deployments/app.js';
@@ -116,7 +116,7 @@ describe('a stack that loses its last group', { timeout: LIMIT_MS }, () => {
     expect(members()).toEqual([]);
   });
 
-  it.each(['UPDATE_IN_PROGRESS', UNREADABLE_STATUS])(
+  it.each(['UPDATE_IN_PROGRESS', UNREADABLE_STACK_STATUS])(
     'keeps such a cluster if the status reads %s, until the stack is deleted',
     async (status) => {
       const { world, members } = await anAccount();

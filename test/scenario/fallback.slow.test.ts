@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { startLocalPlane } from '../support/local-plane.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { AS_ON_AWS, BAD, release, running } from '../support/scenario/scenario-rollbacks.js';
@@ -20,10 +20,10 @@ const images = (world: World, id = 'web') =>
 
 /** The template gives the keys only to the functions that take documents. */
 const commitAs = async (world: World, signer: typeof ada, ...specs: SpecDocument[]) => {
-  world.plane.redeploy({ [ENVIRONMENT.signers]: JSON.stringify({ threshold: 1, keys: [signer.line] }) }, [
-    'group-api',
-    'config-uploaded',
-  ]);
+  world.plane.redeploy(
+    { [ENVIRONMENT_VARIABLES.signers]: JSON.stringify({ threshold: 1, keys: [signer.line] }) },
+    ['group-api', 'config-uploaded'],
+  );
   const signed = signedNow(world, specs, [signer], world.plane.stack);
   return (await world.api('Group.CommitGroups', { ...signed, Confirm: true })).Groups[0]?.Plan;
 };

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
 import {
@@ -163,7 +163,7 @@ describe('a group of the flavor cluster', () => {
   story('runs no command under observeOnly, and takes its health from EC2', async (world, sent) => {
     const [lost = ''] = await committed(world);
     await world.advance(200);
-    world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+    world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
     await world.advance(5);
     sent.length = 0;
     world.others.terminate(lost);
@@ -173,7 +173,7 @@ describe('a group of the flavor cluster', () => {
       'status checks pass',
     ]);
     expect(sent).toEqual([]);
-    world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' });
+    world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' });
     await settled(world);
   });
 });

@@ -2,8 +2,8 @@ import type { Stack } from 'aws-cdk-lib';
 import { Tags } from 'aws-cdk-lib';
 import { InstanceType } from 'aws-cdk-lib/aws-ec2';
 import { describe, expect } from 'vitest';
-import { addThing } from '../../lib/local/account/account.js';
-import { templateGroups } from '../../lib/local/account/template-groups.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
+import { groupsOfTemplate } from '../../lib/local/account/template-groups.js';
 import { AWS_TIMINGS } from '../support/aws-timings.js';
 import { templateOf } from '../support/cdk-assembly.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -20,7 +20,7 @@ const AT_AWS_TIMINGS: WorldOptions = {
 };
 
 const deployedFrom = (stack: Stack) =>
-  templateGroups(templateOf(stack), { region: 'eu-west-1', account: '123456789012' });
+  groupsOfTemplate(templateOf(stack), { region: 'eu-west-1', account: '123456789012' });
 
 const specOf = (stack: Stack, ID: string) => ({
   ID,
@@ -30,7 +30,8 @@ const specOf = (stack: Stack, ID: string) => ({
 /** Creates one group of a stack through the handler of its resource. */
 async function create(world: World, stack: Stack, id: string) {
   const spec = specOf(stack, id);
-  for (const { Kind, ID, Fields } of deployedFrom(stack).facts) await addThing(world.cloud, Kind, ID, Fields);
+  for (const { Kind, ID, Fields } of deployedFrom(stack).facts)
+    await addAccountResource(world.cloud, Kind, ID, Fields);
   const { Wait, TimeoutSeconds, OnDelete } = Object(
     Object.values(templateOf(stack).Resources).find((it) => it.Properties?.GroupId === id)?.Properties,
   );
@@ -66,7 +67,9 @@ describe("an InstanceGroup at AWS's timings", () => {
     async (world) => {
       const send = await create(world, shopApp().stack, 'store');
       const ids = world.members('store').map(({ id }) => id);
-      expect(await addThing(world.cloud, 'images', 'ami-0new', { architecture: 'x86_64' })).toEqual([]);
+      expect(await addAccountResource(world.cloud, 'images', 'ami-0new', { architecture: 'x86_64' })).toEqual(
+        [],
+      );
       const { stack } = shopApp();
       Tags.of(stack).add('team', 'shop');
       expect(await send('Update', { spec: specOf(stack, 'store') })).toMatchObject({ Status: 'SUCCESS' });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../lambdas/runtime.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { EVERY_CAPABILITY } from '../support/memory-instances.js';
 import { onPlugin, PLUGIN, pluginPlane } from '../support/plugin-plane.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -133,7 +133,7 @@ it("needs signatures over a plugin's properties", async () => {
 });
 
 describe('a control plane that only observes', () => {
-  const environment = { [ENVIRONMENT.observeOnly]: 'true' };
+  const environment = { [ENVIRONMENT_VARIABLES.observeOnly]: 'true' };
 
   it('reports what it would launch on a plugin', async () => {
     const { commit, minutes, events, ids } = await pluginPlane(EVERY_CAPABILITY, { environment });
@@ -147,7 +147,7 @@ describe('a control plane that only observes', () => {
 
   it('sends a plugin no mutating call', async () => {
     const names = Object.fromEntries(
-      Object.values(ENVIRONMENT)
+      Object.values(ENVIRONMENT_VARIABLES)
         .slice(0, 8)
         .map((name) => [name, 'x']),
     );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { InstanceCapabilities } from '../../lib/core/spec/instance-rpc.js';
-import type { Handler } from '../../lib/local/lambda/invoke-function.js';
+import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import { EVERY_CAPABILITY, memoryInstances } from '../support/memory-instances.js';
 import { onPlugin, pluginPlane, runModels } from '../support/plugin-plane.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -159,7 +159,7 @@ it('works with a plugin that takes nine seconds per call, and does not delay the
   const slow = memoryInstances(() => plane.clock.now(), EVERY_CAPABILITY);
   slow.nodes.run = (_machine, _command, done) => done(0, 'check passes 0\nend 1\n');
   let delayMs = 0;
-  const handler: Handler = async (event, context) => {
+  const handler: LambdaHandler = async (event, context) => {
     await plane.clock.sleep(delayMs);
     return slow.handler(event, context);
   };

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, eve, signedNow } from '../support/signed-plane.js';
@@ -9,7 +9,9 @@ const ID = 'web';
 
 const trust = (world: World, ...owners: (typeof ada)[]) =>
   world.plane.redeploy(
-    { [ENVIRONMENT.signers]: JSON.stringify({ threshold: 1, keys: owners.map(({ line }) => line) }) },
+    {
+      [ENVIRONMENT_VARIABLES.signers]: JSON.stringify({ threshold: 1, keys: owners.map(({ line }) => line) }),
+    },
     ['group-api', 'config-uploaded', 'sweep'],
   );
 

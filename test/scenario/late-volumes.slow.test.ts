@@ -1,7 +1,7 @@
 import { AttachVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
-import { BLANK_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
+import { BLANK_VOLUME_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
 import { models } from '../../lib/local/models/index.js';
 import { holdfast } from '../advice/operator.js';
 import { fault, refusing } from '../advice/story.js';
@@ -334,7 +334,7 @@ describe('an attachment that EC2 refuses', () => {
       await world.advance(180);
       await destroy(world, ID);
       const volumes = world.cloud.ec2.volumes().filter(({ tags }) => tags[VOLUME_TAG] !== undefined);
-      expect(volumes.map(({ tags }) => tags[BLANK_TAG] === 'true')).toEqual([false, false, false]);
+      expect(volumes.map(({ tags }) => tags[BLANK_VOLUME_TAG] === 'true')).toEqual([false, false, false]);
     },
   );
 

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
@@ -111,7 +111,7 @@ describe('the hourly launch check', () => {
       };
       expect(await callsInAnHour()).toEqual(['DescribeImages', 'DescribeSubnets', 'RunInstances']);
       expect(await world.record('web')).toEqual(before);
-      world.plane.redeploy({ [ENVIRONMENT.launchChecks]: '' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.launchChecks]: '' });
       expect(await callsInAnHour()).toEqual([]);
     },
     ALONE,

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { fillQueue } from '../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../lib/local/sqs/local-sqs.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -26,7 +26,7 @@ describe('a control plane that only observes', () => {
   scenario(
     'it changes no instance, reports what it would do, and does it once observeOnly is off',
     async (world) => {
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       const old = [1, 2].map(() => world.others.launchForeign({ tags: { 'infrakit.group': 'old' } }));
       await world.advance(120);
       await world.commit(cattle('new', 3));
@@ -44,7 +44,7 @@ describe('a control plane that only observes', () => {
       await expect(world.api('Group.Thaw', {})).rejects.toThrow('deploy it without observeOnly');
       expect(changes(world)).toEqual([]);
 
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' });
       await world.settle('new');
       await world.settle('old');
       expect(idsOf(world, 'old')).toContain(old[1]);
@@ -58,13 +58,13 @@ describe('a control plane that only observes', () => {
     async (world) => {
       await world.commit(cattle('web', 1));
       await world.settle('web');
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       world.seen.length = 0;
       await world.commit(cattle('web', 1, { properties: { Tags: { team: 'a' } } }));
       await world.advance(300);
       expect(await observed(world, 'web')).toEqual(['would update the tags of 1 instance']);
       expect(changes(world)).toEqual([]);
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' });
       await world.until('the tag', () => world.members('web')[0]?.tags.team === 'a', 300);
     },
     { alone: true },
@@ -77,7 +77,7 @@ describe('a control plane that only observes', () => {
       await world.commit(pets('kv', ['10.0.1.20'], { plugin: 'etcd' }));
       await world.settle('web');
       await world.settle('kv');
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       await world.advance(120);
       world.seen.length = 0;
       const flavor = { HealthCheck: { Command: 'true' }, StopCommand: { Command: 'true' } };
@@ -94,7 +94,7 @@ describe('a control plane that only observes', () => {
       expect((await world.view('web')).Instances).toMatchObject([{ Health: 'healthy' }]);
       expect((await world.record('kv')).watch).toBe('destroying');
 
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' });
       await world.advance(180);
       expect((await world.record('kv')).watch).toBe('destroyed');
       expect(outsideEffects(world)).toEqual(expect.arrayContaining(['DeleteParameters', 'SendCommand true']));
@@ -109,7 +109,7 @@ describe('a control plane that only observes', () => {
       await world.settle('web');
       await world.api('Group.Evacuate', { Zone: 'eu-west-1a' });
       await world.advance(120);
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       await world.advance(300);
       expect((await world.api('Group.Evacuations', {})).Evacuations).toHaveLength(1);
       expect((await world.record('web')).evacuations).toHaveLength(1);
@@ -121,7 +121,7 @@ describe('a control plane that only observes', () => {
   scenario.slow(
     'it reports how it would scale for a load',
     async (world) => {
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
       world.cloud.createQueue('jobs');
       const Track = [{ Queue: queueUrl('jobs'), PerInstance: 100 }];
       const Scaling = { Min: 1, Max: 6, Track, ScaleIn: { After: '5m' } };
@@ -133,7 +133,7 @@ describe('a control plane that only observes', () => {
       expect(await world.view('web')).toMatchObject({ Declared: 4, Instances: [] });
       expect(changes(world)).toEqual([]);
 
-      world.plane.redeploy({ [ENVIRONMENT.observeOnly]: '' });
+      world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: '' });
       await world.settle('web');
       expect(idsOf(world, 'web')).toHaveLength(4);
     },

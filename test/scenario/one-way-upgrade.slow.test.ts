@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
@@ -152,7 +152,10 @@ describe('a withdrawn revision', () => {
         const trust = (...signers: (typeof ada)[]) =>
           world.plane.redeploy(
             {
-              [ENVIRONMENT.signers]: JSON.stringify({ threshold: 1, keys: signers.map(({ line }) => line) }),
+              [ENVIRONMENT_VARIABLES.signers]: JSON.stringify({
+                threshold: 1,
+                keys: signers.map(({ line }) => line),
+              }),
             },
             ['group-api', 'config-uploaded'],
           );

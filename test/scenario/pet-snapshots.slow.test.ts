@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import { groupId } from '../../lib/core/base/ids.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { ID, onEc2, type Pets, petDocument } from '../support/scenario/pet-data.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
 import { petStory } from '../support/scenario/scenario-snapshots.js';
@@ -329,7 +329,7 @@ describe('a control plane that only observes', () => {
     await pets.world.api('Group.Freeze', { ID, Reason: 'keep both sets' });
     await pets.minutes(12);
     await pets.world.api('Group.Thaw', { ID });
-    pets.world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+    pets.world.plane.redeploy({ [ENVIRONMENT_VARIABLES.observeOnly]: 'true' });
     const before = pets.snapshots();
     await pets.minutes(45);
     expect([before.length, pets.snapshots(), pets.alarms()]).toEqual([2, before, []]);

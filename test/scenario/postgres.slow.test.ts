@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
-import { groupStatus } from '../../lib/console/page/format/group-status.js';
-import { viewLine } from '../../lib/console/view-state.js';
+import { groupStatusBadge } from '../../lib/console/page/format/group-status.js';
+import { toGroupSummary } from '../../lib/console/view-state.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
@@ -294,7 +294,7 @@ describe('a postgres group', () => {
     expect(JSON.stringify([record, await world.plane.store.instances(record.id)])).not.toMatch(
       /lagBytes|usedBytes/i,
     );
-    const heading = async () => groupStatus(viewLine(await world.view(ID))).word;
+    const heading = async () => groupStatusBadge(toGroupSummary(await world.view(ID))).word;
     world.others.terminate(world.software().replication.sets()[0]?.leader ?? '');
     await world.advance(15);
     expect(await heading()).toBe('no primary');

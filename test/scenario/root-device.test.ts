@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { makeUp } from '../../lib/local/account/seed-resources.js';
+import { seedMissingResources } from '../../lib/local/account/seed-resources.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 
@@ -10,7 +10,7 @@ const mapping = (DeviceName: string) => ({ BlockDeviceMappings: [{ DeviceName, E
 
 scenario("a commit warns of a mapping that misses the image's root device", async (world) => {
   const warnings = async (spec: ReturnType<typeof cattle>) => {
-    await makeUp(world.cloud, Object(spec.Properties));
+    await seedMissingResources(world.cloud, Object(spec.Properties));
     return (await world.commit(spec)).Warnings.filter((it) => it.includes('DeviceName'));
   };
   for (const [ImageId, device, advice] of [

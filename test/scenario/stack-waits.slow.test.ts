@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { addThing } from '../../lib/local/account/account.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle, pets } from '../support/scenario/scenario-specs.js';
@@ -143,7 +143,7 @@ describe('a rollback that cannot converge', () => {
   scenario(
     'fails once for a new launch template beside a profile only if the group keeps that config',
     async (world) => {
-      await addThing(world.cloud, 'launch-templates', 'lt-0a1', {});
+      await addAccountResource(world.cloud, 'launch-templates', 'lt-0a1', {});
       const next = web('old', { ImageId: 'ami-0def', LaunchTemplate: { LaunchTemplateId: 'lt-0a1' } });
       const { update, rollBack } = await deployed(world, web('old'), { Wait: 'false' });
       expect([await update(next), await rollBack()]).toMatchObject([SUCCESS, SUCCESS]);
@@ -158,8 +158,10 @@ describe('a rollback that cannot converge', () => {
   const fromTemplate = (LaunchTemplateId: string, Version: string, properties: Keys = {}, run: Keys = {}) =>
     cattle('web', 1, { run: { LaunchTemplate: { LaunchTemplateId, Version }, ...run }, properties });
   const withTemplates = async (world: World, properties: Keys = {}) => {
-    await addThing(world.cloud, 'launch-templates', 'lt-0a1', { versions: [{}, { EbsOptimized: true }] });
-    await addThing(world.cloud, 'launch-templates', 'lt-0b2', {});
+    await addAccountResource(world.cloud, 'launch-templates', 'lt-0a1', {
+      versions: [{}, { EbsOptimized: true }],
+    });
+    await addAccountResource(world.cloud, 'launch-templates', 'lt-0b2', {});
     return deployed(world, fromTemplate('lt-0a1', '1', properties));
   };
 
@@ -265,7 +267,7 @@ scenario(
 
 describe('the Delete of a group with network interfaces', () => {
   const destroyed = async (world: World, shutdownMinutes: number) => {
-    await addThing(world.cloud, 'network-interfaces', 'eni-0a1', {
+    await addAccountResource(world.cloud, 'network-interfaces', 'eni-0a1', {
       subnet: 'subnet-1',
       address: '10.0.1.30',
     });
@@ -301,7 +303,7 @@ describe('the Delete of a group with network interfaces', () => {
     "succeeds at an earlier deadline, and has deleted the cluster's parameters by then",
     async (world) => {
       const address = '10.0.1.30';
-      await addThing(world.cloud, 'network-interfaces', 'eni-0a1', { subnet: 'subnet-1', address });
+      await addAccountResource(world.cloud, 'network-interfaces', 'eni-0a1', { subnet: 'subnet-1', address });
       const RunInstancesInput = { ImageId: 'ami-0abc', InstanceType: 't3.small' };
       const instance = { RunInstancesInput, NetworkInterfaceIds: { [address]: 'eni-0a1' } };
       const etcd = pets('web', [address], { instance, plugin: 'etcd', flavor: { Cluster: 'web' } });

@@ -1,8 +1,8 @@
 import { InstanceType, UserData } from 'aws-cdk-lib/aws-ec2';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { StatefulGroupProps } from '../../lib/index.js';
-import { addThing } from '../../lib/local/account/account.js';
-import { templateGroups } from '../../lib/local/account/template-groups.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
+import { groupsOfTemplate } from '../../lib/local/account/template-groups.js';
 import { templateOf } from '../support/cdk-assembly.js';
 import { type PolicyEvaluator, policyEvaluator } from '../support/policy-evaluator.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -30,8 +30,8 @@ async function startStack() {
     const { controlPlane, group } = statefulApp({ name: world.plane.stack });
     const declared = group('g', props);
     const template = templateOf(declared);
-    const { facts, groups } = templateGroups(template, PLACE);
-    for (const { Kind, ID, Fields } of facts) await addThing(world.cloud, Kind, ID, Fields);
+    const { facts, groups } = groupsOfTemplate(template, PLACE);
+    for (const { Kind, ID, Fields } of facts) await addAccountResource(world.cloud, Kind, ID, Fields);
     const names = Object.fromEntries(
       Object.entries(template.Resources).flatMap(([id, { Properties }]) =>
         facts

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import type { NodeResult } from '../../lib/local/ssm/agent.js';
+import type { NodeCommandResult } from '../../lib/local/ssm/agent.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
@@ -10,7 +10,10 @@ const OPTIONS = { models: true, alone: true } as const;
 const flavor = { Cluster: 'shop' };
 
 /** Starts a swarm, and from then on passes each script's result through `edit`. */
-const swarm = async (world: World, edit: (result: NodeResult, document: string) => NodeResult) => {
+const swarm = async (
+  world: World,
+  edit: (result: NodeCommandResult, document: string) => NodeCommandResult,
+) => {
   await world.commit(cattle(ID, 3, { plugin: 'swarm/manager', flavor }));
   await world.settle(ID);
   const { managed, runOnNode } = world.software();

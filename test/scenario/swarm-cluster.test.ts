@@ -2,8 +2,8 @@ import { App, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { describe, expect } from 'vitest';
 import { SwarmCluster } from '../../lib/index.js';
-import { addThing } from '../../lib/local/account/account.js';
-import { templateGroups } from '../../lib/local/account/template-groups.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
+import { groupsOfTemplate } from '../../lib/local/account/template-groups.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { fakeBundles } from '../support/synthesized.js';
 
@@ -18,7 +18,7 @@ const cluster = () => {
     workers: { web: { size: 2 } },
     publish: [80],
   });
-  return templateGroups(Template.fromStack(stack).toJSON() as Parameters<typeof templateGroups>[0], ENV);
+  return groupsOfTemplate(Template.fromStack(stack).toJSON() as Parameters<typeof groupsOfTemplate>[0], ENV);
 };
 
 describe('the swarm of the construct', () => {
@@ -27,7 +27,7 @@ describe('the swarm of the construct', () => {
     async (world) => {
       const { facts, groups } = cluster();
       for (const { Kind, ID, Fields } of facts)
-        expect(await addThing(world.cloud, Kind, ID, Fields)).toEqual([]);
+        expect(await addAccountResource(world.cloud, Kind, ID, Fields)).toEqual([]);
       for (const { id, properties } of groups) {
         // Roles of this world are those of its own template.
         const own = JSON.stringify(properties, (key, value) =>

@@ -4,7 +4,7 @@ import { groupKey, specKey } from '../../lib/aws/dynamo/dynamo-keys.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
-import type { Wake } from '../../lib/ports/outbox.js';
+import type { WakeRequest } from '../../lib/ports/outbox.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -42,7 +42,7 @@ const untilUnhealthy = (world: World, id: string, seconds: number) =>
   world.until(`${id} is unhealthy`, async () => (await healths(world, id)).includes('unhealthy'), seconds);
 const calls = (world: World, operation: string) =>
   world.seen.filter((it) => it.principal.endsWith('-sweep') && it.operation === operation);
-const wakes = (world: World): Wake[] =>
+const wakes = (world: World): WakeRequest[] =>
   calls(world, 'SendMessageBatch')
     .flatMap(({ input }) => (input as { Entries: { MessageBody: string }[] }).Entries)
     .map(({ MessageBody }) => JSON.parse(MessageBody))

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
-import type { Tags } from '../../lib/core/tags/tag-limits.js';
+import type { ResourceTags } from '../../lib/core/tags/tag-limits.js';
 import { defaultWorld } from '../../lib/local/ec2/world.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -15,13 +15,13 @@ const ID = 'web';
 const alone = { alone: true };
 type More = NonNullable<Parameters<typeof cattle>[2]>;
 
-const withTags = (tags: Tags | undefined, more: More): More => ({
+const withTags = (tags: ResourceTags | undefined, more: More): More => ({
   ...more,
   properties: { ...more.properties, ...(tags && { Tags: tags }) },
 });
-const web = (tags?: Tags, more: More = {}, size = 2) => cattle(ID, size, withTags(tags, more));
+const web = (tags?: ResourceTags, more: More = {}, size = 2) => cattle(ID, size, withTags(tags, more));
 const VOLUMES = { data: { Mount: '/data', Ebs: { VolumeSize: 10 } } };
-const db = (tags?: Tags, slots = ['a']) =>
+const db = (tags?: ResourceTags, slots = ['a']) =>
   pets(ID, slots, withTags(tags, { instance: { Volumes: VOLUMES, Tags: { env: 'base' } } }));
 
 const LARGE = {
@@ -46,7 +46,7 @@ const warning = async (world: World) =>
   (await world.record(ID)).status.problems?.find(({ name }) => name === 'tags refused')?.why;
 
 /** Terminates a member. @returns the tags that its successor was launched with. */
-const repair = async (world: World): Promise<Tags> => {
+const repair = async (world: World): Promise<ResourceTags> => {
   const before = ids(world);
   const successor = () => ids(world).find((id) => !before.includes(id));
   world.others.terminate(before[0] ?? '');

@@ -3,7 +3,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
-import { softwareOf } from '../../lib/local/models/software.js';
+import { parseBootScriptSettings } from '../../lib/local/models/software.js';
 import { holdfast } from '../advice/operator.js';
 import { refusing, start } from '../advice/story.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -229,7 +229,9 @@ describe('a pet whose volumes are renamed for each drill', () => {
       own.filter(({ attachment }) => attachment),
       names.join(),
     ).toHaveLength(2);
-    const script = softwareOf(world.members('drill')[0]?.userData).find(({ flavor }) => flavor === 'disks');
+    const script = parseBootScriptSettings(world.members('drill')[0]?.userData).find(
+      ({ flavor }) => flavor === 'disks',
+    );
     for (const { id, attachment } of own)
       expect(script?.settings.Disks).toContain(`${id}:${attachment?.device.at(-1)}:`);
     await world.api('Group.Destroy', { ID: 'drill' });

@@ -1,7 +1,7 @@
 import { ModifyVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
-import { MAX_NEARLY_FULL } from '../../lib/core/member/disk-fault.js';
+import { MAX_REPORTED_FULL_DISKS } from '../../lib/core/member/disk-fault.js';
 import { holdfast } from '../advice/operator.js';
 import { refusing } from '../advice/story.js';
 import { completed } from '../support/completed.js';
@@ -398,7 +398,7 @@ describe('release 0.11.0', () => {
   );
 });
 
-const MANY = Array.from({ length: MAX_NEARLY_FULL + 1 }, (_, index) => `pet-${index}`);
+const MANY = Array.from({ length: MAX_REPORTED_FULL_DISKS + 1 }, (_, index) => `pet-${index}`);
 
 story(
   'a volume grows while the status has no room to name another nearly full disk',

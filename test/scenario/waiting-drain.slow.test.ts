@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { InvalidDocument } from '@aws-sdk/client-ssm';
 import { describe, expect, it } from 'vitest';
-import type { NodeResult } from '../../lib/local/ssm/agent.js';
+import type { NodeCommandResult } from '../../lib/local/ssm/agent.js';
 import { nodeScript } from '../../lib/plugin/instances/node-script.js';
 import { EVERY_CAPABILITY } from '../support/memory-instances.js';
 import { onPlugin, pluginPlane, runModels } from '../support/plugin-plane.js';
@@ -16,7 +16,7 @@ const PLANNED = 'swarm-drain-planned';
 const flavor = { Cluster: 'shop' };
 const AGAIN = { exitCode: 70, stdout: '', stderr: '' };
 
-type Planned = (secondsLeft: number, run: () => Promise<NodeResult>) => Promise<NodeResult>;
+type Planned = (secondsLeft: number, run: () => Promise<NodeCommandResult>) => Promise<NodeCommandResult>;
 
 /** Starts a swarm with one worker, whose planned drain `planned` answers. @returns the drains that reach a node. */
 const swarm = async (world: World, planned: Planned, properties = {}) => {

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { addThing } from '../../lib/local/account/account.js';
+import { addAccountResource } from '../../lib/local/account/account.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle, pets } from '../support/scenario/scenario-specs.js';
@@ -10,7 +10,7 @@ reportPolicyUsage('windows');
 const run = { ImageId: 'ami-0ff1ce' };
 const HealthCheck = { Command: 'true' };
 const becomesWindows = async ({ cloud }: World) =>
-  expect(await addThing(cloud, 'images', run.ImageId, { platform: 'windows' })).toEqual([]);
+  expect(await addAccountResource(cloud, 'images', run.ImageId, { platform: 'windows' })).toEqual([]);
 
 describe('a Windows image', () => {
   scenario('is refused with the keys that need Linux, and accepted without them', async (world) => {
@@ -40,10 +40,10 @@ describe('a Windows image', () => {
   scenario(
     'does not keep a stored group from changing, except to add another key that needs Linux',
     async (world) => {
-      await addThing(world.cloud, 'images', run.ImageId, {});
+      await addAccountResource(world.cloud, 'images', run.ImageId, {});
       await world.commit(cattle('web', 0, { run, flavor: { HealthCheck } }));
       await becomesWindows(world);
-      await addThing(world.cloud, 'images', 'ami-0ff1cf', { platform: 'windows' });
+      await addAccountResource(world.cloud, 'images', 'ami-0ff1cf', { platform: 'windows' });
       const newer = { ImageId: 'ami-0ff1cf' };
       await world.commit(cattle('web', 0, { run: newer, flavor: { HealthCheck } }));
       const more = cattle('web', 0, {

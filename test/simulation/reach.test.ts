@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { METHODS } from '../../lib/app/api/methods.js';
-import { READING } from '../../lib/app/api-access.js';
+import { API_HANDLERS } from '../../lib/app/api/methods.js';
+import { READ_ONLY_METHODS } from '../../lib/app/api-access.js';
 import { groupLeafKeys, rawJsonSchema } from '../../lib/config/document-schema.js';
 import { leafKeys } from '../../lib/config/reference/leaf-keys.js';
 import { specParser } from '../../lib/config/spec-parser.js';
@@ -22,7 +22,7 @@ const ALL: readonly string[] = [
     `flavor:${name}`,
     ...(name === 'combo' ? [] : leafKeys(rawJsonSchema(properties), `flavor:${name}`)),
   ]),
-  ...Object.keys(METHODS).filter((method) => !READING.some((it) => it === method)),
+  ...Object.keys(API_HANDLERS).filter((method) => !READ_ONLY_METHODS.some((it) => it === method)),
 ];
 
 /** The path of every value in a document. */

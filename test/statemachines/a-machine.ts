@@ -6,10 +6,10 @@ import {
   paginateGetExecutionHistory,
   StartExecutionCommand,
 } from '@aws-sdk/client-sfn';
-import { ENVIRONMENT, type StateMachineName } from '../../lib/core/deployment.js';
-import { deployLocal } from '../../lib/local/deploy-local.js';
+import { ENVIRONMENT_VARIABLES, type StateMachineName } from '../../lib/core/deployment.js';
+import { deployLocalControlPlane } from '../../lib/local/deploy-local.js';
 import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
-import type { Handler } from '../../lib/local/lambda/invoke-function.js';
+import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { stateMachineArn } from '../../lib/local/states/local-states.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
@@ -52,18 +52,18 @@ export async function aMachine(script: {
   const cloud = await aCloud({ pages: 'real', faults });
   const [steps, checks]: [Asked[], Asked[]] = [[], []];
   const answering =
-    (asked: Asked[], answers: readonly unknown[] = []): Handler =>
+    (asked: Asked[], answers: readonly unknown[] = []): LambdaHandler =>
     async (event) => {
       const answer = answers[Math.min(asked.length, answers.length - 1)];
       asked.push({ at: (cloud.clock.now() - START) / 1000, event });
       if (answer instanceof Error) throw answer;
       return answer;
     };
-  const handlers: Readonly<Record<string, Handler>> = {
+  const handlers: Readonly<Record<string, LambdaHandler>> = {
     reconcile: answering(steps, script.steps),
     'check-health': answering(checks, script.checks),
   };
-  const { environment, functionName } = await deployLocal(
+  const { environment, functionName } = await deployLocalControlPlane(
     cloud,
     's',
     (name) => handlers[name] ?? (async () => undefined),
@@ -72,7 +72,9 @@ export async function aMachine(script: {
   cloud.addSchedule({ name: functionName('sweep'), expression: 'rate(365 days)', targets: [] });
   const { sfn } = cloud.clients('tester');
   const arnOf = (machine: StateMachineName) =>
-    machine === 'rolling-update' ? environment[ENVIRONMENT.rollingUpdate] : stateMachineArn(`s-${machine}`);
+    machine === 'rolling-update'
+      ? environment[ENVIRONMENT_VARIABLES.rollingUpdate]
+      : stateMachineArn(`s-${machine}`);
   return {
     cloud,
     faults,

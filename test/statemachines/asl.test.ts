@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { describe, expect, test } from 'vitest';
-import { integrationArns, STATE_MACHINE_SHAPES, STATE_MACHINES } from '../../lib/core/deployment.js';
+import { integrationArns, STATE_MACHINE_SETTINGS, STATE_MACHINES } from '../../lib/core/deployment.js';
 
 interface Validation {
   readonly isValid: boolean;
@@ -22,7 +22,7 @@ const OBVIOUS = ['Wait', 'Done', 'Rolled back', 'Failed', 'Settled', 'Settled or
 
 describe.each(STATE_MACHINES)('%s', (name) => {
   const text = readFileSync(
-    new URL(`../../statemachines/${STATE_MACHINE_SHAPES[name].file}`, import.meta.url),
+    new URL(`../../statemachines/${STATE_MACHINE_SETTINGS[name].file}`, import.meta.url),
     'utf8',
   );
   const definition: {
@@ -77,7 +77,7 @@ describe.each(STATE_MACHINES)('%s', (name) => {
   });
 
   test('it substitutes only values that the deployment provides', () => {
-    const { functions, machines, integrations } = STATE_MACHINE_SHAPES[name];
+    const { functions, machines, integrations } = STATE_MACHINE_SETTINGS[name];
     const used = [...text.matchAll(/\$\{(\w+)\}/g)].map(([, key]) => key);
     expect(new Set(used)).toEqual(
       new Set([...Object.keys(integrations), ...Object.keys(functions), ...Object.keys(machines)]),

@@ -1,6 +1,6 @@
 import { StopExecutionCommand } from '@aws-sdk/client-sfn';
 import { describe, expect, test } from 'vitest';
-import { MOST_TURNS } from '../../lib/app/pass/rollout/pace-machine.js';
+import { MAX_EXECUTION_STEPS } from '../../lib/app/pass/rollout/pace-machine.js';
 import { START } from '../local/a-cloud.js';
 import { transitionsOf } from '../local/states/a-states.js';
 import { aMachine, type Played, ROLLOUT } from './a-machine.js';
@@ -194,6 +194,6 @@ describe('the cost of a turn of rolling-update', () => {
     const turns = Array.from({ length: 50 }, (_unused, turn) => check(1, `c-${turn}`));
     const { events } = await cost(turns, [{}]);
     expect(events).toBe(13 + 50 * 15);
-    expect(13 + MOST_TURNS * 15).toBeLessThan(20_000);
+    expect(13 + MAX_EXECUTION_STEPS * 15).toBeLessThan(20_000);
   });
 });

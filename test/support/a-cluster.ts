@@ -1,7 +1,7 @@
 import { type InstanceId, instanceId } from '../../lib/core/base/ids.js';
 import type { ClusterView } from '../../lib/core/cluster/cluster.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
-import type { Claim, ClusterParameters } from '../../lib/ports/cluster-parameters.js';
+import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
+import type { ClusterParameters, FoundingClaim } from '../../lib/ports/cluster-parameters.js';
 import type { Flavor, NodeCommand, NodeOutput } from '../../lib/ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../lib/ports/node-shell.js';
 
@@ -9,7 +9,7 @@ const command = (document: string): NodeCommand => ({ document, parameters: {}, 
 
 /** A flavor whose look prints `<instance> <health>` lines, and whose members are known by them. */
 export const parish: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'parish',
   documents: ['parish-look', 'parish-tidy', 'parish-drain'].map((name) => ({
     name,
@@ -87,7 +87,7 @@ export const scriptedShell = (): ScriptedShell => {
 
 export interface ScriptedParameters extends ClusterParameters {
   managers: readonly InstanceId[];
-  claimed: Claim;
+  claimed: FoundingClaim;
   readonly did: string[];
 }
 

@@ -2,16 +2,16 @@
 
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
-import type { Nodes } from '../../lib/local/ssm/commands.js';
+import type { SsmNodeBackend } from '../../lib/local/ssm/commands.js';
 import type { World } from './world.js';
 
-type Result = Awaited<ReturnType<Nodes['runOnNode']>>;
+type Result = Awaited<ReturnType<SsmNodeBackend['runOnNode']>>;
 
 interface Command {
   readonly node: string;
   /** The end of the document's name, such as `tidy`, or the action of the flavor `cluster`, such as `Remove`. */
   readonly name: string;
-  readonly parameters: Parameters<Nodes['runOnNode']>[2];
+  readonly parameters: Parameters<SsmNodeBackend['runOnNode']>[2];
   /** Runs the command in the model, or another action of the flavor `cluster` in its place. */
   run(action?: string): Promise<Result>;
   /** Exits without any effect. */
@@ -21,7 +21,7 @@ interface Command {
 /** Lets `answer` decide the result of every command. @returns the function that ends this. */
 export const interceptCommands = (
   cloud: Pick<LocalCloud, 'ssm'>,
-  nodes: Nodes,
+  nodes: SsmNodeBackend,
   answer: (command: Command) => Result | Promise<Result>,
 ): (() => void) => {
   cloud.ssm.useNodes({

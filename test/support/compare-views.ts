@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { GroupLine, GroupView } from '../../lib/app/api-types.js';
-import { groupStatus } from '../../lib/console/page/format/group-status.js';
-import { viewGroup } from '../../lib/console/view-group.js';
-import { viewLine } from '../../lib/console/view-state.js';
+import type { GroupSummaryView, GroupView } from '../../lib/app/api-types.js';
+import { groupStatusBadge } from '../../lib/console/page/format/group-status.js';
+import { toGroupDetail } from '../../lib/console/view-group.js';
+import { toGroupSummary } from '../../lib/console/view-state.js';
 import { type Ran, run } from '../cli/world.js';
 import type { World } from './world.js';
 
@@ -66,15 +66,15 @@ const metricsShow = (out: string, id: string): Shown => {
   };
 };
 
-const consoleShows = (summary: ReturnType<typeof viewLine>): Shown => {
+const consoleShows = (summary: ReturnType<typeof toGroupSummary>): Shown => {
   const { instances, healthy, upToDate } = summary;
-  return { state: groupStatus(summary).word, instances, healthy, upToDate };
+  return { state: groupStatusBadge(summary).word, instances, healthy, upToDate };
 };
 
 /** Compares the views with each other. @returns the `HEALTH` column of `describe`. */
 async function compareViews(
   snapshot: Snapshot,
-  line: GroupLine,
+  line: GroupSummaryView,
   view: GroupView,
 ): Promise<readonly string[]> {
   const { ID } = view;
@@ -84,15 +84,15 @@ async function compareViews(
   };
   const described = await text(`group describe ${ID}`);
   const shown: Shown = { state: nameIn(/^Group \S+: (.*)/.exec(described)?.[1]), ...countsIn(described) };
-  const detail = viewGroup(view, snapshot.history.Revisions);
+  const detail = toGroupDetail(view, snapshot.history.Revisions);
   expect({
     ls: lsShows(await text('group ls'), ID),
     metrics: metricsShow(await text('metrics --once'), ID),
-    fleetPage: consoleShows(viewLine(line)),
+    fleetPage: consoleShows(toGroupSummary(line)),
     groupPage: consoleShows(detail),
   }).toEqual({ ls: shown, metrics: shown, fleetPage: shown, groupPage: shown });
   // A hook's wait begins outside a plan, so the list learns of it with the next pass.
-  const keysOf = ({ State, Counts }: GroupLine | GroupView) => ({
+  const keysOf = ({ State, Counts }: GroupSummaryView | GroupView) => ({
     State,
     ...Counts,
     Booting: (Counts?.Booting ?? 0) + (Counts?.Waiting ?? 0),

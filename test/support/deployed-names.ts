@@ -1,4 +1,7 @@
-import { type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  TemplateValueResolver,
+} from '../../lib/local/account/template-values.js';
 
 const LONGEST: Readonly<Record<string, number>> = {
   Function: 64,
@@ -11,12 +14,16 @@ const LONGEST: Readonly<Record<string, number>> = {
 };
 
 /** A template's values with the names that CloudFormation generates: the stack's name, the whole logical ID and 12 characters. */
-export function deployedValues(template: Template, stackName: string, region = 'eu-west-1'): TemplateValues {
+export function deployedValues(
+  template: CloudFormationTemplate,
+  stackName: string,
+  region = 'eu-west-1',
+): TemplateValueResolver {
   const names = Object.entries(template.Resources).map(([id, { Type }]) => [
     id,
     `${stackName}-${id}-ABCDEFGHIJKL`.slice(0, LONGEST[Type.split('::')[2] ?? ''] ?? 255),
   ]);
-  return new TemplateValues(template, {
+  return new TemplateValueResolver(template, {
     region,
     account: '000000000000',
     stackName,
@@ -25,7 +32,11 @@ export function deployedValues(template: Template, stackName: string, region = '
 }
 
 /** The largest environment of a template's functions, as Lambda measures it. */
-export function environmentBytes(template: Template, stackName: string, region?: string): number {
+export function environmentBytes(
+  template: CloudFormationTemplate,
+  stackName: string,
+  region?: string,
+): number {
   const values = deployedValues(template, stackName, region);
   const sizes = Object.values(template.Resources).map(
     ({ Properties }) =>

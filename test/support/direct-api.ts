@@ -1,8 +1,8 @@
 import { awsRuntime } from '../../lambdas/runtime.js';
-import { METHODS } from '../../lib/app/api/methods.js';
-import type { Method, Params, Result } from '../../lib/app/api-types.js';
+import { API_HANDLERS } from '../../lib/app/api/methods.js';
+import type { ApiMethod, ApiParams, ApiResult } from '../../lib/app/api-types.js';
 import type { Runtime } from '../../lib/app/runtime.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import type { LocalPlane } from './local-plane.js';
 import { type MemoryTable, memoryGroupStore } from './memory-store.js';
 
@@ -11,7 +11,7 @@ const nothing = () => {};
 /** A runtime over a table that calls no AWS service and starts no pass, for tests that run thousands of commands. */
 export const directRuntime = ({ cloud, clock }: LocalPlane, table: MemoryTable): Runtime => {
   const names = (['stack', 'table', 'bucket', 'wakeQueue', 'topic', 'secretsKey'] as const).map((name) => [
-    ENVIRONMENT[name],
+    ENVIRONMENT_VARIABLES[name],
     'holdfast',
   ]);
   const runtime = awsRuntime(Object.fromEntries(names), {
@@ -34,11 +34,11 @@ export const directRuntime = ({ cloud, clock }: LocalPlane, table: MemoryTable):
   };
 };
 
-export const call = async <M extends Method>(
+export const call = async <M extends ApiMethod>(
   runtime: Runtime,
   method: M,
-  params: Params<M>,
-): Promise<Result<M>> => METHODS[method](runtime, params);
+  params: ApiParams<M>,
+): Promise<ApiResult<M>> => API_HANDLERS[method](runtime, params);
 
 /** Copies the table's maps. The stored values are frozen, so the copies can share them. */
 export const copyOf = (table: MemoryTable): MemoryTable => {

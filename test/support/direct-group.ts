@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach } from 'vitest';
-import type { Params, SpecDocument } from '../../lib/app/api-types.js';
+import type { ApiParams, SpecDocument } from '../../lib/app/api-types.js';
 import type { Runtime } from '../../lib/app/runtime.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
@@ -39,7 +39,7 @@ export const directGroup = () => {
     use: (more: Partial<Runtime>) => {
       runtime = { ...runtime, ...more };
     },
-    commit: async (spec: SpecDocument, more: Params<'Group.CommitGroups'> = {}) =>
+    commit: async (spec: SpecDocument, more: ApiParams<'Group.CommitGroups'> = {}) =>
       (await api('Group.CommitGroups', { Specs: [spec], ...more })).Groups[0],
     scale: (Size: number) => api('Group.SetSize', { ID, Size, Confirm: true }),
     stored: async () => (await api('Group.Inspect', { ID })).Spec,

@@ -18,7 +18,7 @@ import {
 } from '@aws-sdk/lib-dynamodb';
 import { documentClient } from '../../lib/aws/clients.js';
 import { TABLE_KEYS } from '../../lib/core/deployment.js';
-import { type LocalDynamoDb, TABLE_NAME } from '../../lib/local/dynamodb/local-dynamodb.js';
+import { LOCAL_TABLE_NAME, type LocalDynamoDb } from '../../lib/local/dynamodb/local-dynamodb.js';
 
 /** Dynalite has no types of its own. */
 const dynalite: (options: { createTableMs: number; path?: string }) => Server = createRequire(
@@ -107,7 +107,7 @@ const COMMANDS = {
 
 /** A local cloud's DynamoDB that somebody else wrote, with the whole way there and back. */
 export async function dynaliteForCloud(): Promise<LocalDynamoDb> {
-  const { client, create, table, close } = await dynaliteTable(TABLE_NAME);
+  const { client, create, table, close } = await dynaliteTable(LOCAL_TABLE_NAME);
   const documents = documentClient(client);
   const made = new Set([table]);
   return {

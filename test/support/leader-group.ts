@@ -1,6 +1,6 @@
 import type { Json } from '../../lib/core/base/json.js';
-import type { Models } from '../../lib/local/models/index.js';
-import type { Nodes } from '../../lib/local/ssm/commands.js';
+import type { SimulatedMachines } from '../../lib/local/models/index.js';
+import type { SsmNodeBackend } from '../../lib/local/ssm/commands.js';
 import { COMMANDS } from './cluster-commands.js';
 import { pets, spreadCattle } from './scenario/scenario-specs.js';
 
@@ -44,9 +44,9 @@ export const leaderGroup = (id: string, { places = [31, 32, 33], volumes, ...mor
 
 /** The models, except that a command `exit N` does only that, and `rewrite` may change what `Members` prints on an instance. */
 export const scriptedNodes = (
-  models: Models,
+  models: SimulatedMachines,
   rewrite: (instance: string, stdout: string) => string = (_, stdout) => stdout,
-): Nodes => ({
+): SsmNodeBackend => ({
   managed: models.managed,
   runOnNode: async (id, document, parameters, delivery) => {
     const text = Buffer.from(parameters.Text?.[0] ?? '', 'base64').toString();

@@ -1,6 +1,6 @@
-import type { Method } from '../../lib/app/api-types.js';
+import type { ApiMethod } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
-import { localTemplate } from '../../lib/local/account/template-groups.js';
+import { parseTemplateForLocalCloud } from '../../lib/local/account/template-groups.js';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
 import { run } from '../cli/world.js';
 import type { LocalPlane } from './local-plane.js';
@@ -14,7 +14,7 @@ export function localCommandLine(plane: LocalPlane) {
     return run(line, {
       files,
       parseGroups: parseGroupFile,
-      readTemplate: async (...given) => localTemplate(...given),
+      readTemplate: async (...given) => parseTemplateForLocalCloud(...given),
       onSleep: (ms) => plane.clock.advance(Math.max(ms, 20_000)),
       connect: async () => ({
         name: 'local cloud',
@@ -24,7 +24,7 @@ export function localCommandLine(plane: LocalPlane) {
           const own = { ...params, ...(RequestId && { RequestId: `${commands}-${RequestId}` }) };
           // A call moves virtual time, so calls take turns.
           last = last.then(() =>
-            plane.api(request.method as Method, own).then(
+            plane.api(request.method as ApiMethod, own).then(
               (result) => ({ result }),
               (error: Error) => ({ error: JSON.parse(error.message) }),
             ),

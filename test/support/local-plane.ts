@@ -2,21 +2,21 @@ import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { obliging } from '../../bin/commands/control-plane.js';
 import { awsRuntime } from '../../lambdas/runtime.js';
 import { TASKS } from '../../lambdas/tasks.js';
-import type { Method, Params, Result, RpcRequest } from '../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult, RpcRequest } from '../../lib/app/api-types.js';
 import type { FleetLimits } from '../../lib/app/runtime.js';
-import type { SignersGiven } from '../../lib/config/signing/document-signers.js';
+import type { SignersOption } from '../../lib/config/signing/document-signers.js';
 import type { Team } from '../../lib/core/access/team.js';
-import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { deployLocal } from '../../lib/local/deploy-local.js';
-import type { InstanceSight } from '../../lib/local/ec2/index.js';
+import { deployLocalControlPlane } from '../../lib/local/deploy-local.js';
+import type { TrueInstanceState } from '../../lib/local/ec2/index.js';
 import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
-import type { Handler } from '../../lib/local/lambda/invoke-function.js';
+import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import { type LocalCloud, startLocalCloud } from '../../lib/local/local-cloud.js';
 import { models } from '../../lib/local/models/index.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { type VirtualClock, virtualClock } from '../../lib/local/time/clock.js';
-import type { Callers } from '../../lib/ports/callers.js';
+import type { CallerVerifier } from '../../lib/ports/callers.js';
 import { completed } from './completed.js';
 import { memoryGroupStore, memoryTable } from './memory-store.js';
 import { countWork } from './work.js';
@@ -37,17 +37,17 @@ export interface LocalPlane {
   readonly groupApi: string;
   readonly bucket: string;
   /** @throws what the API answers, when that is an error. */
-  api<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
+  api<M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>>;
   /** The same by an alias of the function. */
-  apiBy<M extends Method>(
+  apiBy<M extends ApiMethod>(
     alias: string | undefined,
     method: M,
-    params: Params<M>,
+    params: ApiParams<M>,
     caller?: RpcRequest['caller'],
-  ): Promise<Result<M>>;
+  ): Promise<ApiResult<M>>;
   until(what: string, holds: () => Promise<boolean>): Promise<void>;
   /** Live instances of a group. */
-  members(group: string): readonly InstanceSight[];
+  members(group: string): readonly TrueInstanceState[];
   stop(): Promise<void>;
 }
 
@@ -75,14 +75,14 @@ export const startLocalPlane = async ({
   readonly teams?: Readonly<Record<string, Omit<Team, 'name'>>>;
   /** ARN of what instances get whose spec names none; on AWS there is always one. */
   readonly instanceProfile?: string;
-  readonly callers?: Callers;
+  readonly callers?: CallerVerifier;
   readonly auditBucket?: string;
   /** Functions of flavors by others. */
-  readonly plugins?: Readonly<Record<string, Handler>>;
-  readonly instancePlugins?: Readonly<Record<string, Handler>>;
+  readonly plugins?: Readonly<Record<string, LambdaHandler>>;
+  readonly instancePlugins?: Readonly<Record<string, LambdaHandler>>;
   /** Added to the environment of every function. */
   readonly environment?: Readonly<Record<string, string>>;
-  readonly signers?: SignersGiven;
+  readonly signers?: SignersOption;
   /** How long EC2 and the machines take; as on AWS by default. */
   readonly timing?: {
     readonly ec2: NonNullable<Parameters<typeof startLocalCloud>[0]['timing']>;
@@ -105,25 +105,25 @@ export const startLocalPlane = async ({
   });
   cloud.ssm.useNodes(machines);
   const store = memoryGroupStore({ table: memoryTable() });
-  const plane = await deployLocal(
+  const plane = await deployLocalControlPlane(
     cloud,
     STACK,
     (name, principal, environment) => {
       const { random } = cloud;
       const clients = cloud.clients(principal);
-      const limited = limits === undefined ? {} : { [ENVIRONMENT.limits]: JSON.stringify(limits) };
+      const limited = limits === undefined ? {} : { [ENVIRONMENT_VARIABLES.limits]: JSON.stringify(limits) };
       const runtime = awsRuntime(
         {
           ...environment,
           ...limited,
           ...more,
           // As in the template, reconcile knows neither teams nor signers.
-          [ENVIRONMENT.teams]: JSON.stringify(name === 'reconcile' ? {} : teams),
-          [ENVIRONMENT.instanceProfile]: instanceProfile,
-          [ENVIRONMENT.audit]: auditBucket,
+          [ENVIRONMENT_VARIABLES.teams]: JSON.stringify(name === 'reconcile' ? {} : teams),
+          [ENVIRONMENT_VARIABLES.instanceProfile]: instanceProfile,
+          [ENVIRONMENT_VARIABLES.audit]: auditBucket,
           ...(signers === undefined || name === 'reconcile'
             ? {}
-            : { [ENVIRONMENT.signers]: JSON.stringify(signers) }),
+            : { [ENVIRONMENT_VARIABLES.signers]: JSON.stringify(signers) }),
         },
         {
           ...(callers === undefined ? {} : { callers }),
@@ -144,7 +144,7 @@ export const startLocalPlane = async ({
   );
   const { lambda } = cloud.clients('user');
   const invoke = async (
-    method: Method,
+    method: ApiMethod,
     params: object,
     alias?: string,
     caller?: RpcRequest['caller'],

@@ -1,29 +1,29 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ConflictError, NewerSchemaError } from '../../lib/core/base/errors.js';
 import type { GroupId, Instant } from '../../lib/core/base/ids.js';
-import { placesOf } from '../../lib/core/base/rate-limit.js';
-import type { CheckLog, LateCommand } from '../../lib/core/group/check-log.js';
-import { isShared } from '../../lib/core/group/fields.js';
+import { availableRateSlots } from '../../lib/core/base/rate-limit.js';
+import type { LateCheckCommand, SweepCheckLog } from '../../lib/core/group/check-log.js';
+import { changesSharedField } from '../../lib/core/group/fields.js';
 import type { GroupEvent } from '../../lib/core/group/group-event.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import { withinBounds } from '../../lib/core/group/item-size.js';
+import { trimToItemLimits } from '../../lib/core/group/item-size.js';
 import type { SweepFailure } from '../../lib/core/group/sweep-failure.js';
 import { HOOK_FIELDS } from '../../lib/core/member/hooks.js';
 import type { InstanceRecord } from '../../lib/core/member/instance.js';
 import type { Rollout } from '../../lib/core/rollout.js';
-import type { StoredProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
+import type { StoredLoadProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../../lib/core/spec/group-spec.js';
-import type { FailureRecord } from '../../lib/core/state/failure.js';
+import type { ControlPlaneFailureSeries } from '../../lib/core/state/failure.js';
 import type { OpenUpload } from '../../lib/core/state/open-upload.js';
 import { frozenCopy } from '../../lib/local/frozen-copy.js';
-import { hooked, type StoreHook } from '../../lib/local/hooked-store.js';
+import { type StoreHook, withStoreHook } from '../../lib/local/hooked-store.js';
 import type {
   FleetRecord,
   GroupStore,
   GroupSummary,
-  Guard,
   OpenCommit,
   StoredTrust,
+  WriteGuard,
 } from '../../lib/ports/group-store.js';
 import { MAX_OPEN_UPLOADS } from '../../lib/ports/group-store.js';
 import type { LaunchRequest } from '../../lib/ports/instance-provider.js';
@@ -49,9 +49,9 @@ export interface MemoryTable {
   readonly launches: Map<string, Versioned<LaunchRequest>>;
   readonly instances: Map<GroupId, Map<string, StoredInstance>>;
   readonly rollouts: Map<GroupId, Map<number, Versioned<Rollout>>>;
-  readonly failures: Map<string, FailureRecord>;
-  readonly late: Map<string, readonly LateCommand[]>;
-  readonly profiles: Map<string, Versioned<StoredProfile>>;
+  readonly failures: Map<string, ControlPlaneFailureSeries>;
+  readonly late: Map<string, readonly LateCheckCommand[]>;
+  readonly profiles: Map<string, Versioned<StoredLoadProfile>>;
   readonly events: Map<string, Map<string, Versioned<GroupEvent>>>;
   readonly openUploads: Map<string, OpenUpload>;
   readonly openCommits: Map<string, Versioned<OpenCommit>>;
@@ -59,7 +59,7 @@ export interface MemoryTable {
   readonly lines: Map<string, number>;
   trust?: StoredTrust;
   fleet: Versioned<FleetRecord> | undefined;
-  checkLog?: CheckLog;
+  checkLog?: SweepCheckLog;
   seenAt: Instant | undefined;
   sweepFailure?: SweepFailure | undefined;
 }
@@ -112,7 +112,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     table.groups.set(record.id, stored);
     return stored;
   };
-  const guarded = (id: GroupId, guard: Guard & { readonly revision?: number }): GroupRecord => {
+  const guarded = (id: GroupId, guard: WriteGuard & { readonly revision?: number }): GroupRecord => {
     const record = group(id);
     if (!record) throw new ConflictError(`no group "${id}"`);
     for (const counter of ['fence', 'intent', 'wake', 'edition', 'revision'] as const) {
@@ -125,8 +125,8 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
   };
   const changed = (record: GroupRecord, change: Partial<GroupRecord>): GroupRecord => ({
     ...record,
-    ...withinBounds(change),
-    ...(isShared(change) ? { edition: (record.edition ?? 0) + 1 } : {}),
+    ...trimToItemLimits(change),
+    ...(changesSharedField(change) ? { edition: (record.edition ?? 0) + 1 } : {}),
   });
   const instancesOf = (id: GroupId): Map<string, StoredInstance> =>
     entry(table.instances, id, () => new Map());
@@ -152,7 +152,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
         .map(summary),
     create: async (record) => {
       if (table.groups.has(record.id)) throw new ConflictError(`group "${record.id}" is there already`);
-      write(withinBounds(record));
+      write(trimToItemLimits(record));
     },
     takeLease: async (id, lease, now) => {
       const record = group(id);
@@ -313,7 +313,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     },
 
     joinLine: async (line, now, count = 1) => {
-      const { first, last } = placesOf(line, now);
+      const { first, last } = availableRateSlots(line, now);
       const key = `${line.name} ${line.everyMs}`;
       const place = Math.max(first, (table.lines.get(key) ?? 0) + 1) + count - 1;
       if (place > last) return undefined;
@@ -362,7 +362,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     },
     sweepFailure: async () => table.sweepFailure,
   };
-  return hooked(store, hook);
+  return withStoreHook(store, hook);
 }
 
 const summary = (record: GroupRecord): GroupSummary => {

@@ -2,7 +2,7 @@ import { onTestFinished } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { InstanceCapabilities } from '../../lib/core/spec/instance-rpc.js';
 import { noFaults } from '../../lib/local/faults/faults.js';
-import { type MachineSight, type Models, models } from '../../lib/local/models/index.js';
+import { type ModelledInstance, models, type SimulatedMachines } from '../../lib/local/models/index.js';
 import { type LocalPlane, startLocalPlane } from './local-plane.js';
 import { type Machine, type MemoryInstances, memoryInstances } from './memory-instances.js';
 import { withoutDuration } from './scenario/scenario-duration.js';
@@ -66,8 +66,8 @@ export const pluginPlane = async (
 };
 
 /** Lets the plugin's machines run the local cloud's models of their software. */
-export const runModels = ({ cloud, clock }: LocalPlane, plugin: MemoryInstances): Models => {
-  const sightOf = ({ member = '', logicalId = '', init }: Machine): MachineSight => ({
+export const runModels = ({ cloud, clock }: LocalPlane, plugin: MemoryInstances): SimulatedMachines => {
+  const sightOf = ({ member = '', logicalId = '', init }: Machine): ModelledInstance => ({
     id: member,
     state: 'running',
     zone: 'rack-1',

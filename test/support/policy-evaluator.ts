@@ -1,11 +1,15 @@
 import type { FunctionName, StateMachineName } from '../../lib/core/deployment.js';
-import { type Place, type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  type DeploymentTarget,
+  TemplateValueResolver,
+} from '../../lib/local/account/template-values.js';
 import type { AuthorisedCall, Authoriser } from '../../lib/local/authorise.js';
 import { judge, readStatements, type Statement } from './iam/policy.js';
 import { questionsOf } from './iam/questions.js';
 import type { IamWorld } from './iam/world.js';
 
-export type { Place } from '../../lib/local/account/template-values.js';
+export type { DeploymentTarget } from '../../lib/local/account/template-values.js';
 export type { IamWorld } from './iam/world.js';
 
 /** Who calls: a function or a state machine, by its role. */
@@ -59,7 +63,7 @@ export interface PolicyEvaluator {
 
 const STATE_MACHINE = 'AWS::StepFunctions::StateMachine';
 
-const property = (resource: Template['Resources'][string] | undefined, name: string): unknown =>
+const property = (resource: CloudFormationTemplate['Resources'][string] | undefined, name: string): unknown =>
   resource?.Properties?.[name];
 
 /** The logical id that a `Ref` or `Fn::GetAtt` names. */
@@ -72,7 +76,11 @@ function referenced(value: unknown): string {
 }
 
 /** Everything that a role is allowed by the template: inline and attached. */
-function statementsOf(template: Template, values: TemplateValues, role: string): readonly Statement[] {
+function statementsOf(
+  template: CloudFormationTemplate,
+  values: TemplateValueResolver,
+  role: string,
+): readonly Statement[] {
   const resource = template.Resources[role];
   if (property(resource, 'PermissionsBoundary') !== undefined)
     throw new Error(`PermissionsBoundary of ${role} is not evaluated`);
@@ -96,11 +104,11 @@ function statementsOf(template: Template, values: TemplateValues, role: string):
  * @param principals logical ids of the functions and machines.
  */
 export function policyEvaluator(
-  template: Template,
+  template: CloudFormationTemplate,
   principals: Readonly<Record<Principal, string>>,
-  place: Place,
+  place: DeploymentTarget,
 ): PolicyEvaluator {
-  const values = new TemplateValues(template, place);
+  const values = new TemplateValueResolver(template, place);
   const roleOf = (id: string): string => {
     const resource = template.Resources[id];
     return referenced(property(resource, resource?.Type === STATE_MACHINE ? 'RoleArn' : 'Role'));

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import type { awsRuntime } from '../../lambdas/runtime.js';
 import type { TASKS } from '../../lambdas/tasks.js';
 import type { flavorRegistry, nodeDocuments } from '../../lib/flavors/index.js';
-import type { Template } from '../../lib/local/account/template-values.js';
+import type { CloudFormationTemplate } from '../../lib/local/account/template-values.js';
 import type { ReleaseName } from '../released/releases.js';
 
 /** What a deployment brings: functions, and the scripts that they run on nodes. */
@@ -28,7 +28,7 @@ export const releasedCode = (name: ReleaseName): Promise<Release> => {
 };
 
 /** The parts of a release's template that decide whether CloudFormation updates or replaces a resource. */
-export const releasedTemplate = (name: ReleaseName): Template =>
+export const releasedTemplate = (name: ReleaseName): CloudFormationTemplate =>
   JSON.parse(readFileSync(at(`../infra/released/${name}/template.json`), 'utf8'));
 
 const load = async (name: ReleaseName): Promise<Release> => {

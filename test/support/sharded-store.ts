@@ -5,9 +5,9 @@
  */
 
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
-import { dataDisk } from '../../lib/local/models/disk-faults.js';
-import type { Models } from '../../lib/local/models/index.js';
-import type { Nodes } from '../../lib/local/ssm/commands.js';
+import { dataDiskOfBootScript } from '../../lib/local/models/disk-faults.js';
+import type { SimulatedMachines } from '../../lib/local/models/index.js';
+import type { SsmNodeBackend } from '../../lib/local/ssm/commands.js';
 import type { VirtualClock } from '../../lib/local/time/clock.js';
 import { type LeaderGroup, leaderGroup } from './leader-group.js';
 
@@ -63,7 +63,7 @@ export interface StoreOptions {
 interface Surroundings {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
-  readonly models: Models;
+  readonly models: SimulatedMachines;
 }
 
 const MINUTE_MS = 60_000;
@@ -164,7 +164,7 @@ export const shardedStore = ({ clock, cloud, models }: Surroundings, options: St
   const tick = () => {
     for (const { id, state, privateIp: address, userData } of cloud.ec2.instances()) {
       if (state !== 'running' || members.has(id)) continue;
-      const disk = dataDisk(userData).volume ?? id;
+      const disk = dataDiskOfBootScript(userData).volume ?? id;
       const member = {
         id,
         address,
@@ -218,7 +218,7 @@ export const shardedStore = ({ clock, cloud, models }: Surroundings, options: St
     return { exitCode: code, stdout: '', stderr: code === 0 ? '' : `holdfast: ${action} ${why}\n` };
   };
 
-  const nodes: Nodes = {
+  const nodes: SsmNodeBackend = {
     managed: models.managed,
     runOnNode: async (id, document, parameters, delivery) => {
       const member = members.get(id);

@@ -1,4 +1,4 @@
-import type { Method, Params, SpecDocument } from '../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, SpecDocument } from '../../lib/app/api-types.js';
 import { signatureNamespace } from '../../lib/config/signing/document-signers.js';
 import { type LocalPlane, startLocalPlane } from './local-plane.js';
 import { type SshOwner, sshOwner } from './ssh-keys.js';
@@ -36,8 +36,8 @@ export const signedNow = (
 };
 
 /** What the API answers, or the message of its error. */
-export const answerOf = async <M extends Method>(
+export const answerOf = async <M extends ApiMethod>(
   plane: LocalPlane,
   method: M,
-  params: Params<M>,
+  params: ApiParams<M>,
 ): Promise<unknown> => plane.api(method, params).catch((error: Error) => error.message);

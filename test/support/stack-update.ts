@@ -1,4 +1,4 @@
-import type { Template, TemplateResource } from '../../lib/local/account/template-values.js';
+import type { CloudFormationTemplate, TemplateResource } from '../../lib/local/account/template-values.js';
 import { replacementBy } from './resource-schemas.js';
 
 /** What an update of a stack does to a resource that it has. Whatever is not told of is changed in place, or not at all. */
@@ -19,7 +19,7 @@ const references = (value: unknown): readonly string[] =>
   );
 
 /** How CloudFormation updates a stack from one template to another. */
-export function updateOf(before: Template, after: Template): readonly Change[] {
+export function updateOf(before: CloudFormationTemplate, after: CloudFormationTemplate): readonly Change[] {
   const changes = new Map<string, Change>();
   const look = () => {
     for (const [id, old] of Object.entries(before.Resources)) {
@@ -81,7 +81,7 @@ function refusedIndex(before: unknown, after: unknown): string | undefined {
 }
 
 /** As much of a template as an update to another can be told from: what cannot change, and the names of the outputs. */
-export const updatable = (template: Template): Template => ({
+export const updatable = (template: CloudFormationTemplate): CloudFormationTemplate => ({
   Resources: Object.fromEntries(
     Object.entries(template.Resources).map(([id, { Type, Properties = {} }]) => [
       id,

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { InstanceSight } from '../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../lib/local/ec2/index.js';
 import { type LeaderGroup, leaderGroup } from './leader-group.js';
 import type { World } from './world.js';
 
@@ -8,7 +8,7 @@ export const spreadLeaderGroup = (id: string, more?: LeaderGroup) =>
   leaderGroup(id, { volumes: true, isSpread: true, ...more });
 
 export const rolesIn = (world: World, group: string) => {
-  const leads = ({ id }: InstanceSight) => id === world.software().replication.sets().at(-1)?.leader;
+  const leads = ({ id }: TrueInstanceState) => id === world.software().replication.sets().at(-1)?.leader;
   const [replica = expect.fail(), other = expect.fail()] = world.members(group).filter((it) => !leads(it));
   return { leader: world.members(group).find(leads) ?? expect.fail(), replica, other };
 };
@@ -29,7 +29,7 @@ export const untagVolume = (world: World, address: string): string => {
 };
 
 /** Terminates a member in a zone without capacity. @returns the function that ends the shortage. */
-const loseWithZone = ({ faults, others }: World, { id, zone }: InstanceSight) => {
+const loseWithZone = ({ faults, others }: World, { id, zone }: TrueInstanceState) => {
   const fault = faults.add({ kind: 'no-capacity', zone });
   others.terminate(id);
   return () => faults.remove(fault);

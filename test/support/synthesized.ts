@@ -6,19 +6,23 @@ import type { Construct } from 'constructs';
 import { builtDocuments } from '../../bin/build/built-documents.js';
 import { contentHash } from '../../lib/core/base/content-hash.js';
 import {
-  FUNCTIONS,
+  FUNCTION_NAMES,
   type FunctionName,
   STATE_MACHINES,
   type StateMachineName,
 } from '../../lib/core/deployment.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
-import { DOCUMENTS_FILE, STACK_LAMBDAS } from '../../lib/infra/bundles.js';
+import { CUSTOM_RESOURCE_LAMBDAS, DOCUMENTS_FILE } from '../../lib/infra/bundles.js';
 import type { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
 import { HoldfastStack } from '../../lib/infra/holdfast-stack.js';
-import { type Place, type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  type DeploymentTarget,
+  TemplateValueResolver,
+} from '../../lib/local/account/template-values.js';
 import { type AlarmDefinition, alarmFromTemplate } from '../../lib/local/cloudwatch/alarm.js';
-import { matchesPattern } from '../../lib/local/events/matches-pattern.js';
+import { matchesEventPattern } from '../../lib/local/events/matches-pattern.js';
 import type { Statement } from './iam/policy.js';
 import { type PolicyEvaluator, type Principal, policyEvaluator } from './policy-evaluator.js';
 import { TEST_DOCUMENTS } from './scenario/scenario-flavor.js';
@@ -26,7 +30,7 @@ import { testApp } from './test-app.js';
 import { uncounted } from './work.js';
 
 /** Where the template is taken to be deployed, unless told otherwise. */
-export const PLACE: Place = { region: 'eu-west-1', account: '000000000000' };
+export const PLACE: DeploymentTarget = { region: 'eu-west-1', account: '000000000000' };
 
 /** Bundles that hold nothing, since what is in a function is no part of a template, and the documents of all flavors. */
 export function fakeBundles(): string {
@@ -43,7 +47,7 @@ function writeFakeBundles(): string {
     tmpdir(),
     `holdfast-fake-bundles-${process.getuid?.() ?? 0}-${contentHash(documents).slice(0, 12)}`,
   );
-  for (const name of [...FUNCTIONS, ...STACK_LAMBDAS]) {
+  for (const name of [...FUNCTION_NAMES, ...CUSTOM_RESOURCE_LAMBDAS]) {
     mkdirSync(join(folder, name), { recursive: true });
     writeFileSync(join(folder, name, 'index.mjs'), 'export const handler = async () => {};\n');
   }
@@ -75,11 +79,11 @@ export interface RuleHit {
 }
 
 export interface Synthesized {
-  readonly template: Template;
+  readonly template: CloudFormationTemplate;
   /** Logical ids. */
   readonly functions: Readonly<Record<FunctionName, string>>;
   readonly machines: Readonly<Record<StateMachineName, string>>;
-  readonly values: TemplateValues;
+  readonly values: TemplateValueResolver;
   /** The environment that each function gets, with the names that the evaluator knows. */
   environmentOf(name: FunctionName): Readonly<Record<string, string>>;
   /** Rules that an event on the account's bus triggers. */
@@ -94,17 +98,21 @@ export interface Synthesized {
 }
 
 /** Reads the template of a stack that holds a control plane. */
-export function synthesizedFrom(stack: Stack, plane: ControlPlane, place: Place = PLACE): Synthesized {
+export function synthesizedFrom(
+  stack: Stack,
+  plane: ControlPlane,
+  place: DeploymentTarget = PLACE,
+): Synthesized {
   const app = stack.node.root;
   if (!(app instanceof App)) throw new Error('the stack is in no app');
-  const template: Template = app.synth().getStackByName(stack.stackName).template;
+  const template: CloudFormationTemplate = app.synth().getStackByName(stack.stackName).template;
   const functions = Object.fromEntries(
-    FUNCTIONS.map((name) => [name, logicalIdOf(plane.functions[name])]),
+    FUNCTION_NAMES.map((name) => [name, logicalIdOf(plane.functions[name])]),
   ) as Readonly<Record<FunctionName, string>>;
   const machines = Object.fromEntries(
     STATE_MACHINES.map((name) => [name, logicalIdOf(plane.machines[name])]),
   ) as Readonly<Record<StateMachineName, string>>;
-  const values = new TemplateValues(template, place);
+  const values = new TemplateValueResolver(template, place);
   const ofType = (type: string) => Object.entries(template.Resources).filter(([, it]) => it.Type === type);
   const functionByArn = new Map<string, string>(
     Object.entries(functions).map(([name, id]) => [values.text({ 'Fn::GetAtt': [id, 'Arn'] }), name]),
@@ -129,7 +137,7 @@ export function synthesizedFrom(stack: Stack, plane: ControlPlane, place: Place 
         .filter(
           ([, { Properties }]) =>
             Properties?.EventPattern !== undefined &&
-            matchesPattern(values.resolve(Properties.EventPattern), event),
+            matchesEventPattern(values.resolve(Properties.EventPattern), event),
         )
         .map(([rule, { Properties }]) => ({ rule, targets: targetsOf(Properties) })),
     schedules: () =>
@@ -148,7 +156,7 @@ export function synthesizedFrom(stack: Stack, plane: ControlPlane, place: Place 
 }
 
 /** Our own stack, synthesized with other props. */
-export function synthesizedWith(props: ControlPlaneProps, place: Place = PLACE): Synthesized {
+export function synthesizedWith(props: ControlPlaneProps, place: DeploymentTarget = PLACE): Synthesized {
   const stack = new HoldfastStack(appLikeOurs(), 'Holdfast', {
     controlPlane: { bundles: fakeBundles(), ...props },
   });

@@ -1,15 +1,15 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
-import type { Tags } from '../../lib/core/tags/tag-limits.js';
+import type { ResourceTags } from '../../lib/core/tags/tag-limits.js';
 import type { World } from './world.js';
 
 /** The tags without Holdfast's, InfraKit's and AWS's own. */
-export const userTags = (tags: Tags): Tags =>
+export const userTags = (tags: ResourceTags): ResourceTags =>
   Object.fromEntries(Object.entries(tags).filter(([key]) => !/^(?:holdfast\.|infrakit\.|aws:)/.test(key)));
 
 /** Denies calls by the tags that they set, as a service control policy would. */
 export const denyTags = (
   world: World,
-  denies: (tags: Tags, resources: readonly string[]) => boolean,
+  denies: (tags: ResourceTags, resources: readonly string[]) => boolean,
   operations: readonly string[] = ['CreateTags', 'CreateVolume', 'RunInstances'],
 ) => {
   const denied: string[] = [];

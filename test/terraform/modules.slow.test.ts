@@ -7,7 +7,10 @@ import { TemplateStack } from '../../bin/build/template-stack.js';
 import { GROUP_ID_PATTERN } from '../../lib/core/base/ids.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
-import { type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  TemplateValueResolver,
+} from '../../lib/local/account/template-values.js';
 import { environmentBytes } from '../support/deployed-names.js';
 import { appLikeOurs, fakeBundles, PLACE } from '../support/synthesized.js';
 
@@ -21,7 +24,7 @@ const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta
 const snakeCase = (name: string) => name.replace(/\B[A-Z]/g, '_$&').toLowerCase();
 const matches = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map((it) => it.slice(1));
 
-let template: Template & { readonly Parameters: Readonly<Record<string, Parameter>> };
+let template: CloudFormationTemplate & { readonly Parameters: Readonly<Record<string, Parameter>> };
 beforeAll(() => {
   const app = appLikeOurs();
   new TemplateStack(app, 'Holdfast', { bundles: fakeBundles() });
@@ -30,10 +33,10 @@ beforeAll(() => {
 
 /** Every permission of every role, one on each line. `given` replaces the defaults of parameters. */
 function permissions(
-  of: Template,
+  of: CloudFormationTemplate,
   given: Readonly<Record<string, string | readonly string[]>> = {},
 ): string[] {
-  const values = new TemplateValues(of, { ...PLACE, parameters: Object(given) });
+  const values = new TemplateValueResolver(of, { ...PLACE, parameters: Object(given) });
   const holds = (condition: unknown): boolean => {
     const { 'Fn::Not': not, 'Fn::Equals': sides } = Object(condition);
     return not ? !holds(not[0]) : values.resolve(sides[0]) === values.resolve(sides[1]);

@@ -4,7 +4,7 @@ import type { RpcRequest } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
 
 /** Identifies the caller: the verified ARN if there is a valid proof, else the unverified name that the client sent, if any. */
-export const askedBy = async (
+export const identifyCaller = async (
   { callers }: Pick<Runtime, 'callers'>,
   request: Pick<RpcRequest, 'id' | 'method' | 'params' | 'caller'>,
   functionArn: string,

@@ -1,23 +1,23 @@
 import { ConflictError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import { groupId, type InstanceId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import { editionOf } from '../../core/group/fields.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import { editionCondition } from '../../core/group/fields.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import { type EventName, groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { claimedBytes } from '../../core/group/item-size.js';
-import { answersWith } from '../commit/commit-change.js';
-import { answerTo } from '../commit/commit-groups.js';
-import { lackOfRoom } from '../commit/item-room.js';
+import { claimedItemBytes } from '../../core/group/item-size.js';
+import { withStoredAnswer } from '../commit/commit-change.js';
+import { storedAnswerTo } from '../commit/commit-groups.js';
+import { whyItemTooLarge } from '../commit/item-room.js';
 import { loadRevision } from '../load-revision.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { unlessDamaged } from '../unless-damaged.js';
+import { unlessGroupDamaged } from '../unless-damaged.js';
 import { wakeGroup } from '../wake-group.js';
 
 const MAX_ATTEMPTS = 5;
 
-export interface Command<Answer> {
+export interface GroupCommand<Answer> {
   readonly requestId?: string | undefined;
   /** Decides and answers as usual, but writes nothing. */
   readonly pretend?: boolean | undefined;
@@ -32,26 +32,26 @@ export interface Command<Answer> {
 }
 
 /** Runs a user command on one group: read, decide, one conditional write that increments `intent`, then a wake. */
-export const command = async <Answer>(
+export const runGroupCommand = async <Answer>(
   runtime: Runtime,
-  { requestId, pretend, read, decide }: Command<Answer>,
+  { requestId, pretend, read, decide }: GroupCommand<Answer>,
 ): Promise<Answer> => {
   for (let tries = 1; ; tries += 1) {
     const record = await read();
-    const before = pretend ? undefined : answerTo(record, requestId);
+    const before = pretend ? undefined : storedAnswerTo(record, requestId);
     if (before !== undefined) {
       await wakeGroup(runtime, record.id);
       return before as unknown as Answer;
     }
     const { change, answer, event } = await decide(record);
     if (change === undefined) return answer;
-    await requireRoom(runtime, record, change);
+    await requireItemSpace(runtime, record, change);
     if (pretend) return answer;
     try {
       await runtime.store.command(
         record.id,
-        { ...change, ...answersWith(record, requestId, answer) },
-        { intent: record.intent, ...editionOf(record, change) },
+        { ...change, ...withStoredAnswer(record, requestId, answer) },
+        { intent: record.intent, ...editionCondition(record, change) },
       );
     } catch (error) {
       if (!(error instanceof ConflictError) || tries >= MAX_ATTEMPTS) throw error;
@@ -64,7 +64,7 @@ export const command = async <Answer>(
 };
 
 /** Wraps the `read` of a command after which its group is not found, so that a retry still gets the stored response. */
-export const orAnswered =
+export const readEvenIfAnswered =
   (
     { store }: Runtime,
     { ID, RequestId }: { readonly ID: string; readonly RequestId: string | undefined },
@@ -73,14 +73,17 @@ export const orAnswered =
   (): Promise<GroupRecord> =>
     read().catch(async (error: unknown) => {
       const record = error instanceof NotFoundError ? await store.read(groupId(ID)) : undefined;
-      if (record === undefined || answerTo(record, RequestId) === undefined) throw error;
+      if (record === undefined || storedAnswerTo(record, RequestId) === undefined) throw error;
       return record;
     });
 
 /** Runs one group's part of a command on the whole fleet. A group that was destroyed since the fleet was listed must not stop the rest. */
-export const fleetCommand = async <Answer>(runtime: Runtime, part: Command<Answer>): Promise<void> => {
+export const runFleetCommandOnGroup = async <Answer>(
+  runtime: Runtime,
+  part: GroupCommand<Answer>,
+): Promise<void> => {
   try {
-    await command(runtime, part);
+    await runGroupCommand(runtime, part);
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
   }
@@ -104,23 +107,27 @@ const READS_AT_ONCE = 25;
  * Whether a command on the whole fleet was received before. It writes the fleet's item before any group's, so its repetition
  * must leave that item alone: a later command may have changed it.
  */
-export const isRepeatedOnFleet = async (
+export const isRepeatedFleetCommand = async (
   { store }: Runtime,
   requestId: string | undefined,
 ): Promise<boolean> => {
   if (requestId === undefined) return false;
-  const answers = await mapInFlight(READS_AT_ONCE, await store.list(), async ({ id }) =>
-    answerTo(await unlessDamaged(store.read(id)), requestId),
+  const answers = await mapConcurrently(READS_AT_ONCE, await store.list(), async ({ id }) =>
+    storedAnswerTo(await unlessGroupDamaged(store.read(id)), requestId),
   );
   return answers.some((answer) => answer !== undefined);
 };
 
 /** @throws {RefusedError} if the change claims more of the group's item than there is. */
-const requireRoom = async (runtime: Runtime, record: GroupRecord, change: GroupChange): Promise<void> => {
+const requireItemSpace = async (
+  runtime: Runtime,
+  record: GroupRecord,
+  change: GroupChange,
+): Promise<void> => {
   const changed: Partial<GroupRecord> = { ...record, ...change };
-  if (claimedBytes(changed, undefined) <= claimedBytes(record, undefined)) return;
+  if (claimedItemBytes(changed, undefined) <= claimedItemBytes(record, undefined)) return;
   // An unwatch creates no more volumes, and must work for a spec that cannot be read.
   const revision = changed.watch === 'watched' ? await loadRevision(runtime, record) : undefined;
-  const lack = lackOfRoom(record.id, { group: record, revision }, { group: changed, revision });
+  const lack = whyItemTooLarge(record.id, { group: record, revision }, { group: changed, revision });
   if (lack !== undefined) throw new RefusedError(lack);
 };

@@ -2,29 +2,29 @@ import { InvalidInputError, NotFoundError, RefusedError } from '../../core/base/
 import { groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { admissionOf } from '../../core/revision/history.js';
-import { followsLoad } from '../../core/spec/group-spec.js';
+import { scalesOnLoadOrAlarms } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
-import type { Committed, Params, Result } from '../api-types.js';
-import { basedOn, type CommitPrecondition, onLatestRevision } from '../commit/basis.js';
-import { commitChanged } from '../commit/commit-changed.js';
+import type { ApiParams, ApiResult, GroupCommitResult } from '../api-types.js';
+import { type CommitPrecondition, preconditionOf, retryOnLatestRevision } from '../commit/basis.js';
+import { commitChangedGroups } from '../commit/commit-changed.js';
 import { commitGroups } from '../commit/commit-groups.js';
 import type { CommitRequest } from '../commit/commit-request.js';
-import type { Origin } from '../commit/origin.js';
+import type { CommitOrigin } from '../commit/origin.js';
 import { requireStillSigned } from '../commit/require-signed.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { declared, parseAll } from './declared.js';
-import { holdSize, refuseFor } from './hold-size.js';
-import { watchedGroup } from './require-group.js';
+import { parseAllSpecs, parseCommitInput } from './declared.js';
+import { pinGroupSize, rejectSizeDuration } from './hold-size.js';
+import { requireWatchedGroup } from './require-group.js';
 
 const API_ORIGIN = { name: 'api' } as const;
 
 /** A stored revision that is committed again. */
-interface Again extends Pick<Origin, 'admission'> {
+interface RecommittedRevision extends Pick<CommitOrigin, 'admission'> {
   readonly basis: CommitPrecondition;
 }
 
-export const commitAll = async (
+export const commitRequestedGroups = async (
   runtime: Runtime,
   {
     Confirm,
@@ -38,17 +38,17 @@ export const commitAll = async (
     Files = {},
     Edited,
     ...given
-  }: Params<'Group.CommitGroups'>,
-  again?: Again,
-  from: Pick<Origin, 'stack'> = {},
-): Promise<Result<'Group.CommitGroups'>> => {
+  }: ApiParams<'Group.CommitGroups'>,
+  again?: RecommittedRevision,
+  from: Pick<CommitOrigin, 'stack'> = {},
+): Promise<ApiResult<'Group.CommitGroups'>> => {
   const { specs, origin, signed } = again
     ? {
-        specs: parseAll(runtime, given.Specs ?? [], true),
+        specs: parseAllSpecs(runtime, given.Specs ?? [], true),
         origin: { admission: again.admission, again: true as const },
         signed: undefined,
       }
-    : declared(runtime, { ...given, Pretend: given.Pretend && !Strict });
+    : parseCommitInput(runtime, { ...given, Pretend: given.Pretend && !Strict });
   if (IfRevision !== undefined && specs.length > 1)
     throw new InvalidInputError([
       { path: 'IfRevision', message: `applies to one group, not ${specs.length}: commit each group alone` },
@@ -76,18 +76,22 @@ export const commitAll = async (
   };
   const files = new Map(Object.entries(Files));
   return {
-    Groups: await (OnlyChanged ? commitChanged(runtime, request, files) : commitGroups(runtime, request)),
+    Groups: await (OnlyChanged
+      ? commitChangedGroups(runtime, request, files)
+      : commitGroups(runtime, request)),
   };
 };
 
 export const commitSpec = async (
   runtime: Runtime,
-  { Spec, ...rest }: Params<'Group.CommitGroup'>,
-  again?: Again,
-  from?: Pick<Origin, 'stack'>,
-): Promise<Committed> => {
+  { Spec, ...rest }: ApiParams<'Group.CommitGroup'>,
+  again?: RecommittedRevision,
+  from?: Pick<CommitOrigin, 'stack'>,
+): Promise<GroupCommitResult> => {
   const params = { ...(Spec === undefined ? {} : { Specs: [Spec] }), ...rest };
-  return only(await commitAll({ ...runtime, ...singleGroupReader(runtime) }, params, again, from));
+  return onlyCommitResult(
+    await commitRequestedGroups({ ...runtime, ...singleGroupReader(runtime) }, params, again, from),
+  );
 };
 
 /** Restricts the document reader to documents that declare exactly one group. */
@@ -103,21 +107,26 @@ const singleGroupReader = ({ readDocument }: Runtime): Pick<Runtime, 'readDocume
         },
       };
 
-export const only = ({ Groups }: Result<'Group.CommitGroups'>): Committed => {
+export const onlyCommitResult = ({ Groups }: ApiResult<'Group.CommitGroups'>): GroupCommitResult => {
   const first = Groups[0];
   if (first === undefined) throw new NotFoundError('no group was given');
   return first;
 };
 
 /** Commits a spec or, given the ID of a known group, watches it again and adopts its instances by their tags. */
-export const watch = (runtime: Runtime, { ID, ...asking }: Params<'Group.Watch'>): Promise<Committed> =>
-  ID === undefined ? commitSpec(runtime, asking) : onLatestRevision(() => watchAgain(runtime, ID, asking));
+export const watchGroup = (
+  runtime: Runtime,
+  { ID, ...asking }: ApiParams<'Group.Watch'>,
+): Promise<GroupCommitResult> =>
+  ID === undefined
+    ? commitSpec(runtime, asking)
+    : retryOnLatestRevision(() => watchAgain(runtime, ID, asking));
 
 const watchAgain = async (
   runtime: Runtime,
   ID: string,
-  asking: Params<'Group.Watch'>,
-): Promise<Committed> => {
+  watchParams: ApiParams<'Group.Watch'>,
+): Promise<GroupCommitResult> => {
   const record = await runtime.store.read(groupId(ID));
   if (record === undefined || record.watch === 'destroyed') {
     throw new NotFoundError(`group "${ID}" was never committed: give its spec`);
@@ -127,35 +136,40 @@ const watchAgain = async (
   const admission = admissionOf(record, record.revision);
   return commitSpec(
     runtime,
-    { Spec: { ID: record.id, Properties: properties }, ...asking },
-    { admission, basis: basedOn(record) },
+    { Spec: { ID: record.id, Properties: properties }, ...watchParams },
+    { admission, basis: preconditionOf(record) },
   );
 };
 
 /** Commits the current spec with another size. A group that tracks a load is instead held at that size for a time. */
-export const setSize = (runtime: Runtime, params: Params<'Group.SetSize'>): Promise<Committed> =>
-  onLatestRevision(() => resize(runtime, params));
+export const setGroupSize = (
+  runtime: Runtime,
+  params: ApiParams<'Group.SetSize'>,
+): Promise<GroupCommitResult> => retryOnLatestRevision(() => commitNewSize(runtime, params));
 
-const resize = async (runtime: Runtime, params: Params<'Group.SetSize'>): Promise<Committed> => {
-  const record = await watchedGroup(runtime, params.ID);
+const commitNewSize = async (
+  runtime: Runtime,
+  params: ApiParams<'Group.SetSize'>,
+): Promise<GroupCommitResult> => {
+  const record = await requireWatchedGroup(runtime, params.ID);
   const { spec, properties } = await loadRevision(runtime, record);
   if (spec.allocation.kind === 'logicalIds') {
     throw new RefusedError('cannot set size if logic ids are explicitly set');
   }
   if (params.Size < 0) throw new InvalidInputError([{ path: 'Size', message: 'size cannot be negative' }]);
-  if (spec.scaling !== undefined && followsLoad(spec.scaling))
-    return holdSize(runtime, params, spec.scaling, basedOn(record));
-  refuseFor(params);
+  if (spec.scaling !== undefined && scalesOnLoadOrAlarms(spec.scaling))
+    return pinGroupSize(runtime, params, spec.scaling, preconditionOf(record));
+  rejectSizeDuration(params);
   const resized: Json = withAllocation(properties, { kind: 'size', size: params.Size });
   const committed = await commitGroups(runtime, {
-    specs: parseAll(runtime, [{ ID: record.id, Properties: resized }], true),
+    specs: parseAllSpecs(runtime, [{ ID: record.id, Properties: resized }], true),
     pretend: params.Pretend ?? false,
     confirm: params.Confirm ?? false,
     asksToGrow: params.AskToGrow ?? false,
     origin: { name: 'scale', again: true, admission: admissionOf(record, record.revision) },
-    basis: basedOn(record),
+    basis: preconditionOf(record),
     basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
-  return only({ Groups: committed });
+  return onlyCommitResult({ Groups: committed });
 };

@@ -1,18 +1,24 @@
 import { InvalidInputError, ThrottledError } from '../../core/base/errors.js';
 import { groupId, type Instant, instanceId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { ANSWERS, answerTo, type HookName, hookEnd, isWaiting } from '../../core/member/hooks.js';
+import {
+  answerToHookWait,
+  HOOK_ANSWER_FIELDS,
+  type HookName,
+  hookTimesOutAt,
+  isHookWaitOpen,
+} from '../../core/member/hooks.js';
 import type { HookAnswer, HookWait } from '../../core/member/instance.js';
-import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
 import { terminatesInstance } from '../../core/order.js';
-import type { Params, Result } from '../api-types.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
-import { iso } from './iso.js';
-import { knownGroup } from './require-group.js';
+import { isoTimestamp } from './iso.js';
+import { requireKnownGroup } from './require-group.js';
 
-type HookParams = Params<'Group.CompleteHook'>;
-type Answer = Result<'Group.CompleteHook'>;
+type HookParams = ApiParams<'Group.CompleteHook'>;
+type CompleteHookResult = ApiResult<'Group.CompleteHook'>;
 
 /** Other callers may answer for the same instance concurrently. */
 const MAX_ATTEMPTS = 5;
@@ -23,20 +29,23 @@ const MAX_ATTEMPTS = 5;
  * instance's record, not the group's, so that hundreds can arrive at once.
  * @throws {NotFoundError} {InvalidInputError} without a token, for an unknown group or instance.
  */
-export const completeHook = async (runtime: Runtime, params: HookParams): Promise<Answer> => {
+export const completeLifecycleHook = async (
+  runtime: Runtime,
+  params: HookParams,
+): Promise<CompleteHookResult> => {
   const { ID, Instance, Hook, Result, Reason, RequestId } = params;
   const echoed = { ID, Instance, Hook, Result };
   for (let tries = 0; tries < MAX_ATTEMPTS; tries += 1) {
-    const known = await lookUp(runtime, params);
-    if (known === undefined) return { ...echoed, Accepted: false, Reason: NOBODY_WAITS };
+    const known = await findHookTarget(runtime, params);
+    if (known === undefined) return { ...echoed, Accepted: false, Reason: NO_HOOK_WAIT_TEXT };
     const { group, member } = known;
     const wait = waitOf(Hook, group, member);
     const now = runtime.clock.now();
-    const before = member[ANSWERS[Hook]];
+    const before = member[HOOK_ANSWER_FIELDS[Hook]];
     const final = finalAnswer(params, wait, before);
     const isRepeated = RequestId !== undefined && before?.requestId === RequestId;
     if (final?.result === Result || isRepeated)
-      return { ...echoed, Accepted: true, ...extended(wait, before) };
+      return { ...echoed, Accepted: true, ...extendedDeadlineView(wait, before) };
     const refusal = final ? `it was answered before: ${final.result}` : refusalOf(params, known, wait, now);
     if (refusal !== undefined) return { ...echoed, Accepted: false, Reason: refusal };
     const answer: HookAnswer = {
@@ -47,27 +56,38 @@ export const completeHook = async (runtime: Runtime, params: HookParams): Promis
       ...(runtime.by === undefined ? {} : { by: runtime.by }),
       ...(RequestId === undefined ? {} : { requestId: RequestId }),
     };
-    if (!(await runtime.store.putHook(group.id, member.id, ANSWERS[Hook], answer, before))) continue;
+    if (!(await runtime.store.putHook(group.id, member.id, HOOK_ANSWER_FIELDS[Hook], answer, before)))
+      continue;
     if (await runtime.store.wake(group.id)) await wakeGroup(runtime, group.id);
-    return { ...echoed, Accepted: true, ...extended(wait, answer) };
+    return { ...echoed, Accepted: true, ...extendedDeadlineView(wait, answer) };
   }
   throw new ThrottledError(`others answer for ${Instance} at the same time: answer again`);
 };
 
-const extended = (wait: HookWait | undefined, answer: HookAnswer | undefined): Pick<Answer, 'Until'> =>
-  answer?.result === 'more' && isWaiting(wait) ? { Until: iso(hookEnd(wait, answer)) } : {};
+const extendedDeadlineView = (
+  wait: HookWait | undefined,
+  answer: HookAnswer | undefined,
+): Pick<CompleteHookResult, 'Until'> =>
+  answer?.result === 'more' && isHookWaitOpen(wait)
+    ? { Until: isoTimestamp(hookTimesOutAt(wait, answer)) }
+    : {};
 
 /** One message for everything that does not exist, so that the holder of one instance's token learns nothing about others. */
-const NOBODY_WAITS =
+const NO_HOOK_WAIT_TEXT =
   'no instance is waiting for this token: its hook has timed out, or the instance is terminated';
 
-interface Known {
+interface HookTarget {
   readonly group: GroupRecord;
   readonly member: InstanceRecord;
 }
 
-const lookUp = async (runtime: Runtime, { ID, Instance, Token }: HookParams): Promise<Known | undefined> => {
-  const group = await (Token === undefined ? knownGroup(runtime, ID) : runtime.store.read(groupId(ID)));
+const findHookTarget = async (
+  runtime: Runtime,
+  { ID, Instance, Token }: HookParams,
+): Promise<HookTarget | undefined> => {
+  const group = await (Token === undefined
+    ? requireKnownGroup(runtime, ID)
+    : runtime.store.read(groupId(ID)));
   const found = await runtime.store.findInstance(instanceId(Instance));
   if (group !== undefined && found?.group === group.id) return { group, member: found.record };
   if (Token !== undefined) return undefined;
@@ -93,7 +113,7 @@ const finalAnswer = (
   wait: HookWait | undefined,
   before: HookAnswer | undefined,
 ): HookAnswer | undefined => {
-  const stored = wait === undefined ? before : answerTo(wait, before);
+  const stored = wait === undefined ? before : answerToHookWait(wait, before);
   if (stored === undefined || stored.result === 'more') return undefined;
   return Token === undefined || Token === (stored.token ?? wait?.token) ? stored : undefined;
 };
@@ -101,20 +121,20 @@ const finalAnswer = (
 /** Why an answer would have no effect; `undefined` if it is accepted. */
 const refusalOf = (
   { Token, Result, Hook }: HookParams,
-  { group, member }: Known,
+  { group, member }: HookTarget,
   wait: HookWait | undefined,
   now: Instant,
 ): string | undefined => {
-  if (Token !== undefined && wait?.token !== Token) return NOBODY_WAITS;
-  if (!isPresent(member)) return 'the instance is terminated';
+  if (Token !== undefined && wait?.token !== Token) return NO_HOOK_WAIT_TEXT;
+  if (!isLiveMember(member)) return 'the instance is terminated';
   const ends = group.orders.some((order) => terminatesInstance(order) && order.instance === member.id);
   const serves = Hook === 'BeforeService' && member.everHealthy;
   if (serves) return `${Hook} is no longer pending: the instance is in service`;
   if (wait?.over !== undefined || (ends && (wait === undefined || Hook === 'BeforeService')))
     return `${Hook} is no longer pending: the instance is being terminated`;
-  if (isWaiting(wait)) {
-    const end = hookEnd(wait, member[ANSWERS[Hook]]);
-    return now < end ? undefined : `it timed out at ${iso(end)}`;
+  if (isHookWaitOpen(wait)) {
+    const end = hookTimesOutAt(wait, member[HOOK_ANSWER_FIELDS[Hook]]);
+    return now < end ? undefined : `it timed out at ${isoTimestamp(end)}`;
   }
   return Result === 'more' ? 'the instance is not waiting yet: there is no timeout to extend' : undefined;
 };

@@ -1,18 +1,18 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import { InvalidInputError, NotSignedError } from '../../core/base/errors.js';
 import type { GroupId } from '../../core/base/ids.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
-import { commitBudget } from '../../core/spec/commit-limits.js';
+import { commitLimitChecker } from '../../core/spec/commit-limits.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { SignedDocument, SpecDocument } from '../api-types.js';
 import type { CommitRequest } from '../commit/commit-request.js';
-import type { Origin } from '../commit/origin.js';
+import type { CommitOrigin } from '../commit/origin.js';
 import { signatureShortfall } from '../commit/require-signed.js';
 import type { Runtime } from '../runtime.js';
 
 /** The input of a commit: specs, or the text of one document or of several. */
-export interface Declaring {
+export interface CommitInput {
   readonly Specs?: readonly SpecDocument[];
   /** The text of a file, as it was signed. */
   readonly Document?: string;
@@ -21,36 +21,40 @@ export interface Declaring {
   readonly Pretend?: boolean;
 }
 
-interface Declared extends Pick<CommitRequest, 'signed'> {
+interface ParsedCommitInput extends Pick<CommitRequest, 'signed'> {
   readonly specs: readonly ParsedSpec[];
-  readonly origin: Pick<Origin, 'admission' | 'rejected'>;
+  readonly origin: Pick<CommitOrigin, 'admission' | 'rejected'>;
 }
 
 /**
  * Parses the groups of a commit and determines its admission. Signatures are verified first, over the exact text that is then
  * parsed. @throws {NotSignedError} @throws {InvalidInputError} with every mistake.
  */
-export const declared = (runtime: Runtime, given: Declaring): Declared => {
+export const parseCommitInput = (runtime: Runtime, given: CommitInput): ParsedCommitInput => {
   const { Specs, Document, Documents, Pretend = false } = given;
-  if (Documents !== undefined) return declaredInFiles(runtime, Documents, Pretend);
-  const origin = verified(runtime, given, Pretend);
-  if (Document === undefined) return { specs: parseAll(runtime, Specs ?? []), origin };
+  if (Documents !== undefined) return parseSignedFiles(runtime, Documents, Pretend);
+  const origin = verifiedOrigin(runtime, given, Pretend);
+  if (Document === undefined) return { specs: parseAllSpecs(runtime, Specs ?? []), origin };
   const specs = parseText(runtime, Document);
   if (Specs !== undefined && !isSame(Specs, specs))
-    throw invalid('Specs', 'are not what Document declares: leave them out');
+    throw invalidInputAt('Specs', 'are not what Document declares: leave them out');
   return { specs, origin };
 };
 
 /** A group is admitted only by the signatures of its own file. All files are verified before any is parsed. */
-const declaredInFiles = (runtime: Runtime, files: readonly SignedDocument[], pretend: boolean): Declared => {
+const parseSignedFiles = (
+  runtime: Runtime,
+  files: readonly SignedDocument[],
+  pretend: boolean,
+): ParsedCommitInput => {
   const named = files.map((file, index) => {
     const name = file.Name ?? `Documents.${index}`;
-    return { name, text: file.Document, origin: verified(runtime, file, pretend, `${name}: `) };
+    return { name, text: file.Document, origin: verifiedOrigin(runtime, file, pretend, `${name}: `) };
   });
   const specs: ParsedSpec[] = [];
-  const issues: Issue[] = [];
-  const signed = new Map<GroupId, Declared['origin']>();
-  const spend = commitBudget();
+  const issues: InputIssue[] = [];
+  const signed = new Map<GroupId, ParsedCommitInput['origin']>();
+  const spend = commitLimitChecker();
   for (const { name, text, origin } of named) {
     try {
       const groups = parseText(runtime, text);
@@ -67,22 +71,22 @@ const declaredInFiles = (runtime: Runtime, files: readonly SignedDocument[], pre
       if (!(error instanceof InvalidInputError)) throw error;
       issues.push(...error.issues.map((issue) => ({ ...issue, path: issue.path || name })));
       // The size of a refused file's groups is unknown, so the budget does not bound the work.
-      if (issues.length >= MOST_ISSUES) break;
+      if (issues.length >= MAX_DOCUMENT_ISSUES) break;
     }
   }
   if (issues.length > 0) throw new InvalidInputError(issues);
   return { specs, origin: {}, signed };
 };
 
-const MOST_ISSUES = 20;
+const MAX_DOCUMENT_ISSUES = 20;
 
 /** @throws {NotSignedError} if the text lacks signatures. A pretended commit gets a warning later instead. */
-const verified = (
+const verifiedOrigin = (
   runtime: Runtime,
-  { Document, Signatures = [] }: Declaring,
+  { Document, Signatures = [] }: CommitInput,
   pretend: boolean,
   prefix = '',
-): Declared['origin'] => {
+): ParsedCommitInput['origin'] => {
   const { signers, unsigned } = runtime;
   const origin = originOf(runtime, Document, Signatures);
   if (signers === undefined || unsigned !== undefined || pretend) return origin;
@@ -96,7 +100,7 @@ const originOf = (
   { signers, unsigned, clock }: Runtime,
   text: string | undefined,
   armored: readonly string[],
-): Declared['origin'] => {
+): ParsedCommitInput['origin'] => {
   if (signers === undefined) return {};
   if (unsigned !== undefined) return { admission: { unsigned } };
   if (text === undefined) return {};
@@ -105,7 +109,7 @@ const originOf = (
 };
 
 const parseText = ({ readDocument }: Runtime, text: string): readonly ParsedSpec[] => {
-  if (readDocument === undefined) throw invalid('Document', 'cannot be read here: give Specs');
+  if (readDocument === undefined) throw invalidInputAt('Document', 'cannot be read here: give Specs');
   const parsed = readDocument(text, '');
   if (!parsed.ok) throw new InvalidInputError(parsed.issues);
   return parsed.value;
@@ -121,13 +125,16 @@ const isSame = (specs: readonly SpecDocument[], parsed: readonly ParsedSpec[]): 
   return ours.join() === theirs.join();
 };
 
-const invalid = (path: string, message: string): InvalidInputError =>
+const invalidInputAt = (path: string, message: string): InvalidInputError =>
   new InvalidInputError([{ path, message }]);
 
-const givenTwice = (id: string): Issue => ({ path: `groups.${id}`, message: `group "${id}" is given twice` });
+const givenTwice = (id: string): InputIssue => ({
+  path: `groups.${id}`,
+  message: `group "${id}" is given twice`,
+});
 
 /** Parses every spec and throws all their mistakes at once. `stored` marks specs that were committed before. */
-export const parseAll = (
+export const parseAllSpecs = (
   runtime: Pick<Runtime, 'parser'>,
   specs: readonly SpecDocument[],
   stored = false,
@@ -135,7 +142,7 @@ export const parseAll = (
   const parsed = specs.map((spec) => runtime.parser.group(spec.ID, spec.Properties, stored));
   const issues = parsed.flatMap((result) => (result.ok ? [] : result.issues));
   const repeated = specs.filter((spec, index) => specs.findIndex((other) => other.ID === spec.ID) !== index);
-  const all: readonly Issue[] = [...issues, ...repeated.map(({ ID }) => givenTwice(ID))];
+  const all: readonly InputIssue[] = [...issues, ...repeated.map(({ ID }) => givenTwice(ID))];
   if (all.length > 0) throw new InvalidInputError(all);
   return parsed.flatMap((result) => (result.ok ? [result.value] : []));
 };

@@ -1,40 +1,51 @@
-import { hasJoined, placesKept, type VoterGroup } from '../../core/cluster/shared-cluster.js';
+import {
+  countMembersOnVolumes,
+  hasGroupJoinedCluster,
+  type VoterGroup,
+} from '../../core/cluster/shared-cluster.js';
 import { membersWithData } from '../../core/cluster/without-list.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { hasClusterOnRootDisks } from '../../core/group/stack-protection.js';
-import { isPresent } from '../../core/member/instance.js';
+import { isLiveMember } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { firstOf } from '../../core/text/first-of.js';
-import type { Result } from '../api-types.js';
+import { truncatedListText } from '../../core/text/first-of.js';
+import type { ApiResult } from '../api-types.js';
 import { flavorContext } from '../health/ask-flavor.js';
-import { clusterPlace, foundingPath, oldMembers } from '../health/ended-cluster.js';
+import { clusterPlaceOf, foundedClusterPath, joinAddresses } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
-import { mayBeInMemberList, otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import {
+  mayBeInMemberList,
+  otherGroupRevisions,
+  otherVoterGroups,
+  runSameSoftware,
+} from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 
-type Effects = Pick<Result<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
+type DestroyEffectsView = Pick<ApiResult<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
 
 /** The effects of the destroy of a cluster's voters on its data and on other groups. The groups of `together` are destroyed with it. */
 export const destroyEffects = async (
   runtime: Runtime,
   group: GroupRecord,
   together: readonly string[],
-): Promise<Effects> => {
+): Promise<DestroyEffectsView> => {
   const revision = await loadRevision(runtime, group);
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   if (path === undefined) return {};
   const own = { group, revision, records: await runtime.store.instances(group.id) };
-  const revisions = await otherRevisions(runtime, [group.id]);
+  const revisions = await otherGroupRevisions(runtime, [group.id]);
   const others = await otherVoterGroups(runtime, revision, revisions);
   const stays = (it: VoterGroup) => it.group.watch !== 'destroying' && !together.includes(it.group.id);
   const partners = others.filter((it) => runSameSoftware(runtime, revision, it.revision));
-  const staying = partners.filter((it) => stays(it) && listedOf(it) > 0 && mayBeInMemberList(runtime, it));
+  const staying = partners.filter(
+    (it) => stays(it) && listedVoterCount(it) > 0 && mayBeInMemberList(runtime, it),
+  );
   const risk = quorumRisk(runtime, own, [own, ...partners.filter((it) => !stays(it))], staying);
-  const continues = staying.some(hasJoined);
+  const continues = staying.some(hasGroupJoinedCluster);
   const dependents = revisions.filter(
     (it) =>
       !together.includes(it.spec.id) &&
-      foundingPath(runtime, it) !== path &&
+      foundedClusterPath(runtime, it) !== path &&
       (namesMember(it, revision) || (!continues && usesCluster(runtime, it, path))),
   );
   const losesData =
@@ -44,7 +55,7 @@ export const destroyEffects = async (
     ...(risk === undefined ? [] : [risk]),
     ...(dependents.length === 0 ? [] : [dependentsText(own, dependents)]),
   ];
-  const keeps = others.some((it) => stays(it) && (hasJoined(it) || listedOf(it) > 0));
+  const keeps = others.some((it) => stays(it) && (hasGroupJoinedCluster(it) || listedVoterCount(it) > 0));
   return {
     ...(Warnings.length > 0 && { Warnings }),
     ...(risk !== undefined && { RisksQuorum: true }),
@@ -53,17 +64,17 @@ export const destroyEffects = async (
 };
 
 /** An unwatched group has only the status of its last pass. */
-const listedOf = (voters: VoterGroup): number =>
+const listedVoterCount = (voters: VoterGroup): number =>
   voters.group.watch === 'watched'
-    ? Math.max(voters.records.filter(isPresent).length, placesKept(voters))
+    ? Math.max(voters.records.filter(isLiveMember).length, countMembersOnVolumes(voters))
     : voters.group.declared;
 
-const healthyOf = ({ group, records }: VoterGroup): number =>
+const healthyVoterCount = ({ group, records }: VoterGroup): number =>
   group.watch === 'watched'
-    ? records.filter((it) => isPresent(it) && it.state === 'running' && it.health === 'healthy').length
+    ? records.filter((it) => isLiveMember(it) && it.state === 'running' && it.health === 'healthy').length
     : group.declared;
 
-const sum = (groups: readonly VoterGroup[], count: (group: VoterGroup) => number): number =>
+const sumOverGroups = (groups: readonly VoterGroup[], count: (group: VoterGroup) => number): number =>
   groups.reduce((total, group) => total + count(group), 0);
 
 const quorumRisk = (
@@ -72,17 +83,21 @@ const quorumRisk = (
   ending: readonly VoterGroup[],
   staying: readonly VoterGroup[],
 ): string | undefined => {
-  const votersOf = (it: VoterGroup) => Math.max(membersWithData(it.records).length, placesKept(it));
+  const votersOf = (it: VoterGroup) =>
+    Math.max(membersWithData(it.records).length, countMembersOnVolumes(it));
   if (staying.length === 0 || votersOf(own) === 0) return undefined;
   const isLost = [...ending, ...staying].some(({ group }) => group.status.quorumLost !== undefined);
   const keepsVotes = ({ revision }: VoterGroup) =>
-    Boolean(revision.volumes?.length) && oldMembers(runtime, revision.spec).length === 0;
-  const left = sum(isLost ? ending : ending.filter(keepsVotes), votersOf);
-  const [healthy, listed] = [sum(staying, healthyOf), sum(staying, listedOf)];
+    Boolean(revision.volumes?.length) && joinAddresses(runtime, revision.spec).length === 0;
+  const left = sumOverGroups(isLost ? ending : ending.filter(keepsVotes), votersOf);
+  const [healthy, listed] = [
+    sumOverGroups(staying, healthyVoterCount),
+    sumOverGroups(staying, listedVoterCount),
+  ];
   if (healthy * 2 > listed + left) return undefined;
   const [id, names] = [
     own.group.id,
-    firstOf(
+    truncatedListText(
       staying.map(({ group }) => group.id),
       5,
     ),
@@ -99,7 +114,7 @@ const quorumRisk = (
 const usesCluster = (runtime: Runtime, other: Revision, path: string): boolean => {
   const { plugin, properties } = other.spec.flavor;
   const used = runtime.flavors.find(plugin)?.usesCluster?.(properties, flavorContext(runtime, other));
-  return used === path || clusterPlace(runtime, other)?.path === path;
+  return used === path || clusterPlaceOf(runtime, other)?.path === path;
 };
 
 /** The other group's flavor has the address of a member, as in `Join` or in a user's command. */
@@ -110,7 +125,7 @@ const namesMember = (other: Revision, { spec: { allocation } }: Revision): boole
 };
 
 const dependentsText = ({ group }: VoterGroup, dependents: readonly Revision[]): string => {
-  const names = firstOf(
+  const names = truncatedListText(
     dependents.map(({ spec }) => `${spec.id} (${spec.flavor.plugin})`),
     10,
   );

@@ -1,26 +1,26 @@
 import { HoldfastError, InvalidInputError } from '../../core/base/errors.js';
-import { API_ALIASES, HOOKS_ALIAS, TEAM_ALIAS } from '../../core/deployment.js';
-import { type InvokedAlias, neededAlias, serves } from '../api-access.js';
-import { type Method, RPC_CODES, type RpcFailure, type RpcResponse } from '../api-types.js';
+import { API_ALIASES, HOOKS_ALIAS, TEAM_ALIAS_PREFIX } from '../../core/deployment.js';
+import { aliasPermitsCall, type InvokedAlias, neededAlias } from '../api-access.js';
+import { type ApiMethod, RPC_CODES, type RpcFailure, type RpcResponse } from '../api-types.js';
 import { ConfirmationNeededError } from '../commit/require-planned.js';
-import { forCaller } from '../failures/for-caller.js';
-import { requireOwnGroups } from '../require-team.js';
+import { errorForCaller } from '../failures/for-caller.js';
+import { requireTeamGroups } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
-import { fitResponse } from './fit-response.js';
-import { METHODS } from './methods.js';
+import { fitResponseToLimit } from './fit-response.js';
+import { API_HANDLERS } from './methods.js';
 
 /** One request whose parameters have been parsed for its method, or why they could not be. */
 export type ParsedRequest =
   | {
       readonly ok: true;
       readonly id: string | number | null;
-      readonly method: Method;
+      readonly method: ApiMethod;
       readonly params: unknown;
     }
   | { readonly ok: false; readonly id: string | number | null; readonly error: RpcFailure };
 
 /** Handles one JSON-RPC request, if the alias permits it. Never throws: errors are in the response. */
-const respond = async (
+const respondToRequest = async (
   runtime: Runtime,
   request: ParsedRequest,
   alias: InvokedAlias | undefined,
@@ -34,46 +34,50 @@ const respond = async (
   }
   try {
     if (runtime.team !== undefined && neededAlias(method, request.params) !== 'read')
-      requireOwnGroups(runtime.team, method, request.params);
-    const handler = METHODS[method] as (runtime: Runtime, params: unknown) => unknown;
-    return fitResponse(method, { jsonrpc: '2.0', id, result: await handler(runtime, request.params) });
+      requireTeamGroups(runtime.team, method, request.params);
+    const handler = API_HANDLERS[method] as (runtime: Runtime, params: unknown) => unknown;
+    return fitResponseToLimit(method, { jsonrpc: '2.0', id, result: await handler(runtime, request.params) });
   } catch (error) {
-    return fitResponse(method, {
+    return fitResponseToLimit(method, {
       jsonrpc: '2.0',
       id,
-      error: failureOf(runtime, method, forCaller(runtime, error)),
+      error: failureOf(runtime, method, errorForCaller(runtime, error)),
     });
   }
 };
 
 /** Handles one request. For a method that writes, it audits the request before running it, and the response afterwards. */
-export const dispatch = async (
+export const dispatchApiRequest = async (
   runtime: Runtime,
   request: ParsedRequest,
   alias: InvokedAlias | undefined,
 ): Promise<RpcResponse> => {
   const { audit, by, team } = runtime;
   if (audit === undefined || !request.ok || neededAlias(request.method, request.params) === 'read')
-    return respond(runtime, request, alias);
+    return respondToRequest(runtime, request, alias);
   const { method, params } = request;
-  const asked = {
+  const auditEntry = {
     command: runtime.random.id(),
     method,
     by,
-    alias: team ? `${TEAM_ALIAS}${team.name}` : alias,
+    alias: team ? `${TEAM_ALIAS_PREFIX}${team.name}` : alias,
   };
   const { Token: _, ...kept } = Object(params);
-  await audit.keep('commands', { ...asked, params: kept });
-  const { jsonrpc: __, id: ___, ...answer } = await respond(runtime, request, alias);
-  await audit.keep('commands', { ...asked, ...answer });
+  await audit.keep('commands', { ...auditEntry, params: kept });
+  const { jsonrpc: __, id: ___, ...answer } = await respondToRequest(runtime, request, alias);
+  await audit.keep('commands', { ...auditEntry, ...answer });
   return { jsonrpc: '2.0', id: request.id, ...answer } as RpcResponse;
 };
 
-const refusalOf = (method: Method, params: unknown, alias: InvokedAlias | undefined): string | undefined => {
+const refusalOf = (
+  method: ApiMethod,
+  params: unknown,
+  alias: InvokedAlias | undefined,
+): string | undefined => {
   if (alias === undefined) {
     return `"${method}" is not allowed here: this alias allows no method; invoke ${API_ALIASES.join(', ')}`;
   }
-  if (serves(alias, method, params)) return undefined;
+  if (aliasPermitsCall(alias, method, params)) return undefined;
   if (alias === HOOKS_ALIAS)
     return `"${method}" is not allowed here: this alias allows only "Group.CompleteHook", with the Token of an instance that waits`;
   if (method === 'Group.DeclareEmergency')
@@ -83,7 +87,7 @@ const refusalOf = (method: Method, params: unknown, alias: InvokedAlias | undefi
 
 const codeOf = (name: string): number => RPC_CODES[name] ?? RPC_CODES.Internal ?? -32603;
 
-const failureOf = (runtime: Runtime, method: Method, error: unknown): RpcFailure => {
+const failureOf = (runtime: Runtime, method: ApiMethod, error: unknown): RpcFailure => {
   if (!(error instanceof HoldfastError)) {
     runtime.log.error('method failed', {
       method,

@@ -1,13 +1,13 @@
 import type { Instant } from '../../core/base/ids.js';
 import { freezeInForce } from '../../core/group/freeze.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
-import { isHeld } from '../../core/rollout.js';
+import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
+import { isRolloutSuspended } from '../../core/rollout.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { poolsForSlot } from '../../core/spec/pools.js';
-import { restoreOf } from '../../core/volumes/pet-restore.js';
+import { poolsForLogicalId } from '../../core/spec/pools.js';
+import { openRestoreOf } from '../../core/volumes/pet-restore.js';
 import type { ChosenRestore, RestoreSource } from '../../core/volumes/restore-sources.js';
-import { iso } from './iso.js';
+import { isoTimestamp } from './iso.js';
 
 interface PlanFacts {
   readonly record: GroupRecord;
@@ -17,18 +17,18 @@ interface PlanFacts {
 }
 
 /** The lines that a user confirms: the data that returns, the data that is left behind, and the software that will open it. */
-export const restorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
+export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
   const { slot, sources, replaced, unchanged, lacking } = chosen;
   const { record, revision, members, now } = facts;
-  const open = restoreOf(record, slot);
+  const open = openRestoreOf(record, slot);
   if (sources.length === 0)
     return [
       open === undefined
         ? `${slot} has these volumes already`
         : `The restore of ${slot} is cancelled, and it keeps its volumes${open.isReady ? '. Its instance may still be replaced' : ''}`,
     ];
-  const instance = members.find((it) => it.logicalId === slot && isPresent(it));
-  const edit = missingEdit(chosen, revision);
+  const instance = members.find((it) => it.logicalId === slot && isLiveMember(it));
+  const edit = editNeededForRestore(chosen, revision);
   return [
     ...sources.map((source) => sourceLine(source, chosen)),
     ...unchanged.map(({ name }) => `The volume "${name}" keeps its present data`),
@@ -47,22 +47,22 @@ const sourceLine = (source: RestoreSource, { slot, zone }: ChosenRestore): strin
   const place = `${declared.mount} of ${slot}`;
   if ('volume' in source) return `${place} gets the data of the volume ${id}`;
   const whose = owner === slot || owner === '' ? '' : ` of ${owner}`;
-  return `${place} returns to the data${whose} of ${iso(source.at)} (${id}), on a new volume of ${source.sizeGib} GiB in ${zone}`;
+  return `${place} returns to the data${whose} of ${isoTimestamp(source.at)} (${id}), on a new volume of ${source.sizeGib} GiB in ${zone}`;
 };
 
 /** Newer software may damage the restored data as it did the present data. */
 const revisionLine = ({ record: { id, revision, history, rollout, steady } }: PlanFacts): string => {
-  if (isHeld(rollout) && steady !== undefined && steady.number !== revision)
+  if (isRolloutSuspended(rollout) && steady !== undefined && steady.number !== revision)
     return `The rollout of revision ${revision} is not running, so that revision or ${steady.number} starts on the restored data: finish it or roll it back first`;
   const committed = history.find(({ number }) => number === revision);
-  const since = committed === undefined ? '' : `, committed at ${iso(committed.at)},`;
+  const since = committed === undefined ? '' : `, committed at ${isoTimestamp(committed.at)},`;
   const advice =
     history.length > 1 ? `. After a bad release, roll back first: holdfast group rollback ${id}` : '';
   return `Revision ${revision}${since} starts on the restored data${advice}`;
 };
 
 /** The edit without which the restored pet cannot be launched; `undefined` if the document needs none. */
-export const missingEdit = (
+export const editNeededForRestore = (
   { slot, zone, sources }: ChosenRestore,
   revision: Revision,
 ): string | undefined => {
@@ -73,7 +73,7 @@ export const missingEdit = (
     owner === undefined
       ? ''
       : `, in place of ${owner} if the pet moves${revision.spec.protect ? ' (that needs Protect: false)' : ''}`;
-  const hasSubnet = poolsForSlot(slot, revision).some((it) => (it.zone ?? zone) === zone);
+  const hasSubnet = poolsForLogicalId(slot, revision).some((it) => (it.zone ?? zone) === zone);
   const edits = [
     !pets.includes(slot) && `declare ${slot} in Allocation.LogicalIDs${move}`,
     !hasSubnet &&

@@ -1,30 +1,31 @@
-import { inFigures } from '../../core/text/in-figures.js';
-import { jsonBytes, shortened } from '../../core/text/shorten.js';
-import { type Method, RPC_CODES, type RpcResponse } from '../api-types.js';
+import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { jsonBytes, shortenToFit } from '../../core/text/shorten.js';
+import { type ApiMethod, RPC_CODES, type RpcResponse } from '../api-types.js';
 
 /** Lambda fails an invocation whose response has more than 6 MiB and 100 bytes. */
 export const MAX_RESPONSE_BYTES = 6 * 1024 * 1024;
 
-const FOR_PEOPLE = {
+const SHORTENABLE_TEXTS = {
   texts: new Set(['Plan', 'Warnings', 'Reason', 'Reasons', 'message', 'issues']),
   sizeOf: jsonBytes,
 };
 
 /** These return users' documents and tags, which may have any key. */
-const VERBATIM: Partial<Readonly<Record<Method, string>>> = {
+const VERBATIM_METHOD_HINTS: Partial<Readonly<Record<ApiMethod, string>>> = {
   'Instance.DescribeInstances': 'ask for pages with Limit and After, or for fewer instances with Tags',
   'Group.InspectGroups': 'ask for each group with Group.Inspect',
   'Volume.List': 'ask for one group with ID',
 };
 
 /** Shortens the plans and messages of a response that Lambda would not deliver. A list is never cut: it is refused. */
-export const fitResponse = (method: Method, response: RpcResponse): RpcResponse => {
+export const fitResponseToLimit = (method: ApiMethod, response: RpcResponse): RpcResponse => {
   const bytes = jsonBytes(response);
   if (bytes <= MAX_RESPONSE_BYTES) return response;
-  const remedy = 'error' in response ? undefined : VERBATIM[method];
-  const fitted = remedy === undefined ? shortened(response, MAX_RESPONSE_BYTES, FOR_PEOPLE) : response;
+  const remedy = 'error' in response ? undefined : VERBATIM_METHOD_HINTS[method];
+  const fitted =
+    remedy === undefined ? shortenToFit(response, MAX_RESPONSE_BYTES, SHORTENABLE_TEXTS) : response;
   if (jsonBytes(fitted) <= MAX_RESPONSE_BYTES) return fitted;
-  const message = `the answer to ${method} has ${inFigures(bytes)} bytes, and Lambda returns at most ${inFigures(MAX_RESPONSE_BYTES)}: ${remedy ?? 'ask for less at once'}`;
+  const message = `the answer to ${method} has ${withThousandsSeparators(bytes)} bytes, and Lambda returns at most ${withThousandsSeparators(MAX_RESPONSE_BYTES)}: ${remedy ?? 'ask for less at once'}`;
   return {
     jsonrpc: '2.0',
     id: response.id,

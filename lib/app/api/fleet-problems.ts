@@ -1,22 +1,32 @@
 import type { GroupSummary } from '../../ports/group-store.js';
-import { failureProblems } from '../failures/failure-problems.js';
+import { functionFailureProblems } from '../failures/failure-problems.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { foreignNotices } from './foreign-notices.js';
-import { healthAgeProblems } from './health-age-problems.js';
-import { relapseNotices } from './relapse-notices.js';
-import { orphanProblems } from './table-problems.js';
+import { unmanagedInstanceNotices } from './foreign-notices.js';
+import { healthFreshnessProblems } from './health-age-problems.js';
+import { repeatedDivergenceNotices } from './relapse-notices.js';
+import { orphanedInstanceProblems } from './table-problems.js';
 import { uploadProblems } from './upload-problems.js';
 
-type Finder = (runtime: Runtime, groups: readonly GroupSummary[]) => Promise<readonly FleetProblemView[]>;
+type FleetProblemFinder = (
+  runtime: Runtime,
+  groups: readonly GroupSummary[],
+) => Promise<readonly FleetProblemView[]>;
 
-const FINDERS: readonly Finder[] = [uploadProblems, foreignNotices, relapseNotices, failureProblems];
+const FLEET_PROBLEM_FINDERS: readonly FleetProblemFinder[] = [
+  uploadProblems,
+  unmanagedInstanceNotices,
+  repeatedDivergenceNotices,
+  functionFailureProblems,
+];
 
 /** The problems that no single group's record holds. */
-export const fleetProblems: Finder = async (runtime, groups) => {
+export const fleetProblems: FleetProblemFinder = async (runtime, groups) => {
   // Two finders need the sweep's log, which is read once.
   const log = runtime.store.checkLog();
   const store = { ...runtime.store, checkLog: () => log };
-  const ofLog = [orphanProblems, healthAgeProblems].map((find) => find({ store }, groups));
-  return (await Promise.all([...ofLog, ...FINDERS.map((find) => find(runtime, groups))])).flat();
+  const ofLog = [orphanedInstanceProblems, healthFreshnessProblems].map((find) => find({ store }, groups));
+  return (
+    await Promise.all([...ofLog, ...FLEET_PROBLEM_FINDERS.map((find) => find(runtime, groups))])
+  ).flat();
 };

@@ -1,8 +1,8 @@
 import type { Instant } from '../../core/base/ids.js';
-import { freezeInForce, isObserved } from '../../core/group/freeze.js';
+import { freezeInForce, isObserveOnly } from '../../core/group/freeze.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { FreezeView } from '../views/api-views.js';
-import { iso } from './iso.js';
+import { isoTimestamp } from './iso.js';
 
 export const freezeView = (
   group: Pick<GroupRecord, 'freeze' | 'fleetFreeze'>,
@@ -13,9 +13,9 @@ export const freezeView = (
   return {
     Freeze: {
       Reason: freeze.reason,
-      ...(freeze.until === undefined ? {} : { Until: iso(freeze.until) }),
+      ...(freeze.until === undefined ? {} : { Until: isoTimestamp(freeze.until) }),
       Fleet: freeze === group.fleetFreeze,
-      ...(isObserved(group) ? { Observes: true } : {}),
+      ...(isObserveOnly(group) ? { Observes: true } : {}),
     },
   };
 };

@@ -1,7 +1,7 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 
-const MOST_NAMED = 20;
+const MAX_NAMED_DRAINING = 20;
 
 /** For the answer of a freeze: the members whose drain it interrupts. A pet gets no successor while its instance runs. */
 export const freezeWarnings = (groups: readonly GroupRecord[]): { readonly Warnings?: readonly string[] } => {
@@ -9,7 +9,7 @@ export const freezeWarnings = (groups: readonly GroupRecord[]): { readonly Warni
     const draining = orders.flatMap((order) => (order.kind === 'drain' ? order.instance : []));
     if (draining.length === 0) return [];
     const [verb, subject] = draining.length === 1 ? ['is', 'It stays'] : ['are', 'They stay'];
-    return `${firstOf(draining, MOST_NAMED)} of ${id} ${verb} draining. ${subject} out of service until the thaw, because a freeze stops drains and terminations`;
+    return `${truncatedListText(draining, MAX_NAMED_DRAINING)} of ${id} ${verb} draining. ${subject} out of service until the thaw, because a freeze stops drains and terminations`;
   });
   return Warnings.length === 0 ? {} : { Warnings };
 };

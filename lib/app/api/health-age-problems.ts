@@ -1,36 +1,39 @@
 import type { GroupId } from '../../core/base/ids.js';
-import { type CheckLog, HEALTH_SOURCES, type HealthSource } from '../../core/group/check-log.js';
-import { change, inspect, type Step } from '../../core/state/advice/step.js';
+import { HEALTH_SOURCES, type HealthSource, type SweepCheckLog } from '../../core/group/check-log.js';
+import { type AdviceStep, accountStep, inspectStep } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsOf, stepView } from '../views/problem-views.js';
-import { iso } from './iso.js';
+import { commandsAmongSteps, stepView } from '../views/problem-views.js';
+import { isoTimestamp } from './iso.js';
 
-const NAMES: Readonly<Record<HealthSource, string>> = {
+const HEALTH_SOURCE_NAMES: Readonly<Record<HealthSource, string>> = {
   status: 'status checks',
   targets: 'target health',
   nodes: 'node checks',
 };
 
-const RAISE_RATE = change(
+const RAISE_RATE = accountStep(
   'rate-limit',
   "reduce the account's other calls to this API, ask AWS Support for a higher rate, or raise probeInterval",
 );
 
 /** For each source of health: the groups whose health is stale, and the interval of reads that the rate has slowed. */
-export const healthAgeProblems = async (
+export const healthFreshnessProblems = async (
   { store }: Pick<Runtime, 'store'>,
   groups: readonly GroupSummary[],
 ): Promise<readonly FleetProblemView[]> => {
   const log = await store.checkLog();
   const watched = groups.filter(({ watch }) => watch === 'watched');
   const ids = new Set(watched.map(({ id }) => id));
-  return HEALTH_SOURCES.flatMap((source) => [...stale(log, source, ids), ...slowed(log, source, watched)]);
+  return HEALTH_SOURCES.flatMap((source) => [
+    ...staleHealthProblems(log, source, ids),
+    ...slowedCheckProblems(log, source, watched),
+  ]);
 };
 
-const stale = (
-  log: CheckLog,
+const staleHealthProblems = (
+  log: SweepCheckLog,
   source: HealthSource,
   watched: ReadonlySet<GroupId>,
 ): readonly FleetProblemView[] => {
@@ -44,26 +47,26 @@ const stale = (
     {
       Level: 'warning',
       Name: 'health stale',
-      Cause: `the sweep has not read ${NAMES[source]} since ${iso(oldest.since)}, so failures can go unnoticed: ${oldest.why}`,
+      Cause: `the sweep has not read ${HEALTH_SOURCE_NAMES[source]} since ${isoTimestamp(oldest.since)}, so failures can go unnoticed: ${oldest.why}`,
       Groups: lagging.map(({ id }) => id),
       Diagnosis: {
         Kind: 'health-stale',
-        Resource: NAMES[source],
-        Since: iso(oldest.since),
+        Resource: HEALTH_SOURCE_NAMES[source],
+        Since: isoTimestamp(oldest.since),
         ...(oldest.call && { Calls: [oldest.call] }),
       },
       ...stepsView([
         oldest.throttled
           ? RAISE_RATE
-          : change('control-plane', 'fix the cause of this error; the sweep retries by itself'),
-        inspect(`flavor healthy ${oldest.id}`, 'runs a health check on each member'),
+          : accountStep('control-plane', 'fix the cause of this error; the sweep retries by itself'),
+        inspectStep(`flavor healthy ${oldest.id}`, 'runs a health check on each member'),
       ]),
     },
   ];
 };
 
-const slowed = (
-  log: CheckLog,
+const slowedCheckProblems = (
+  log: SweepCheckLog,
   source: HealthSource,
   watched: readonly GroupSummary[],
 ): readonly FleetProblemView[] => {
@@ -76,15 +79,15 @@ const slowed = (
     {
       Level: 'notice',
       Name: 'checks slowed',
-      Cause: `the rate limit is too low for this fleet, so the sweep reads each group's ${NAMES[source]} about every ${everyMs / 60_000} minutes`,
+      Cause: `the rate limit is too low for this fleet, so the sweep reads each group's ${HEALTH_SOURCE_NAMES[source]} about every ${everyMs / 60_000} minutes`,
       Groups: users.map(({ id }) => id),
-      Diagnosis: { Kind: 'checks-slowed', Resource: NAMES[source] },
+      Diagnosis: { Kind: 'checks-slowed', Resource: HEALTH_SOURCE_NAMES[source] },
       ...stepsView([RAISE_RATE]),
     },
   ];
 };
 
-const stepsView = (steps: readonly Step[]): Pick<FleetProblemView, 'Next' | 'Steps'> => {
+const stepsView = (steps: readonly AdviceStep[]): Pick<FleetProblemView, 'Next' | 'Steps'> => {
   const Steps = steps.map(stepView);
-  return { Next: commandsOf(Steps), Steps };
+  return { Next: commandsAmongSteps(Steps), Steps };
 };

@@ -1,45 +1,45 @@
 import { InvalidInputError, RefusedError } from '../../core/base/errors.js';
 import { baseRevision } from '../../core/revision/based-on.js';
-import type { Scaling } from '../../core/spec/group-spec.js';
+import type { ScalingSpec } from '../../core/spec/group-spec.js';
 import { plural } from '../../core/text/plural.js';
-import type { Committed, Params } from '../api-types.js';
-import { type CommitPrecondition, holdsFor, StaleBasisError } from '../commit/basis.js';
-import { requirePlannedGroup } from '../commit/require-planned.js';
+import type { ApiParams, GroupCommitResult } from '../api-types.js';
+import { type CommitPrecondition, isPreconditionMet, StaleBasisError } from '../commit/basis.js';
+import { requireGroupPlanCurrent } from '../commit/require-planned.js';
 import type { Runtime } from '../runtime.js';
-import { limitsInForce } from '../window/limits-in-force.js';
-import { command } from './command.js';
-import { durationOf } from './lifecycle.js';
-import { watchedGroup } from './require-group.js';
+import { sizeLimitsInForce } from '../window/limits-in-force.js';
+import { runGroupCommand } from './command.js';
+import { parsePositiveDuration } from './lifecycle.js';
+import { requireWatchedGroup } from './require-group.js';
 
 /** How long a manual size overrides the load by default. */
-const HELD_FOR = '1h';
+const DEFAULT_SIZE_PIN_DURATION = '1h';
 
 /**
  * Holds a group that tracks a load at one size for a time. This is not a commit: afterwards the load decides again.
  * @throws {RefusedError} for a size that `Scaling` does not allow now.
  */
-export const holdSize = (
+export const pinGroupSize = (
   runtime: Runtime,
-  { ID, Size, For = HELD_FOR, Pretend, RequestId, BasedOn }: Params<'Group.SetSize'>,
-  scaling: Scaling,
+  { ID, Size, For = DEFAULT_SIZE_PIN_DURATION, Pretend, RequestId, BasedOn }: ApiParams<'Group.SetSize'>,
+  scaling: ScalingSpec,
   basis: CommitPrecondition,
-): Promise<Committed> =>
-  command(runtime, {
+): Promise<GroupCommitResult> =>
+  runGroupCommand(runtime, {
     requestId: RequestId,
-    read: () => watchedGroup(runtime, ID),
+    read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
-      if (!holdsFor(basis, record)) throw new StaleBasisError(record.id);
+      if (!isPreconditionMet(basis, record)) throw new StaleBasisError(record.id);
       const now = runtime.clock.now();
-      const { min, max } = limitsInForce(scaling, now) ?? scaling;
+      const { min, max } = sizeLimitsInForce(scaling, now) ?? scaling;
       if (Size < min || Size > max)
         throw new RefusedError(
           `group "${ID}" has ${min} to ${max} instances now, not ${Size}: Scaling says so`,
         );
-      const until = now + durationOf(For);
+      const until = now + parsePositiveDuration(For);
       const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
       const answer = { ID, Plan: `Stays ${words}`, Changed: true, Destroys: 0, Warnings: [] };
       if (Pretend) return { answer: { ...answer, BasedOn: baseRevision(record) } };
-      requirePlannedGroup(BasedOn, record, [answer.Plan]);
+      requireGroupPlanCurrent(BasedOn, record, [answer.Plan]);
       return {
         change: { held: { size: Size, until } },
         answer,
@@ -49,7 +49,7 @@ export const holdSize = (
   });
 
 /** Rejects `For`: a committed size does not expire. */
-export const refuseFor = ({ ID, For }: Params<'Group.SetSize'>): void => {
+export const rejectSizeDuration = ({ ID, For }: ApiParams<'Group.SetSize'>): void => {
   if (For === undefined) return;
   const message = `group "${ID}" follows no load, so its size stays until somebody changes it: leave this out`;
   throw new InvalidInputError([{ path: 'For', message }]);

@@ -1,27 +1,28 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import { surgesFirst } from '../../core/cluster/lone-member.js';
+import { successorJoinsFirst } from '../../core/cluster/lone-member.js';
 import { canLoseMember } from '../../core/cluster/quorum-rule.js';
 import { membersWithData } from '../../core/cluster/without-list.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { openCopy } from '../../core/member/copy.js';
+import { unfinishedDataCopy } from '../../core/member/copy.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { retainedIds } from '../../core/member/retained.js';
+import { retainedInstanceIds } from '../../core/member/retained.js';
 import { terminatingInstances } from '../../core/order.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 
 /** The members whose termination by this request may lose data, and the warning that says so. */
-export const lossOfNaming = async (
+export const dataLossOfTerminating = async (
   runtime: Runtime,
   record: GroupRecord,
   ids: readonly string[],
   shrinks: boolean,
 ): Promise<{ readonly LastCopies: readonly InstanceId[]; readonly Warnings: readonly string[] }> => {
   const revision = await loadRevision(runtime, record);
-  const whole = await lastCopies(runtime, record, revision, ids, shrinks);
-  if (whole.length > 0) return { LastCopies: whole, Warnings: [lastCopyWarning(whole)] };
+  const lastFullCopies = await lastCopies(runtime, record, revision, ids, shrinks);
+  if (lastFullCopies.length > 0)
+    return { LastCopies: lastFullCopies, Warnings: [lastCopyWarning(lastFullCopies)] };
   const failed = revision.quorum?.sharded ? await failedWithShards(runtime, record, ids) : [];
   return { LastCopies: failed, Warnings: failed.length === 0 ? [] : [lastShardWarning(failed)] };
 };
@@ -29,11 +30,13 @@ export const lossOfNaming = async (
 /** A live member stays until its `Leave` succeeds. A failed one is terminated on request, even if the member list is not complete. */
 const failedWithShards = async (runtime: Runtime, record: GroupRecord, ids: readonly string[]) =>
   membersWithData(await runtime.store.instances(record.id))
-    .filter((it) => ids.includes(it.id) && it.health !== 'healthy' && !openCopy(it) && !hasOwnVolumes(it))
+    .filter(
+      (it) => ids.includes(it.id) && it.health !== 'healthy' && !unfinishedDataCopy(it) && !hasOwnVolumes(it),
+    )
     .map(({ id }) => id);
 
 const lastShardWarning = (ids: readonly InstanceId[]): string =>
-  `${firstOf(ids, 5)} may have the last copy of a shard, which is on no volume: a named member that has failed is terminated even if Members does not print "Complete": true`;
+  `${truncatedListText(ids, 5)} may have the last copy of a shard, which is on no volume: a named member that has failed is terminated even if Members does not print "Complete": true`;
 
 /**
  * The members whose termination loses their cluster's data, once `ids` are named too. The planner keeps a last copy for every cause
@@ -48,7 +51,7 @@ const lastCopies = async (
 ): Promise<readonly InstanceId[]> => {
   const { quorum, spec } = revision;
   if (quorum === undefined) return [];
-  const retained = retainedIds(record);
+  const retained = retainedInstanceIds(record);
   const copies = membersWithData(await runtime.store.instances(record.id)).filter(
     ({ id }) => !retained.includes(id),
   );
@@ -66,7 +69,7 @@ const lastCopies = async (
   // A working cluster replaces one member at a time, and each successor copies the data.
   const isHandedOn = canLoseMember(quorum)
     ? healthy > 1
-    : healthy > 0 && surgesFirst(revision) && !spec.updating.allowQuorumLoss;
+    : healthy > 0 && successorJoinsFirst(revision) && !spec.updating.allowQuorumLoss;
   if ((isHandedOn && !shrinks) || (await hasCopyInOtherGroup(runtime, record))) return [];
   return copies.map(({ id }) => id);
 };
@@ -95,4 +98,4 @@ const hasCopyInOtherGroup = async (
 const lastCopyWarning = (ids: readonly InstanceId[]): string =>
   ids.length === 1
     ? `${ids[0]} has the last known copy of the cluster's data, which is on no volume: its termination deletes that data`
-    : `${firstOf(ids, 5)} have the last known copies of the cluster's data, which is on no volume: their termination deletes that data`;
+    : `${truncatedListText(ids, 5)} have the last known copies of the cluster's data, which is on no volume: their termination deletes that data`;

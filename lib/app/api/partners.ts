@@ -1,10 +1,10 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import { foundingPath } from '../health/ended-cluster.js';
+import { foundedClusterPath } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
 
-export interface Subject {
+export interface ClusterGroupContext {
   readonly runtime: Runtime;
   readonly group: GroupRecord;
   readonly revision: Revision;
@@ -14,8 +14,12 @@ export interface Subject {
  * The other groups whose members have the data of this group's cluster, also unwatched ones. A group that remembers another cluster
  * under the same path is none of them: its data must outlive a recovery of this one.
  */
-export const partnersOf = async ({ runtime, group, revision }: Subject): Promise<readonly GroupSummary[]> => {
-  const path = revision.quorum && foundingPath(runtime, revision);
+export const partnerGroupsOf = async ({
+  runtime,
+  group,
+  revision,
+}: ClusterGroupContext): Promise<readonly GroupSummary[]> => {
+  const path = revision.quorum && foundedClusterPath(runtime, revision);
   if (path === undefined) return [];
   const own = group.status.identity?.id;
   return (await runtime.store.list()).filter(

@@ -1,67 +1,70 @@
 import type { Actor } from '../../core/access/actor.js';
-import type { Admission } from '../../core/access/signature.js';
+import type { SignatureAdmission } from '../../core/access/signature.js';
 import { DamagedItemError } from '../../core/base/errors.js';
 import { type GroupId, groupId, type Instant } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
-import { NO_MEMBERS } from '../../core/member/member-counts.js';
+import { ZERO_MEMBER_COUNTS } from '../../core/member/member-counts.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
 import { isRolledBack } from '../../core/revision/history.js';
 import { rollbackTarget } from '../../core/revision/rollback-target.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
-import { storedFacts } from '../../core/state/group-state.js';
+import { storedStateFacts } from '../../core/state/group-state.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { ByView, GroupLine, Params, Result, RevisionView } from '../api-types.js';
+import type { ApiParams, ApiResult, AuthorView, GroupSummaryView, RevisionView } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
-import { unlessDamaged } from '../unless-damaged.js';
-import { countsView, stateView } from '../views/state-views.js';
-import { sizedNow } from '../window/limits-in-force.js';
+import { unlessGroupDamaged } from '../unless-damaged.js';
+import { groupStateView, memberCountsView } from '../views/state-views.js';
+import { revisionAtCurrentSize } from '../window/limits-in-force.js';
 import { fleetProblems } from './fleet-problems.js';
 import { freezeView } from './freeze-view.js';
-import { iso } from './iso.js';
-import { knownGroup } from './require-group.js';
-import { keptRevision } from './revision-before.js';
-import { failureView, outcomeView, untriedView } from './rollout-view.js';
-import { withSignedRollback } from './signed-advice.js';
-import { damageProblem } from './table-problems.js';
-import { currentSweepFailure, groupUnobservedSince, unobservedSince } from './unobserved.js';
+import { isoTimestamp } from './iso.js';
+import { requireKnownGroup } from './require-group.js';
+import { requireStoredRevision } from './revision-before.js';
+import { rolloutFailureView, rolloutOutcomeView, untriedRevisionView } from './rollout-view.js';
+import { withRollbackSignatureCheck } from './signed-advice.js';
+import { damagedItemProblem } from './table-problems.js';
+import { currentSweepFailure, fleetUnobservedSince, groupUnobservedSince } from './unobserved.js';
 
-export const inspect = async (
+export const inspectGroupSpec = async (
   runtime: Runtime,
-  { ID, Revision }: Params<'Group.Inspect'>,
-): Promise<Result<'Group.Inspect'>> => {
-  const record = await knownGroup(runtime, ID);
+  { ID, Revision }: ApiParams<'Group.Inspect'>,
+): Promise<ApiResult<'Group.Inspect'>> => {
+  const record = await requireKnownGroup(runtime, ID);
   const { number, specHash } =
     Revision === undefined
       ? { number: record.revision, specHash: record.specHash }
-      : keptRevision(record, Revision);
+      : requireStoredRevision(record, Revision);
   const { properties } = await loadRevision(runtime, { id: record.id, specHash, revision: number });
   return { ID, Revision: number, Spec: { ID, Properties: properties } };
 };
 
-export const inspectAll = async (runtime: Runtime): Promise<Result<'Group.InspectGroups'>> => {
-  const groups: Result<'Group.Inspect'>[] = [];
+export const inspectWatchedGroups = async (runtime: Runtime): Promise<ApiResult<'Group.InspectGroups'>> => {
+  const groups: ApiResult<'Group.Inspect'>[] = [];
   for (const { id, watch } of await runtime.store.list()) {
-    const group = watch === 'watched' && (await unlessDamaged(inspect(runtime, { ID: id })));
+    const group = watch === 'watched' && (await unlessGroupDamaged(inspectGroupSpec(runtime, { ID: id })));
     if (group) groups.push(group);
   }
   return { Groups: groups };
 };
 
-export const list = async (runtime: Runtime, { ID }: Params<'Group.List'>): Promise<Result<'Group.List'>> => {
+export const listGroups = async (
+  runtime: Runtime,
+  { ID }: ApiParams<'Group.List'>,
+): Promise<ApiResult<'Group.List'>> => {
   const now = runtime.clock.now();
   const damaged = new Map<GroupId, Error>();
   const all = await runtime.store.list((id, error) => damaged.set(id, error));
-  const unobserved = await unobservedSince(runtime);
+  const unobserved = await fleetUnobservedSince(runtime);
   const failure = unobserved === undefined ? undefined : await currentSweepFailure(runtime);
-  if (ID !== undefined) await knownGroup(runtime, ID);
+  if (ID !== undefined) await requireKnownGroup(runtime, ID);
   const named = all.filter((group) => ID === undefined || group.id === ID);
   const groups =
     runtime.signers === undefined
       ? named
-      : await mapInFlight(READS_AT_ONCE, named, (group) => withSignatures(runtime, group));
+      : await mapConcurrently(READS_AT_ONCE, named, (group) => withSignatures(runtime, group));
   const Groups = groups.flatMap((group) => {
     try {
       return lineOf(
@@ -82,7 +85,7 @@ export const list = async (runtime: Runtime, { ID }: Params<'Group.List'>): Prom
   });
   const readable = all.filter(({ id }) => !damaged.has(id));
   const Fleet = [
-    ...[...damaged].filter(([id]) => ID === undefined || id === ID).map(damageProblem),
+    ...[...damaged].filter(([id]) => ID === undefined || id === ID).map(damagedItemProblem),
     ...(ID === undefined ? await fleetProblems(runtime, readable) : []),
   ];
   return { ...(Fleet.length > 0 && { Fleet }), Groups };
@@ -96,7 +99,11 @@ const withSignatures = async (runtime: Runtime, group: GroupSummary): Promise<Gr
     ? group
     : {
         ...group,
-        status: withSignedRollback(runtime, await unlessDamaged(runtime.store.read(group.id)), group.status),
+        status: withRollbackSignatureCheck(
+          runtime,
+          await unlessGroupDamaged(runtime.store.read(group.id)),
+          group.status,
+        ),
       };
 
 const lineOf = (
@@ -105,11 +112,11 @@ const lineOf = (
   unobserved: Instant | undefined,
   sweepFailure: SweepFailure | undefined,
   now: Instant,
-): GroupLine => {
-  const facts = { ...storedFacts(group, group.openOrders, unobserved), sweepFailure };
+): GroupSummaryView => {
+  const facts = { ...storedStateFacts(group, group.openOrders, unobserved), sweepFailure };
   const { status } = group;
   const freeze = freezeView(group, now);
-  const State = stateView(group.id, facts, now, signers !== undefined);
+  const State = groupStateView(group.id, facts, now, signers !== undefined);
   return {
     ID: group.id,
     Revision: group.revision,
@@ -119,11 +126,11 @@ const lineOf = (
     Healthy: status.healthy,
     UpToDate: status.upToDate,
     State,
-    Counts: countsView(State.Condition === 'inactive' ? NO_MEMBERS : facts.counts),
+    Counts: memberCountsView(State.Condition === 'inactive' ? ZERO_MEMBER_COUNTS : facts.counts),
     Digest: group.digest,
     Converged: facts.converged,
     Divergence: status.divergence,
-    ...(facts.unobservedSince === undefined ? {} : { NotObservedSince: iso(facts.unobservedSince) }),
+    ...(facts.unobservedSince === undefined ? {} : { NotObservedSince: isoTimestamp(facts.unobservedSince) }),
     Frozen: freeze.Freeze !== undefined,
     ...freeze,
     BreakerOpen: group.breaker.openSince !== undefined,
@@ -133,24 +140,26 @@ const lineOf = (
   };
 };
 
-const byView = ({ by }: { readonly by?: Actor }): { readonly By?: ByView } =>
+const byView = ({ by }: { readonly by?: Actor }): { readonly By?: AuthorView } =>
   by === undefined ? {} : { By: { Kind: by.kind, Name: by.name } };
 
 const admissionView = ({
   signatures,
   unsigned,
-}: Admission): Pick<RevisionView, 'Signatures' | 'Unsigned'> => ({
+}: SignatureAdmission): Pick<RevisionView, 'Signatures' | 'Unsigned'> => ({
   ...(signatures === undefined
     ? {}
-    : { Signatures: signatures.map(({ name, at, key }) => ({ Name: name, At: iso(at), Key: key })) }),
+    : {
+        Signatures: signatures.map(({ name, at, key }) => ({ Name: name, At: isoTimestamp(at), Key: key })),
+      }),
   ...(unsigned === undefined ? {} : { Unsigned: unsigned }),
 });
 
-export const history = async (
+export const listRevisionHistory = async (
   runtime: Runtime,
-  { ID }: Params<'Group.History'>,
-): Promise<Result<'Group.History'>> => {
-  const record = await knownGroup(runtime, ID);
+  { ID }: ApiParams<'Group.History'>,
+): Promise<ApiResult<'Group.History'>> => {
+  const record = await requireKnownGroup(runtime, ID);
   const rollouts = await readRollouts(runtime, record);
   const failed = failedRevisions(record, rollouts);
   const target = rollbackTarget(record);
@@ -163,7 +172,7 @@ export const history = async (
       return {
         Revision: entry.number,
         ConfigHash: entry.configHash,
-        At: iso(entry.at),
+        At: isoTimestamp(entry.at),
         Origin: entry.origin,
         ...byView(entry),
         ...(entry.message === undefined ? {} : { Message: entry.message }),
@@ -172,9 +181,9 @@ export const history = async (
         Steady: entry.number === record.steady?.number,
         ...('number' in target && target.number === entry.number && { RollbackTarget: true as const }),
         ...(isRolledBack(record, entry) && { RolledBack: true as const }),
-        ...untriedView(record, entry.number),
-        ...failureView(failed.get(entry.number)),
-        ...(rollout === undefined ? {} : { Rollout: outcomeView(rollout) }),
+        ...untriedRevisionView(record, entry.number),
+        ...rolloutFailureView(failed.get(entry.number)),
+        ...(rollout === undefined ? {} : { Rollout: rolloutOutcomeView(rollout) }),
       };
     }),
   };
@@ -183,16 +192,16 @@ export const history = async (
 const EVENTS_A_PAGE = 100;
 
 /** The ID under which upload events are stored. It has no group record. */
-const FILES = groupId('config-files');
+const CONFIG_FILE_EVENTS_ID = groupId('config-files');
 
 /**
  * Events outlive their group, so a destroyed group's events are still returned.
  * @throws {NotFoundError} in InfraKit's words, when there is neither an event nor a group with that ID.
  */
-export const events = async (
+export const listGroupEvents = async (
   runtime: Runtime,
-  params: Params<'Group.Events'>,
-): Promise<Result<'Group.Events'>> => {
+  params: ApiParams<'Group.Events'>,
+): Promise<ApiResult<'Group.Events'>> => {
   const found = await runtime.store.events(groupId(params.ID), {
     ...(params.After === undefined ? {} : { after: params.After }),
     ...(params.Before === undefined ? {} : { before: params.Before }),
@@ -200,11 +209,11 @@ export const events = async (
     now: runtime.clock.now(),
   });
   const isSilent = found.length === 0 && params.After === undefined && params.Before === undefined;
-  if (isSilent && groupId(params.ID) !== FILES) await knownGroup(runtime, params.ID);
+  if (isSilent && groupId(params.ID) !== CONFIG_FILE_EVENTS_ID) await requireKnownGroup(runtime, params.ID);
   return {
     Events: found.map((event) => ({
       Key: event.key,
-      Time: iso(event.time),
+      Time: isoTimestamp(event.time),
       Event: event.event,
       Group: event.group,
       ...(event.instance === undefined ? {} : { Instance: event.instance }),
@@ -217,14 +226,17 @@ export const events = async (
   };
 };
 
-export const size = async (runtime: Runtime, { ID }: Params<'Group.Size'>): Promise<Result<'Group.Size'>> => {
-  const record = await knownGroup(runtime, ID);
-  const { spec } = sizedNow(await loadRevision(runtime, record), runtime.clock.now(), record);
+export const readGroupSize = async (
+  runtime: Runtime,
+  { ID }: ApiParams<'Group.Size'>,
+): Promise<ApiResult<'Group.Size'>> => {
+  const record = await requireKnownGroup(runtime, ID);
+  const { spec } = revisionAtCurrentSize(await loadRevision(runtime, record), runtime.clock.now(), record);
   return { ID, Size: declaredSize(spec.allocation) };
 };
 
 /** The trusted keys, the threshold, and the control plane name that signatures must be made for. */
-export const signers = ({ stack, signers: given }: Runtime): Result<'Group.Signers'> => ({
+export const describeSigners = ({ stack, signers: given }: Runtime): ApiResult<'Group.Signers'> => ({
   ControlPlane: stack,
   Threshold: given?.threshold ?? 0,
   Keys: (given?.keys ?? []).map(({ key, name }) => ({ Name: name, Key: key })),

@@ -1,43 +1,43 @@
 import { RefusedError, UnansweredError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
-import { whyNoSurvivor } from '../../core/cluster/survivors.js';
+import { whyUnfitAsSurvivor } from '../../core/cluster/survivors.js';
 import { type EventName, groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
-import { staleLoss } from '../../core/volumes/stale-loss.js';
+import { staleDataLossText } from '../../core/volumes/stale-loss.js';
 import type { Flavor, NodeTask } from '../../ports/flavor.js';
-import type { Result } from '../api-types.js';
-import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
-import { viewWhenAllEnded } from '../health/ended-cluster.js';
+import type { ApiResult } from '../api-types.js';
+import { checkFlavorHealth, flavorContext, toFlavorMember } from '../health/ask-flavor.js';
+import { viewIfOriginalsTerminated } from '../health/ended-cluster.js';
 import { memberDataIn, type NodeNotes } from '../health/node-notes.js';
 import { restoreSecondsIn } from '../health/restore-notes.js';
-import { runtimeFor } from '../instance-plugins/runtime-for.js';
+import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
-import { outcomeOf } from '../node-outcome.js';
-import { nodeFor } from '../pass/drain/run-task.js';
+import { nodeCommandOutcome } from '../node-outcome.js';
+import { pickNodeForTask } from '../pass/drain/run-task.js';
 import { publishEvents } from '../publish-events.js';
-import type { Invocation, Runtime } from '../runtime.js';
+import type { LambdaInvocation, Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
-import { partnersOf } from './partners.js';
+import { partnerGroupsOf } from './partners.js';
 import {
-  type Ran,
-  readResumed,
-  refound,
-  refoundEmpty,
-  refuseIfAnotherRuns,
-  stillRunning,
+  type NodeCommandState,
+  readResumedCommand,
+  refoundCluster,
+  refoundEmptyCluster,
+  refoundingRunningError,
+  refuseConcurrentRefounding,
 } from './refound.js';
-import { watchedGroup } from './require-group.js';
-import { silentMembers, whyNoRecovery } from './survivors.js';
+import { requireWatchedGroup } from './require-group.js';
+import { silentMembers, whyClusterUnrecoverable } from './survivors.js';
 
 const POLL_MS = 500;
 /** Time reserved at the end of an invocation to report the result. */
 const TAIL_MS = 5_000;
 
 /** A watched group with its existing members and its flavor. */
-export interface Cluster {
+export interface LoadedCluster {
   readonly runtime: Runtime;
   readonly group: GroupRecord;
   readonly revision: Revision;
@@ -45,30 +45,30 @@ export interface Cluster {
   readonly records: readonly InstanceRecord[];
 }
 
-export const clusterOf = async (runtime: Runtime, id: string): Promise<Cluster> => {
-  const group = await watchedGroup(runtime, id);
+export const loadCluster = async (runtime: Runtime, id: string): Promise<LoadedCluster> => {
+  const group = await requireWatchedGroup(runtime, id);
   const revision = await loadRevision(runtime, group);
   const flavor = runtime.flavors.find(revision.spec.flavor.plugin);
   if (flavor === undefined) throw new RefusedError(`no flavor "${revision.spec.flavor.plugin}"`);
   const records = (await runtime.store.instances(group.id)).filter(({ goneAt }) => goneAt === undefined);
-  return { runtime: runtimeFor(runtime, revision.spec), group, revision, flavor, records };
+  return { runtime: runtimeForGroup(runtime, revision.spec), group, revision, flavor, records };
 };
 
 /** A cluster-wide operation of the flavor. @throws {RefusedError} when the flavor does not support it. */
-export const clusterOperation = <What extends 'recover' | 'rotate'>(
-  { group, flavor, revision }: Cluster,
+export const requireClusterOperation = <What extends 'recover' | 'rotate'>(
+  { group, flavor, revision }: LoadedCluster,
   what: What,
 ): NonNullable<Flavor[What]> => {
   const found = flavor[what];
   if (found !== undefined) return found;
-  const why = what === 'recover' && whyNoRecovery(flavor, revision);
+  const why = what === 'recover' && whyClusterUnrecoverable(flavor, revision);
   throw new RefusedError(
     why || `group "${group.id}" has no tokens to rotate: its flavor is "${flavor.name}"`,
   );
 };
 
 /** The named survivor. @throws {RefusedError} when it is not a running member. */
-export const survivorOf = ({ group, records }: Cluster, instance: string): InstanceRecord => {
+export const requireRunningMember = ({ group, records }: LoadedCluster, instance: string): InstanceRecord => {
   const running = records.filter(({ state }) => state === 'running');
   const survivor = running.find(({ id }) => id === instance);
   if (survivor !== undefined) return survivor;
@@ -80,32 +80,32 @@ export const survivorOf = ({ group, records }: Cluster, instance: string): Insta
  * Reconcile's side of `Flavor.Recover`: creates a new cluster from one survivor. It refuses if a fresh check finds a quorum or is
  * inconclusive. It needs no lease, because passes remove no member while a quorum is lost.
  */
-export const recoverNow = async (
+export const runClusterRecovery = async (
   given: Runtime,
   { ID, Instance }: { readonly ID: string; readonly Instance: string },
-  invocation: Invocation,
-): Promise<Result<'Flavor.Recover'>> => {
+  invocation: LambdaInvocation,
+): Promise<ApiResult<'Flavor.Recover'>> => {
   const since = given.clock.now();
-  const cluster = await clusterOf(given, ID);
+  const cluster = await loadCluster(given, ID);
   const { runtime, revision, flavor, records } = cluster;
-  const survivor = asMemberOf(revision)(survivorOf(cluster, Instance));
-  await refuseIfAnotherRuns(runtime, cluster.group, survivor.id);
+  const survivor = toFlavorMember(revision)(requireRunningMember(cluster, Instance));
+  await refuseConcurrentRefounding(runtime, cluster.group, survivor.id);
   const check = await checkQuorum(cluster);
   const { view, answered } = check;
   refuseIfRestoring(ID, check.notes);
   if (view?.kind === 'lost' && view.allEnded) {
     await refuseIfPartitionPossible(cluster, answered);
-    const [partner] = await partnersOf(cluster);
+    const [partner] = await partnerGroupsOf(cluster);
     if (partner !== undefined)
       throw new RefusedError(
         `members of group "${partner.id}" have the data of this cluster: recover that group, or destroy it first`,
       );
     const Reason = `a new, empty cluster is founded by the first member that asks, since ${view.reason}`;
-    await refoundEmpty(cluster);
-    await publishAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
+    await refoundEmptyCluster(cluster);
+    await publishClusterEventAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
     return { ID, Instance, Reason, AllEnded: true };
   }
-  const recover = clusterOperation(cluster, 'recover');
+  const recover = requireClusterOperation(cluster, 'recover');
   const loss = await requireLostQuorum(cluster, survivor.id, check);
   const { properties } = revision.spec.flavor;
   const { current } = cluster.group.status;
@@ -116,7 +116,7 @@ export const recoverNow = async (
     { ...flavorContext(runtime, revision), current, loss: view },
     survivor,
     records.map((record) => ({
-      ...asMemberOf(revision)(record),
+      ...toFlavorMember(revision)(record),
       ...(['voter', 'learner'].includes(data.get(record.id)?.role ?? 'none') && { hasData: true as const }),
     })),
   );
@@ -124,58 +124,67 @@ export const recoverNow = async (
     (id) => `${id} runs but cannot be reached, and may have newer data`,
   );
   const { volumes = [] } = cluster.group;
-  const stale = data.get(survivor.id)?.role === 'stale' ? [staleLoss(volumes, survivor.logicalId)] : [];
-  const notes = [...stale, ...silent, ...(revision.volumes ? [SET_ASIDE] : [])];
-  const does = [`${aloneText(Instance)}, since ${loss}`, ...notes].join('; ');
-  const { done, command, warnings } = await refound(
+  const stale =
+    data.get(survivor.id)?.role === 'stale' ? [staleDataLossText(volumes, survivor.logicalId)] : [];
+  const notes = [...stale, ...silent, ...(revision.volumes ? [SECOND_COPY_NOTE] : [])];
+  const does = [`${singleMemberClusterText(Instance)}, since ${loss}`, ...notes].join('; ');
+  const { done, command, warnings } = await refoundCluster(
     cluster,
     { kind: 'recovery', instance: survivor.id, does, since },
     () =>
-      run(cluster, task, survivor.id, invocation, async () => {
+      runClusterTask(cluster, task, survivor.id, invocation, async () => {
         await requireLostQuorum(cluster, survivor.id, await checkQuorum(cluster));
       }),
   );
-  await wake(cluster);
+  await wakeClusterGroup(cluster);
   if (done) return { ID, Instance, Reason: [does, ...warnings].join('; ') };
-  const unfinished = `${aloneText(Instance)}, which has not finished, since ${loss}`;
-  return { ID, Instance, Reason: [unfinished, MAY_EXPIRE, ...notes].join('; '), Resume: command };
+  const unfinished = `${singleMemberClusterText(Instance)}, which has not finished, since ${loss}`;
+  return {
+    ID,
+    Instance,
+    Reason: [unfinished, COMMAND_MAY_EXPIRE_NOTE, ...notes].join('; '),
+    Resume: command,
+  };
 };
 
-const aloneText = (instance: string): string => `a new cluster of "${instance}" alone`;
+const singleMemberClusterText = (instance: string): string => `a new cluster of "${instance}" alone`;
 
 /** Answers a call with `Resume`. */
-export const readRecovery = async (
-  cluster: Cluster,
+export const readRecoveryProgress = async (
+  cluster: LoadedCluster,
   instance: string,
   Resume: string,
-): Promise<Result<'Flavor.Recover'>> => {
-  const { id } = survivorOf(cluster, instance);
-  const outcome = await readResumed(cluster, id, Resume);
+): Promise<ApiResult<'Flavor.Recover'>> => {
+  const { id } = requireRunningMember(cluster, instance);
+  const outcome = await readResumedCommand(cluster, id, Resume);
   const about = { ID: cluster.group.id, Instance: id };
-  if (outcome === undefined) return { ...about, Reason: `${aloneText(id)}, which has not finished`, Resume };
+  if (outcome === undefined)
+    return { ...about, Reason: `${singleMemberClusterText(id)}, which has not finished`, Resume };
   return outcome.failure === undefined
-    ? { ...about, Reason: [aloneText(id), ...outcome.warnings].join('; ') }
+    ? { ...about, Reason: [singleMemberClusterText(id), ...outcome.warnings].join('; ') }
     : { ...about, Reason: outcome.failure, Failed: true };
 };
 
-const SET_ASIDE = 'other members that set their data aside need room for a second copy on their volumes';
-const MAY_EXPIRE = 'if the command has not reached the node yet, it may expire and change nothing';
+const SECOND_COPY_NOTE =
+  'other members that set their data aside need room for a second copy on their volumes';
+const COMMAND_MAY_EXPIRE_NOTE =
+  'if the command has not reached the node yet, it may expire and change nothing';
 
 const refuseIfRestoring = (group: string, notes: NodeNotes | undefined): void => {
   const [busy] = [...restoreSecondsIn(notes)].find(([, seconds]) => seconds > 0) ?? [];
-  if (busy !== undefined) throw stillRunning(group, busy);
+  if (busy !== undefined) throw refoundingRunningError(group, busy);
 };
 
-const checkQuorum = async ({ runtime, group, revision, flavor, records }: Cluster) => {
-  const { cluster, answered, notes } = await askFlavor(
+const checkQuorum = async ({ runtime, group, revision, flavor, records }: LoadedCluster) => {
+  const { cluster, answered, notes } = await checkFlavorHealth(
     runtime,
     flavor,
     revision,
-    records.map(asMemberOf(revision)),
+    records.map(toFlavorMember(revision)),
     group.status.current,
   );
   return {
-    view: await viewWhenAllEnded(runtime, revision, records, { cluster, notes }, group),
+    view: await viewIfOriginalsTerminated(runtime, revision, records, { cluster, notes }, group),
     answered,
     notes,
   };
@@ -183,7 +192,7 @@ const checkQuorum = async ({ runtime, group, revision, flavor, records }: Cluste
 
 /** @returns why the quorum is lost. @throws {RefusedError} when it may not be lost, or the survivor's data is unfit. */
 const requireLostQuorum = async (
-  cluster: Cluster,
+  cluster: LoadedCluster,
   survivor: InstanceId,
   { view, answered, notes }: Awaited<ReturnType<typeof checkQuorum>>,
 ): Promise<string> => {
@@ -193,7 +202,7 @@ const requireLostQuorum = async (
   }
   await refuseIfPartitionPossible(cluster, answered);
   await refuseIfPartnerMayDecide(cluster);
-  const unfit = whyNoSurvivor(survivor, memberDataIn(notes), view.leaderless);
+  const unfit = whyUnfitAsSurvivor(survivor, memberDataIn(notes), view.leaderless);
   if (unfit !== undefined) throw new RefusedError(unfit);
   return view.reason;
 };
@@ -203,7 +212,7 @@ const requireLostQuorum = async (
  * Manager cannot reach it at all. @throws {RefusedError} when such a member is reachable.
  */
 const refuseIfPartitionPossible = async (
-  { runtime, group, records }: Cluster,
+  { runtime, group, records }: LoadedCluster,
   answered: ReadonlySet<InstanceId>,
 ): Promise<void> => {
   const online = await runtime.shell.online(silentMembers(records, answered));
@@ -214,10 +223,10 @@ const refuseIfPartitionPossible = async (
 };
 
 /** The recovery replaces the members of the cluster's other groups too, and they may be its majority. @throws {RefusedError} */
-const refuseIfPartnerMayDecide = async (cluster: Cluster): Promise<void> => {
-  for (const { id, watch } of await partnersOf(cluster)) {
+const refuseIfPartnerMayDecide = async (cluster: LoadedCluster): Promise<void> => {
+  for (const { id, watch } of await partnerGroupsOf(cluster)) {
     if (watch !== 'watched') continue;
-    const partner = await clusterOf(cluster.runtime, id);
+    const partner = await loadCluster(cluster.runtime, id);
     const { view, answered, notes } = await checkQuorum(partner);
     refuseIfRestoring(id, notes);
     if (view?.kind === 'read')
@@ -229,18 +238,18 @@ const refuseIfPartnerMayDecide = async (cluster: Cluster): Promise<void> => {
 };
 
 /** Reconcile's side of `Flavor.RotateTokens`. */
-export const rotateNow = async (
+export const runTokenRotation = async (
   runtime: Runtime,
   { ID }: { readonly ID: string },
-  invocation: Invocation,
+  invocation: LambdaInvocation,
 ): Promise<{ ID: string }> => {
-  const cluster = await clusterOf(runtime, ID);
-  const rotate = clusterOperation(cluster, 'rotate');
+  const cluster = await loadCluster(runtime, ID);
+  const rotate = requireClusterOperation(cluster, 'rotate');
   const { revision, flavor } = cluster;
   const task = rotate.call(flavor, revision.spec.flavor.properties, flavorContext(runtime, revision));
-  if (!(await run(cluster, task, undefined, invocation)).done)
+  if (!(await runClusterTask(cluster, task, undefined, invocation)).done)
     throw new UnansweredError('its node has not finished');
-  await publishAndWake(
+  await publishClusterEventAndWake(
     cluster,
     'cluster.tokens-rotated',
     'requested by a user; nothing can join with the old ones',
@@ -253,18 +262,18 @@ export const rotateNow = async (
  * @param requireStillWanted runs before each repetition, and throws a `RefusedError` to prevent it.
  * @throws {RefusedError} when no node can run it: nothing was done. @throws {UnansweredError} when it failed, or may have run.
  */
-export const run = async (
-  cluster: Cluster,
+export const runClusterTask = async (
+  cluster: LoadedCluster,
   task: NodeTask,
   about: InstanceId | undefined,
-  { deadline }: Invocation,
+  { deadline }: LambdaInvocation,
   requireStillWanted?: () => Promise<void>,
-): Promise<Ran> => {
+): Promise<NodeCommandState> => {
   const { shell, clock } = cluster.runtime;
   const hasTime = () => clock.now() + POLL_MS < deadline - TAIL_MS;
   const send = async (isRepeat: boolean) => {
     if (isRepeat) await requireStillWanted?.();
-    const node = await nodeFor(cluster, task, about);
+    const node = await pickNodeForTask(cluster, task, about);
     const channel = instancePluginOf(cluster.revision.spec) ?? 'Systems Manager';
     if (node === undefined) throw new RefusedError(`${channel} reaches no node that could do it`);
     return { node, command: await shell.start([node], task.command) };
@@ -288,7 +297,7 @@ export const run = async (
       if ((answer.undelivered || answer.unstarted === 'late') && hasTime()) continue;
       if (answer.unstarted && !answer.mayHaveRun) refuse(new RefusedError(`on ${node}, ${answer.reason}`));
     }
-    const { failure, warnings } = outcomeOf(answer, node);
+    const { failure, warnings } = nodeCommandOutcome(answer, node);
     if (failure !== undefined)
       throw new UnansweredError(
         lost === undefined || answer.kind === 'failed' ? failure : `${lost}; on a second attempt, ${failure}`,
@@ -297,8 +306,8 @@ export const run = async (
   }
 };
 
-export const publishAndWake = async (
-  cluster: Cluster,
+export const publishClusterEventAndWake = async (
+  cluster: LoadedCluster,
   name: EventName,
   reason: string,
   instance?: InstanceId,
@@ -307,10 +316,10 @@ export const publishAndWake = async (
   const about = instance === undefined ? {} : { instance };
   const event = groupEvent(runtime.clock.now(), name, group.id, reason, about);
   await publishEvents(runtime, [event]);
-  await wake(cluster);
+  await wakeClusterGroup(cluster);
 };
 
-export const wake = async ({ runtime, group }: Cluster): Promise<void> => {
+export const wakeClusterGroup = async ({ runtime, group }: LoadedCluster): Promise<void> => {
   await runtime.store.wake(group.id);
   await wakeGroup(runtime, group.id);
 };

@@ -1,27 +1,31 @@
 import { RefusedError, UnansweredError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
-import type { OpenRefounding, Refounding } from '../../core/cluster/identity.js';
+import type { ClusterRefounding, RunningRefounding } from '../../core/cluster/identity.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { clipped } from '../../core/text/issue-path.js';
-import { followRefounding, outcomeOfOpen, publishOutcome } from '../follow-refounding.js';
-import { foundingPath } from '../health/ended-cluster.js';
-import { type NodeOutcome, outcomeOf } from '../node-outcome.js';
+import { truncateText } from '../../core/text/issue-path.js';
+import {
+  followRecoveryOrRestore,
+  publishRefoundingOutcome,
+  readRefoundingOutcome,
+} from '../follow-refounding.js';
+import { foundedClusterPath } from '../health/ended-cluster.js';
+import { type NodeCommandOutcome, nodeCommandOutcome } from '../node-outcome.js';
 import { unlessCallFails } from '../pass/unless-call-fails.js';
 import type { Runtime } from '../runtime.js';
-import { command } from './command.js';
-import { allowRepairs } from './lifecycle.js';
-import { partnersOf, type Subject } from './partners.js';
-import { knownGroup } from './require-group.js';
+import { runGroupCommand } from './command.js';
+import { overrideBreakerForRepairs } from './lifecycle.js';
+import { type ClusterGroupContext, partnerGroupsOf } from './partners.js';
+import { requireKnownGroup } from './require-group.js';
 
 /** The state of a node's command at the end of a call. */
-export interface Ran {
+export interface NodeCommandState {
   readonly done: boolean;
   /** The id of the command on the node. */
   readonly command: string;
   readonly warnings: readonly string[];
 }
 
-interface Refound extends Pick<OpenRefounding, 'kind' | 'instance' | 'does'> {
+interface RefoundingRequest extends Pick<RunningRefounding, 'kind' | 'instance' | 'does'> {
   /** When the caller began to check the cluster. */
   readonly since: Instant;
 }
@@ -33,44 +37,47 @@ const LONGEST_STORED_REASON = 400;
  * cluster, so that no other member begins one, and their passes accept the new ID even if the node outlasts this function. After a
  * failure in that step nothing has been sent, and a retry stores all again.
  */
-export const refound = async (
-  subject: Subject,
-  { since, ...asked }: Refound,
-  work: () => Promise<Ran>,
-): Promise<Ran> => {
+export const refoundCluster = async (
+  subject: ClusterGroupContext,
+  { since, ...asked }: RefoundingRequest,
+  work: () => Promise<NodeCommandState>,
+): Promise<NodeCommandState> => {
   const { runtime, group, revision } = subject;
   const { kind, instance, does } = asked;
   const open = { ...asked, group: group.id };
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   const begun = { at: runtime.clock.now(), ...(kind === 'recovery' && { survivor: instance }) };
-  const partners = path === undefined ? [] : await partnersOf(subject);
+  const partners = path === undefined ? [] : await partnerGroupsOf(subject);
   const groups = [group, ...partners];
   // Two callers in different groups meet at the first ID.
   const ids = groups.map(({ id }) => id).sort();
   const hasConflict = groups.some(({ status }) => status.identity?.conflict);
   const rival = path !== undefined && hasConflict && (await runtime.clusters.claim(path)).id;
   const permitted = { ...begun, ...(rival && { except: rival }) };
-  const stored = { ...open, does: clipped(does, LONGEST_STORED_REASON) };
-  const update = async (refounding: Refounding) => {
+  const stored = { ...open, does: truncateText(does, LONGEST_STORED_REASON) };
+  const update = async (refounding: ClusterRefounding) => {
     for (const id of ids)
-      await unlessCallFails({ runtime }, updateOwn(runtime, id, { at: begun.at, instance }, refounding));
+      await unlessCallFails(
+        { runtime },
+        updateOwnRefounding(runtime, id, { at: begun.at, instance }, refounding),
+      );
   };
-  let ran: Ran;
+  let ran: NodeCommandState;
   try {
     for (const id of ids)
-      await save(runtime, id, { ...permitted, open: stored }, (it) =>
-        refuseIfAnotherRuns(runtime, it, instance, since),
+      await saveRefounding(runtime, id, { ...permitted, open: stored }, (it) =>
+        refuseConcurrentRefounding(runtime, it, instance, since),
       );
     // All their members fail at once. A retry could not add this later, because the quorum is back by then.
     for (const { id, watch } of partners)
-      if (watch === 'watched') await allowRepairs(runtime, id, `the ${kind}`);
+      if (watch === 'watched') await overrideBreakerForRepairs(runtime, id, `the ${kind}`);
     ran = await work();
   } catch (error) {
     await update(permitted);
     if (error instanceof UnansweredError)
       await unlessCallFails(
         { runtime },
-        publishOutcome(runtime, open, { failure: error.message, warnings: [] }),
+        publishRefoundingOutcome(runtime, open, { failure: error.message, warnings: [] }),
       );
     throw error;
   }
@@ -80,11 +87,11 @@ export const refound = async (
   }
   const after = path && (await unlessCallFails({ runtime }, runtime.clusters.claim(path)));
   await update(after && after.id !== undefined ? { ...begun, id: after.id } : permitted);
-  await publishOutcome(runtime, open, { warnings: ran.warnings });
+  await publishRefoundingOutcome(runtime, open, { warnings: ran.warnings });
   return ran;
 };
 
-export const stillRunning = (group: string, instance: InstanceId): RefusedError =>
+export const refoundingRunningError = (group: string, instance: InstanceId): RefusedError =>
   new RefusedError(
     `a recovery or restore of group "${group}" is still running on ${instance}: wait for it, or stop that instance if it is dead`,
   );
@@ -93,7 +100,7 @@ export const stillRunning = (group: string, instance: InstanceId): RefusedError 
  * Two members would each found a cluster. On one member, the second command waits for the first.
  * @param since a command that began later has outdated the caller's check of the cluster.
  */
-export const refuseIfAnotherRuns = async (
+export const refuseConcurrentRefounding = async (
   runtime: Runtime,
   { id, refounding }: GroupRecord,
   instance: InstanceId,
@@ -102,8 +109,8 @@ export const refuseIfAnotherRuns = async (
   if (refounding === undefined) return;
   const { at, open, survivor = open?.instance } = refounding;
   if (survivor === instance) return;
-  if (open !== undefined && (await outcomeOfOpen(runtime, at, open)) === undefined)
-    throw stillRunning(open.group, open.instance);
+  if (open !== undefined && (await readRefoundingOutcome(runtime, at, open)) === undefined)
+    throw refoundingRunningError(open.group, open.instance);
   if (survivor !== undefined && at > since)
     throw new RefusedError(
       `a recovery or restore of group "${id}" has just run on ${survivor}: check "holdfast flavor healthy ${id}"`,
@@ -111,35 +118,35 @@ export const refuseIfAnotherRuns = async (
 };
 
 /** Reads the progress of a command that outlasted its first call. It starts nothing. @returns `undefined` while it runs. */
-export const readResumed = async (
-  { runtime, group }: Subject,
+export const readResumedCommand = async (
+  { runtime, group }: ClusterGroupContext,
   instance: InstanceId,
   resume: string,
-): Promise<NodeOutcome | undefined> => {
+): Promise<NodeCommandOutcome | undefined> => {
   const answer = await runtime.shell.read(resume, instance);
   if (answer.kind === 'running') return undefined;
   // A script that reads the events next must find this one.
-  await unlessCallFails({ runtime }, followRefounding(runtime, group));
-  return outcomeOf(answer, instance);
+  await unlessCallFails({ runtime }, followRecoveryOrRestore(runtime, group));
+  return nodeCommandOutcome(answer, instance);
 };
 
 /** Lets the waiting members found an empty cluster. */
-export const refoundEmpty = async (subject: Subject): Promise<void> => {
+export const refoundEmptyCluster = async (subject: ClusterGroupContext): Promise<void> => {
   const { runtime, revision } = subject;
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   if (path === undefined) return;
-  await save(runtime, subject.group.id, { at: runtime.clock.now(), isEmpty: true });
+  await saveRefounding(runtime, subject.group.id, { at: runtime.clock.now(), isEmpty: true });
   await runtime.clusters.unfound(path);
 };
 
-const save = (
+const saveRefounding = (
   runtime: Runtime,
   id: GroupId,
-  refounding: Refounding,
+  refounding: ClusterRefounding,
   check?: (record: GroupRecord) => Promise<void>,
 ): Promise<void> =>
-  command(runtime, {
-    read: () => knownGroup(runtime, id),
+  runGroupCommand(runtime, {
+    read: () => requireKnownGroup(runtime, id),
     decide: async (record) => {
       await check?.(record);
       return { change: { refounding }, answer: undefined };
@@ -147,14 +154,14 @@ const save = (
   });
 
 /** Leaves the record of another caller as it is. */
-const updateOwn = (
+const updateOwnRefounding = (
   runtime: Runtime,
   id: GroupId,
   own: { readonly at: Instant; readonly instance: InstanceId },
-  refounding: Refounding,
+  refounding: ClusterRefounding,
 ): Promise<void> =>
-  command(runtime, {
-    read: () => knownGroup(runtime, id),
+  runGroupCommand(runtime, {
+    read: () => requireKnownGroup(runtime, id),
     decide: async ({ refounding: stored }) => ({
       answer: undefined,
       ...(stored?.at === own.at && stored.open?.instance === own.instance && { change: { refounding } }),

@@ -1,13 +1,13 @@
 import { DIVERGED_AFTER_MS } from '../../core/group/group-status.js';
-import { inspect } from '../../core/state/advice/step.js';
+import { inspectStep } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsOf, stepView } from '../views/problem-views.js';
-import { iso } from './iso.js';
+import { commandsAmongSteps, stepView } from '../views/problem-views.js';
+import { isoTimestamp } from './iso.js';
 
 /** Explains the alarm of a group that is divergent at every sweep, but whose short pauses keep it from being `diverged`. */
-export const relapseNotices = async (
+export const repeatedDivergenceNotices = async (
   { clock }: Pick<Runtime, 'clock'>,
   groups: readonly GroupSummary[],
 ): Promise<readonly FleetProblemView[]> =>
@@ -15,16 +15,16 @@ export const relapseNotices = async (
     if (watch !== 'watched' || relapsingSince === undefined || divergentSince === undefined) return [];
     const limit = clock.now() - DIVERGED_AFTER_MS;
     if (relapsingSince > limit || divergentSince <= limit) return [];
-    const Steps = [stepView(inspect(`group events ${id}`, 'shows what happened'))];
+    const Steps = [stepView(inspectStep(`group events ${id}`, 'shows what happened'))];
     return [
       {
         Level: 'notice',
         Name: 'diverging repeatedly',
         Cause: 'the group has been divergent again and again, with pauses of less than a minute',
         Groups: [id],
-        Diagnosis: { Kind: 'diverging-repeatedly', Resource: id, Since: iso(relapsingSince) },
+        Diagnosis: { Kind: 'diverging-repeatedly', Resource: id, Since: isoTimestamp(relapsingSince) },
         Steps,
-        Next: commandsOf(Steps),
+        Next: commandsAmongSteps(Steps),
       },
     ];
   });

@@ -1,9 +1,9 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
-import type { KeptByHolds } from '../../core/group/group-status.js';
+import type { BlockedTerminationTexts } from '../../core/group/group-status.js';
 
 /** For the answer of a command that ends a hold: the pets and quorum members that the hold has kept from termination. */
-export const releaseWarnings = (
-  hold: keyof KeptByHolds,
+export const warningsOnLiftedHold = (
+  hold: keyof BlockedTerminationTexts,
   groups: readonly GroupRecord[],
 ): { readonly Warnings?: readonly string[] } => {
   const Warnings = groups.flatMap(({ id, status: { kept } }) =>

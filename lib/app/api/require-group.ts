@@ -1,19 +1,19 @@
 import { InvalidInputError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import { type GroupId, groupId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 import type { Runtime } from '../runtime.js';
 
 /** Reads a group, watched or not. @throws {NotFoundError} in InfraKit's words. */
-export const knownGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> => {
+export const requireKnownGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> => {
   const record = await runtime.store.read(groupId(id));
   if (record === undefined || record.watch === 'destroyed') throw notWatched(id);
   return record;
 };
 
 /** Reads a watched group. @throws {NotFoundError} in InfraKit's words. */
-export const watchedGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> =>
-  requireWatched(await knownGroup(runtime, id));
+export const requireWatchedGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> =>
+  requireWatched(await requireKnownGroup(runtime, id));
 
 export const requireWatched = (record: GroupRecord): GroupRecord => {
   const { id } = record;
@@ -31,6 +31,6 @@ export const requireIdRepeated = (
   that: string,
 ): void => {
   if (Confirm === ID) return;
-  const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that ${that}`;
+  const message = `${quotedValue(Confirm)} is not the group: give "${ID}" to confirm that ${that}`;
   throw new InvalidInputError([{ path: 'Confirm', message }]);
 };

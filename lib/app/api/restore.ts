@@ -3,52 +3,65 @@ import type { InstanceId } from '../../core/base/ids.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
 import type { NodeTask } from '../../ports/flavor.js';
-import type { Params, Result } from '../api-types.js';
-import { requirePlannedGroup } from '../commit/require-planned.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
+import { requireGroupPlanCurrent } from '../commit/require-planned.js';
 import { flavorContext } from '../health/ask-flavor.js';
-import type { Invocation, Runtime } from '../runtime.js';
-import { allowRepairs } from './lifecycle.js';
-import { partnersOf } from './partners.js';
-import { type Cluster, clusterOf, run, survivorOf, wake } from './recover.js';
-import { type Ran, readResumed, refound, stillRunning } from './refound.js';
+import type { LambdaInvocation, Runtime } from '../runtime.js';
+import { overrideBreakerForRepairs } from './lifecycle.js';
+import { partnerGroupsOf } from './partners.js';
+import {
+  type LoadedCluster,
+  loadCluster,
+  requireRunningMember,
+  runClusterTask,
+  wakeClusterGroup,
+} from './recover.js';
+import {
+  type NodeCommandState,
+  readResumedCommand,
+  refoundCluster,
+  refoundingRunningError,
+} from './refound.js';
 import { requireIdRepeated } from './require-group.js';
 
 /** Validates the request here, to fail early. The members check that the cluster is empty, right before the restore. */
-export const restore = async (
+export const requestClusterRestore = async (
   runtime: Runtime,
-  { BasedOn, ...params }: Params<'Flavor.Restore'>,
-): Promise<Result<'Flavor.Restore'>> => {
+  { BasedOn, ...params }: ApiParams<'Flavor.Restore'>,
+): Promise<ApiResult<'Flavor.Restore'>> => {
   const { ID, From } = params;
   requireIdRepeated(params, 'its cluster is recreated');
-  const cluster = await clusterOf(runtime, ID);
+  const cluster = await loadCluster(runtime, ID);
   taskOf(cluster, From);
   if (params.Resume !== undefined) return readRestore(cluster, From, params.Resume);
-  requirePlannedGroup(BasedOn, cluster.group);
+  requireGroupPlanCurrent(BasedOn, cluster.group);
   await refuseIfAnotherRestores(cluster, await memberFor(cluster));
-  const result = (await runtime.functions.call('reconcile', { restore: params })) as Result<'Flavor.Restore'>;
+  const result = (await runtime.functions.call('reconcile', {
+    restore: params,
+  })) as ApiResult<'Flavor.Restore'>;
   // The other members are not in the restored cluster, and must be replaced.
-  await allowRepairs(runtime, ID, 'the restore');
+  await overrideBreakerForRepairs(runtime, ID, 'the restore');
   return result;
 };
 
 /** Two members would each publish a cluster, and the later one would replace the other. On one member, the second command waits. */
-const refuseIfAnotherRestores = async (cluster: Cluster, member: InstanceRecord): Promise<void> => {
-  for (const { id, watch, status } of [cluster.group, ...(await partnersOf(cluster))]) {
+const refuseIfAnotherRestores = async (cluster: LoadedCluster, member: InstanceRecord): Promise<void> => {
+  for (const { id, watch, status } of [cluster.group, ...(await partnerGroupsOf(cluster))]) {
     const { instance, until = 0 } = status.cluster?.restoring ?? {};
     if (watch === 'watched' && instance && instance !== member.id && cluster.runtime.clock.now() < until)
-      throw stillRunning(id, instance);
+      throw refoundingRunningError(id, instance);
   }
 };
 
 /** Answers a call with `Resume`. */
 const readRestore = async (
-  cluster: Cluster,
+  cluster: LoadedCluster,
   from: string,
   resume: string,
-): Promise<Result<'Flavor.Restore'>> => {
+): Promise<ApiResult<'Flavor.Restore'>> => {
   const [instance = '', command = ''] = resume.split('/');
-  const { id } = survivorOf(cluster, instance);
-  const outcome = await readResumed(cluster, id, command);
+  const { id } = requireRunningMember(cluster, instance);
+  const outcome = await readResumedCommand(cluster, id, command);
   if (outcome === undefined) return resultOf(cluster, id, from, { done: false, command, warnings: [] });
   const { failure, warnings } = outcome;
   return failure === undefined
@@ -60,11 +73,11 @@ const restoredText = (instance: InstanceId, from: string): string =>
   `"${instance}" has restored what ${from} holds`;
 
 const resultOf = (
-  { group }: Cluster,
+  { group }: LoadedCluster,
   instance: InstanceId,
   from: string,
-  { done, command, warnings }: Ran,
-): Result<'Flavor.Restore'> => ({
+  { done, command, warnings }: NodeCommandState,
+): ApiResult<'Flavor.Restore'> => ({
   ID: group.id,
   Instance: instance,
   Reason: done ? restoredText(instance, from) : `"${instance}" has begun to restore what ${from} holds`,
@@ -73,22 +86,22 @@ const resultOf = (
 });
 
 /** Reconcile's side of `Flavor.Restore`. */
-export const restoreNow = async (
+export const runClusterRestore = async (
   runtime: Runtime,
-  { ID, From }: Pick<Params<'Flavor.Restore'>, 'ID' | 'From'>,
-  invocation: Invocation,
-): Promise<Result<'Flavor.Restore'>> => {
+  { ID, From }: Pick<ApiParams<'Flavor.Restore'>, 'ID' | 'From'>,
+  invocation: LambdaInvocation,
+): Promise<ApiResult<'Flavor.Restore'>> => {
   const since = runtime.clock.now();
-  const cluster = await clusterOf(runtime, ID);
+  const cluster = await loadCluster(runtime, ID);
   const task = taskOf(cluster, From);
   const { id } = await memberFor(cluster);
-  const asked = { kind: 'restore', instance: id, does: restoredText(id, From), since } as const;
-  const ran = await refound(cluster, asked, () => run(cluster, task, id, invocation));
-  await wake(cluster);
+  const request = { kind: 'restore', instance: id, does: restoredText(id, From), since } as const;
+  const ran = await refoundCluster(cluster, request, () => runClusterTask(cluster, task, id, invocation));
+  await wakeClusterGroup(cluster);
   return resultOf(cluster, id, From, ran);
 };
 
-const taskOf = ({ runtime, group, revision, flavor }: Cluster, from: string): NodeTask => {
+const taskOf = ({ runtime, group, revision, flavor }: LoadedCluster, from: string): NodeTask => {
   requireEc2(revision.spec, 'flavor restore');
   const task = flavor.restore?.(revision.spec.flavor.properties, flavorContext(runtime, revision), from);
   if (task !== undefined) return task;
@@ -100,7 +113,7 @@ const taskOf = ({ runtime, group, revision, flavor }: Cluster, from: string): No
 };
 
 /** Picks a member that Systems Manager reaches: healthy ones first, then by ID, so that a retry picks the same one. */
-const memberFor = async ({ runtime, group, records }: Cluster): Promise<InstanceRecord> => {
+const memberFor = async ({ runtime, group, records }: LoadedCluster): Promise<InstanceRecord> => {
   if (group.orders.length > 0)
     throw new RefusedError(
       `instances of group "${group.id}" are being launched or terminated: try again after that`,

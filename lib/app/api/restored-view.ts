@@ -1,14 +1,17 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { restoredFromOf } from '../../core/revision/history.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { newestVolumes } from '../../core/volumes/newest-data.js';
+import { volumesWithNewestData } from '../../core/volumes/newest-data.js';
 import type { GroupView } from '../api-types.js';
 
 /** A restore has succeeded once the cluster has had a leader. */
-export const restoredView = (record: GroupRecord, revision: Revision): Pick<GroupView, 'RestoredFrom'> => {
+export const restoredFromView = (
+  record: GroupRecord,
+  revision: Revision,
+): Pick<GroupView, 'RestoredFrom'> => {
   const source = restoredFromOf(record);
   if (source === undefined) return {};
-  const hasLed = record.status.current !== undefined || newestVolumes(record, revision).length > 0;
+  const hasLed = record.status.current !== undefined || volumesWithNewestData(record, revision).length > 0;
   return {
     RestoredFrom: {
       From: source.from,

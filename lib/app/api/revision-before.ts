@@ -1,20 +1,31 @@
 import { NotFoundError, RefusedError } from '../../core/base/errors.js';
 import type { GroupRecord, SteadyRevision } from '../../core/group/group-record.js';
-import { isOfPredecessor } from '../../core/revision/history.js';
-import { leftForNewer, type RevisionHistory, rollbackTarget } from '../../core/revision/rollback-target.js';
+import { isOfDestroyedGroup } from '../../core/revision/history.js';
+import {
+  type RevisionHistory,
+  revisionLeftForNewerConfig,
+  rollbackTarget,
+} from '../../core/revision/rollback-target.js';
 
-type Known = RevisionHistory &
+type RollbackHistory = RevisionHistory &
   Pick<GroupRecord, 'id' | 'revision' | 'createdAgain'> &
   Partial<Pick<GroupRecord, 'status'>>;
 
 /** The default target of a rollback. @throws {RefusedError} naming the revisions to choose from, without those that `failed`. */
-export const revisionBefore = (record: Known, failed: readonly number[] = []): SteadyRevision => {
+export const requireRollbackTarget = (
+  record: RollbackHistory,
+  failed: readonly number[] = [],
+): SteadyRevision => {
   const target = rollbackTarget(record);
-  if ('why' in target) throw refusal(record, target.why, failed);
+  if ('why' in target) throw noRollbackTargetError(record, target.why, failed);
   return target;
 };
 
-const refusal = (record: Known, why: string, failed: readonly number[]): RefusedError => {
+const noRollbackTargetError = (
+  record: RollbackHistory,
+  why: string,
+  failed: readonly number[],
+): RefusedError => {
   const { id, revision, history, configHash } = record;
   const { toKeep } = record.status ?? {};
   if (toKeep?.by === 'rollback')
@@ -24,16 +35,18 @@ const refusal = (record: Known, why: string, failed: readonly number[]): Refused
   const numbers = history
     .filter((entry) => entry.configHash !== configHash)
     .map(({ number }) => number)
-    .filter((number) => number !== revision && !failed.includes(number) && !isOfPredecessor(record, number));
+    .filter(
+      (number) => number !== revision && !failed.includes(number) && !isOfDestroyedGroup(record, number),
+    );
   const choice =
     numbers.length === 0
       ? ''
-      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} ${leftForNewer(record)?.number ?? 'REVISION'}`;
+      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} ${revisionLeftForNewerConfig(record)?.number ?? 'REVISION'}`;
   return new RefusedError(`nothing to roll back to: ${why}${choice}`);
 };
 
 /** Finds a stored revision by its number. @throws {NotFoundError} naming the known revisions. */
-export const keptRevision = (
+export const requireStoredRevision = (
   { id, steady, history }: Pick<GroupRecord, 'id' | 'steady' | 'history'>,
   number: number,
 ): SteadyRevision => {

@@ -1,56 +1,64 @@
 import { InvalidInputError } from '../../core/base/errors.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
-import { isOfPredecessor } from '../../core/revision/history.js';
-import { hasOtherImages } from '../../core/revision/kept-members.js';
-import { originOf } from '../../core/revision/origin.js';
-import { revertTarget } from '../../core/revision/rollback-target.js';
-import type { Pins } from '../../core/spec/group-spec.js';
-import { hasSameDefaults } from '../../core/spec/launch-defaults.js';
-import type { Committed, Params } from '../api-types.js';
-import { basedOn } from '../commit/basis.js';
-import { answerTo, commitGroups } from '../commit/commit-groups.js';
-import type { Origin } from '../commit/origin.js';
-import { requireStillSigned, stillCounts } from '../commit/require-signed.js';
+import { isOfDestroyedGroup } from '../../core/revision/history.js';
+import { mayRunOtherImages } from '../../core/revision/kept-members.js';
+import { revisionOriginOf } from '../../core/revision/origin.js';
+import { fileRevertTarget } from '../../core/revision/rollback-target.js';
+import type { PinnedValues } from '../../core/spec/group-spec.js';
+import { hasSameLaunchDefaults } from '../../core/spec/launch-defaults.js';
+import type { ApiParams, GroupCommitResult } from '../api-types.js';
+import { preconditionOf } from '../commit/basis.js';
+import { commitGroups, storedAnswerTo } from '../commit/commit-groups.js';
+import type { CommitOrigin } from '../commit/origin.js';
+import { isAdmissionStillValid, requireStillSigned } from '../commit/require-signed.js';
 import {
-  namedRestoration,
-  type Restoration,
-  type Rollback,
-  restorationLines,
-  restorations,
+  type RollbackContext,
+  type RollbackSpec,
+  rollbackSpecCandidates,
+  rollbackSpecForRevision,
+  rollbackSpecPlanLines,
 } from '../commit/restorations.js';
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
-import { only } from './commits.js';
-import { parseAll } from './declared.js';
-import { watchedGroup } from './require-group.js';
-import { keptRevision, revisionBefore } from './revision-before.js';
+import { onlyCommitResult } from './commits.js';
+import { parseAllSpecs } from './declared.js';
+import { requireWatchedGroup } from './require-group.js';
+import { requireRollbackTarget, requireStoredRevision } from './revision-before.js';
 
 /** Commits an earlier revision again with its pins, by default `revisionBefore` with the changes that came after the release. */
-export const rollback = async (runtime: Runtime, params: Params<'Group.Rollback'>): Promise<Committed> => {
-  const record = await watchedGroup(runtime, params.ID);
-  const repeated = answerTo(record, params.RequestId);
-  if (repeated !== undefined) return repeated as unknown as Committed;
+export const rollBackGroup = async (
+  runtime: Runtime,
+  params: ApiParams<'Group.Rollback'>,
+): Promise<GroupCommitResult> => {
+  const record = await requireWatchedGroup(runtime, params.ID);
+  const repeated = storedAnswerTo(record, params.RequestId);
+  if (repeated !== undefined) return repeated as unknown as GroupCommitResult;
   const wanted =
     params.Revision === undefined
-      ? revisionBefore(record, [...failedRevisions(record, await readRollouts(runtime, record)).keys()])
-      : keptRevision(record, params.Revision);
+      ? requireRollbackTarget(record, [
+          ...failedRevisions(record, await readRollouts(runtime, record)).keys(),
+        ])
+      : requireStoredRevision(record, params.Revision);
   requireStillSigned(runtime, record, wanted.number);
   const [good, current] = [
     await loadRevision(runtime, { id: record.id, specHash: wanted.specHash, revision: wanted.number }),
     await loadRevision(runtime, record),
   ];
   const span = { record, good, current, now: runtime.clock.now() };
-  if (params.Revision !== undefined) return restore(runtime, params, span, namedRestoration(span));
-  let issues: readonly Issue[] = [];
+  if (params.Revision !== undefined)
+    return commitRollbackSpec(runtime, params, span, rollbackSpecForRevision(span));
+  let issues: readonly InputIssue[] = [];
   let refusal: unknown;
-  for (const candidate of await restorations(runtime, span, (it) => stillCounts(runtime, it))) {
+  for (const candidate of await rollbackSpecCandidates(runtime, span, (it) =>
+    isAdmissionStillValid(runtime, it),
+  )) {
     try {
-      return await restore(runtime, params, span, {
+      return await commitRollbackSpec(runtime, params, span, {
         ...candidate,
-        says: restorationLines(candidate, issues),
+        says: rollbackSpecPlanLines(candidate, issues),
       });
     } catch (error) {
       if (!(error instanceof InvalidInputError)) throw error;
@@ -61,20 +69,20 @@ export const rollback = async (runtime: Runtime, params: Params<'Group.Rollback'
   throw refusal;
 };
 
-const restore = async (
+const commitRollbackSpec = async (
   runtime: Runtime,
-  params: Params<'Group.Rollback'>,
-  { record, good, current }: Rollback,
-  { properties, pins, admission, says, targetConfig, keepsMax }: Restoration,
-): Promise<Committed> => {
-  const specs = parseAll(runtime, [{ ID: record.id, Properties: properties }], true);
+  params: ApiParams<'Group.Rollback'>,
+  { record, good, current }: RollbackContext,
+  { properties, pins, admission, says, targetConfig, keepsMax }: RollbackSpec,
+): Promise<GroupCommitResult> => {
+  const specs = parseAllSpecs(runtime, [{ ID: record.id, Properties: properties }], true);
   // A kept subnet can restore the withdrawn config, whose rollout must still end.
   const keepsConfig = targetConfig !== undefined && specs[0]?.spec.configHash === record.configHash;
   const resolvesOtherwise =
     good.spec.configHash === current.spec.configHash
       ? pinsDiffer(good.pins, current.pins)
-      : hasOtherImages(record, good, await runtime.store.instances(record.id));
-  const origin: Origin = {
+      : mayRunOtherImages(record, good, await runtime.store.instances(record.id));
+  const origin: CommitOrigin = {
     name: 'rollback',
     again: true,
     admission,
@@ -86,7 +94,7 @@ const restore = async (
     ...(resolvesOtherwise || keepsConfig ? { restart: true as const } : {}),
     says: [
       `rollback to revision ${good.number}`,
-      ...(isOfPredecessor(record, good.number)
+      ...(isOfDestroyedGroup(record, good.number)
         ? [`Revision ${good.number} comes from an earlier group "${record.id}", which was destroyed`]
         : []),
       ...(good.spec.configHash === current.spec.configHash
@@ -100,20 +108,20 @@ const restore = async (
     pretend: params.Pretend ?? false,
     confirm: params.Confirm ?? false,
     origin,
-    basis: basedOn(record),
+    basis: preconditionOf(record),
     basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
-  return only({ Groups: groups });
+  return onlyCommitResult({ Groups: groups });
 };
 
 /** A user who has restarted a bad release expects the rollback to undo that release too. */
 const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string => {
   // An unfinished restart or `Refresh` would make the revision before it the target, which has the current config.
   const history = record.history.filter(
-    (it) => it.configHash !== record.configHash || !['restart', 'refresh'].includes(originOf(it)),
+    (it) => it.configHash !== record.configHash || !['restart', 'refresh'].includes(revisionOriginOf(it)),
   );
-  const earlier = revertTarget({ ...record, history })?.number;
+  const earlier = fileRevertTarget({ ...record, history })?.number;
   const way =
     earlier === undefined
       ? ''
@@ -121,8 +129,8 @@ const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string =>
   return `The config of the instances stays as it is${restoresImages ? ': only images, template versions and scripts of plugins return' : ''}${way}`;
 };
 
-const pinsDiffer = (a: Pins, b: Pins): boolean =>
-  !hasSameDefaults(a, b) ||
+const pinsDiffer = (a: PinnedValues, b: PinnedValues): boolean =>
+  !hasSameLaunchDefaults(a, b) ||
   a.launchTemplateVersion !== b.launchTemplateVersion ||
   JSON.stringify(a.prepared) !== JSON.stringify(b.prepared) ||
   Object.entries(a.images).some(([alias, image]) => b.images[alias] !== image);

@@ -1,10 +1,10 @@
 import type { RevisionFacts } from '../../core/revision/revision-standing.js';
 import { revisionStanding } from '../../core/revision/revision-standing.js';
 import { canarySize } from '../../core/rollout/advance-rollout.js';
-import { failureOf, type Rollout, type RolloutFailure, waitsForApproval } from '../../core/rollout.js';
+import { type Rollout, type RolloutFailure, rolloutFailureOf, waitsForApproval } from '../../core/rollout.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import type { RevisionView, RolloutView } from '../api-types.js';
-import { iso } from './iso.js';
+import { isoTimestamp } from './iso.js';
 
 export const rolloutView = (
   rollout: Rollout,
@@ -20,11 +20,11 @@ export const rolloutView = (
   Phase: rollout.phase,
   Failures: rollout.failures,
   ...(rollout.failed.length === 0 ? {} : { LastFailed: rollout.failed.at(-1) }),
-  ...failureView(failureOf(rollout)),
+  ...rolloutFailureView(rolloutFailureOf(rollout)),
   ...(rollout.waitsFor === '' ? {} : { WaitsFor: rollout.waitsFor }),
-  ...(rollout.until === undefined ? {} : { Until: iso(rollout.until) }),
-  StartedAt: iso(rollout.startedAt),
-  ...(rollout.endedAt === undefined ? {} : { EndedAt: iso(rollout.endedAt) }),
+  ...(rollout.until === undefined ? {} : { Until: isoTimestamp(rollout.until) }),
+  StartedAt: isoTimestamp(rollout.startedAt),
+  ...(rollout.endedAt === undefined ? {} : { EndedAt: isoTimestamp(rollout.endedAt) }),
   AwaitsApproval: waitsForApproval(rollout),
   ...(rollout.failedRevision === undefined ? {} : { FailedRevision: rollout.failedRevision }),
   ...(acknowledged === rollout.number && { Acknowledged: true }),
@@ -52,7 +52,7 @@ const stepsOf = (
   };
 };
 
-export const failureView = (failure: RolloutFailure | undefined): Pick<RolloutView, 'Failure'> => {
+export const rolloutFailureView = (failure: RolloutFailure | undefined): Pick<RolloutView, 'Failure'> => {
   if (failure === undefined) return {};
   const { revision: Revision, why: Cause, instance: Instance, drain: Drain } = failure;
   return {
@@ -61,15 +61,15 @@ export const failureView = (failure: RolloutFailure | undefined): Pick<RolloutVi
 };
 
 /** A rollout's outcome, shown in the history beside its target revision. */
-export const outcomeView = (rollout: Rollout): NonNullable<RevisionView['Rollout']> => ({
+export const rolloutOutcomeView = (rollout: Rollout): NonNullable<RevisionView['Rollout']> => ({
   Status: rollout.status,
   Reason: rollout.reason,
   From: rollout.from,
   Replaced: rollout.replaced,
   Total: rollout.total,
-  StartedAt: iso(rollout.startedAt),
-  ...(rollout.endedAt === undefined ? {} : { EndedAt: iso(rollout.endedAt) }),
+  StartedAt: isoTimestamp(rollout.startedAt),
+  ...(rollout.endedAt === undefined ? {} : { EndedAt: isoTimestamp(rollout.endedAt) }),
 });
 
-export const untriedView = (group: RevisionFacts, revision: number): Pick<RevisionView, 'Untried'> =>
+export const untriedRevisionView = (group: RevisionFacts, revision: number): Pick<RevisionView, 'Untried'> =>
   revisionStanding(group, revision).evidence === 'untried' ? { Untried: true } : {};

@@ -1,7 +1,7 @@
-import { beforeDeadline } from '../../core/base/before-deadline.js';
+import { raceAgainstDeadline } from '../../core/base/before-deadline.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { AlarmStates } from '../../core/scaling/follow-rules.js';
-import { ruleState } from '../../core/scaling/rule-states.js';
+import { ruleAlarmState } from '../../core/scaling/rule-states.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { readRuleAlarms } from '../load/read-load.js';
 import type { Runtime } from '../runtime.js';
@@ -11,11 +11,11 @@ import type { GroupView } from '../views/api-views.js';
 const FRESH_MS = 30_000;
 const READ_MS = 2_000;
 
-type Reads = Map<string, { readonly at: Instant; readonly states: AlarmStates }>;
-const recent = new WeakMap<Runtime['alarmReader'], Reads>();
+type AlarmReadCache = Map<string, { readonly at: Instant; readonly states: AlarmStates }>;
+const recentAlarmReads = new WeakMap<Runtime['alarmReader'], AlarmReadCache>();
 
 /** The state of each scaling rule's alarm. Most changes of a state need no pass, so none is stored. */
-export const ruleViews = async (
+export const scalingRuleViews = async (
   runtime: Runtime,
   { scaling }: GroupSpec,
 ): Promise<Pick<GroupView, 'ScalingRules'>> => {
@@ -23,22 +23,25 @@ export const ruleViews = async (
   if (rules.length === 0) return {};
   const { clock, alarmReader } = runtime;
   const at = clock.now();
-  const reads: Reads = new Map(
-    [...(recent.get(alarmReader) ?? [])].filter(([, it]) => at - it.at < FRESH_MS),
+  const reads: AlarmReadCache = new Map(
+    [...(recentAlarmReads.get(alarmReader) ?? [])].filter(([, it]) => at - it.at < FRESH_MS),
   );
   const key = JSON.stringify(rules.map(({ alarm }) => alarm));
   const read = reads.get(key) ?? {
     at,
-    states: await beforeDeadline(clock, at + READ_MS, readRuleAlarms(runtime, rules), 'CloudWatch').catch(
-      () => 'unreadable' as const,
-    ),
+    states: await raceAgainstDeadline(
+      clock,
+      at + READ_MS,
+      readRuleAlarms(runtime, rules),
+      'CloudWatch',
+    ).catch(() => 'unreadable' as const),
   };
-  recent.set(alarmReader, reads.set(key, read));
+  recentAlarmReads.set(alarmReader, reads.set(key, read));
   return {
     ScalingRules: rules.map(({ alarm, adds }) => ({
       Alarm: alarm,
       Adds: adds,
-      State: ruleState(alarm, read.states),
+      State: ruleAlarmState(alarm, read.states),
     })),
   };
 };

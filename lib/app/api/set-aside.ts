@@ -2,46 +2,46 @@ import { RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { retainedIds } from '../../core/member/retained.js';
+import { retainedInstanceIds } from '../../core/member/retained.js';
 import {
-  ASIDE_FOR_MS,
-  type AsideAs,
-  asideText,
-  asideWord,
-  MOST_ASIDE,
-  type SetAside,
+  DEFAULT_SET_ASIDE_MS,
+  MAX_SET_ASIDE_ENTRIES,
+  type SetAsideEntry,
+  type SetAsideKind,
+  setAsideKindText,
+  setAsideText,
 } from '../../core/member/set-aside.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
-import type { Params, Result } from '../api-types.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { command } from './command.js';
+import { runGroupCommand } from './command.js';
 import { formsCluster } from './forms-cluster.js';
-import { servingNamed } from './instances.js';
-import { iso } from './iso.js';
-import { atMostAWeek } from './lifecycle.js';
-import { watchedGroup } from './require-group.js';
+import { requireNonWarmMember } from './instances.js';
+import { isoTimestamp } from './iso.js';
+import { parseDurationUpToWeek } from './lifecycle.js';
+import { requireWatchedGroup } from './require-group.js';
 
 /** Sets or renews a set-aside, also at the request of the instance itself. @throws {InvalidInputError} for a non-member, or over a week. */
-export const setAside = (
+export const setMemberAside = (
   runtime: Runtime,
-  params: Params<'Group.SetAside'>,
-): Promise<Result<'Group.SetAside'>> => {
+  params: ApiParams<'Group.SetAside'>,
+): Promise<ApiResult<'Group.SetAside'>> => {
   const { ID, Instance, As, Reason, RequestId } = params;
-  return command(runtime, {
+  return runGroupCommand(runtime, {
     requestId: RequestId,
-    read: () => watchedGroup(runtime, ID),
+    read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
       const at = runtime.clock.now();
-      const member = await servingNamed(runtime, ID, Instance);
+      const member = await requireNonWarmMember(runtime, ID, Instance);
       if (As !== 'detached') refuseRetained(record, member.id);
-      await refuseNeeded(runtime, record, member, As);
-      const entry: SetAside = {
+      await refuseIfMemberNeeded(runtime, record, member, As);
+      const entry: SetAsideEntry = {
         instance: member.id,
         as: As,
         reason: Reason,
         at,
-        until: at + atMostAWeek(params.For, ASIDE_FOR_MS),
+        until: at + parseDurationUpToWeek(params.For, DEFAULT_SET_ASIDE_MS),
         ...(runtime.by === undefined ? {} : { by: runtime.by }),
         ...(As === 'protected' ? {} : sinceOf(record, Instance, at)),
       };
@@ -50,32 +50,32 @@ export const setAside = (
         ({ instance, as }) => instance !== member.id || (as !== As && As !== 'detached'),
       );
       const count = others.filter(({ retained }) => !retained).length;
-      if (count >= MOST_ASIDE)
+      if (count >= MAX_SET_ASIDE_ENTRIES)
         throw new RefusedError(
           `group "${ID}" has ${count} members that were set aside, and keeps no more at once: take some back`,
         );
       return {
         change: { aside: [...others, entry] },
-        answer: { ID, Instance, As, Until: iso(entry.until) },
-        event: ['instance.set-aside', asideText(entry), entry.instance],
+        answer: { ID, Instance, As, Until: isoTimestamp(entry.until) },
+        event: ['instance.set-aside', setAsideText(entry), entry.instance],
       };
     },
   });
 };
 
 /** Ends a set-aside early. A detached instance is adopted again. */
-export const takeBack = (
+export const takeMemberBack = (
   runtime: Runtime,
-  { ID, Instance, As, RequestId }: Params<'Group.TakeBack'>,
-): Promise<Result<'Group.TakeBack'>> =>
-  command(runtime, {
+  { ID, Instance, As, RequestId }: ApiParams<'Group.TakeBack'>,
+): Promise<ApiResult<'Group.TakeBack'>> =>
+  runGroupCommand(runtime, {
     requestId: RequestId,
-    read: () => watchedGroup(runtime, ID),
+    read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
       const { aside = [], adopting } = record;
       const entry = aside.find(({ instance, as }) => instance === Instance && as === As);
       if (entry?.retained) refuseRetained(record, entry.instance);
-      if (entry === undefined) await servingNamed(runtime, ID, Instance);
+      if (entry === undefined) await requireNonWarmMember(runtime, ID, Instance);
       const answer = { ID, Instance, As, Changed: entry !== undefined };
       if (entry === undefined) return { answer };
       return {
@@ -85,21 +85,29 @@ export const takeBack = (
           ...(As === 'detached' ? { adopting: [...adopting, entry.instance] } : {}),
         },
         answer,
-        event: ['instance.taken-back', `no longer ${asideWord(As)}: taken back by a user`, entry.instance],
+        event: [
+          'instance.taken-back',
+          `no longer ${setAsideKindText(As)}: taken back by a user`,
+          entry.instance,
+        ],
       };
     },
   });
 
 /** A retained instance has begun to shut down, so it never returns to service. */
 const refuseRetained = (record: GroupRecord, instance: InstanceId): void => {
-  if (retainedIds(record).includes(instance))
+  if (retainedInstanceIds(record).includes(instance))
     throw new RefusedError(
       `${instance} is retained, because its hook BeforeEnd failed: terminate it by holdfast group destroy-instance, or detach it`,
     );
 };
 
 /** The time since which the member has been out of service, if it already is. */
-const sinceOf = ({ aside = [] }: GroupRecord, instance: string, now: number): Pick<SetAside, 'since'> => {
+const sinceOf = (
+  { aside = [] }: GroupRecord,
+  instance: string,
+  now: number,
+): Pick<SetAsideEntry, 'since'> => {
   const before = aside.find((it) => it.instance === instance && it.since !== undefined && now < it.until);
   return before?.since === undefined ? {} : { since: before.since };
 };
@@ -108,11 +116,11 @@ const sinceOf = ({ aside = [] }: GroupRecord, instance: string, now: number): Pi
  * Refuses standby and detach for a cluster member: out of service it still votes or holds tasks, and once it has left it cannot
  * rejoin. Also refuses to detach a declared pet, whose logical ID and address a replacement would need at once.
  */
-const refuseNeeded = async (
+const refuseIfMemberNeeded = async (
   runtime: Runtime,
   record: GroupRecord,
   { id, logicalId }: InstanceRecord,
-  as: AsideAs,
+  as: SetAsideKind,
 ): Promise<void> => {
   if (as === 'protected') return;
   const revision = await loadRevision(runtime, record);

@@ -1,13 +1,17 @@
 import { RefusedError } from '../../core/base/errors.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
-import { applyReported, MOST_REPORTED, type ReportedUnhealthy } from '../../core/member/reported.js';
-import type { Params, Result } from '../api-types.js';
+import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
+import {
+  applyUnhealthyReports,
+  MAX_UNHEALTHY_REPORTS,
+  type UnhealthyReport,
+} from '../../core/member/reported.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { command } from './command.js';
-import { servingNamed } from './instances.js';
-import { watchedGroup } from './require-group.js';
-import { standstillOf } from './standstill.js';
+import { runGroupCommand } from './command.js';
+import { requireNonWarmMember } from './instances.js';
+import { requireWatchedGroup } from './require-group.js';
+import { whyReplacementWaits } from './standstill.js';
 
 /**
  * The equivalent of EC2 Auto Scaling's SetInstanceHealth. A member reported unhealthy is repaired like one that fails its
@@ -17,15 +21,15 @@ import { standstillOf } from './standstill.js';
  */
 export const setInstanceHealth = (
   runtime: Runtime,
-  params: Params<'Group.SetInstanceHealth'>,
-): Promise<Result<'Group.SetInstanceHealth'>> => {
+  params: ApiParams<'Group.SetInstanceHealth'>,
+): Promise<ApiResult<'Group.SetInstanceHealth'>> => {
   const { ID, Instance, HealthStatus, RequestId } = params;
   const answer = (Changed: boolean) => ({ ID, Instance, HealthStatus, Changed });
-  return command(runtime, {
+  return runGroupCommand(runtime, {
     requestId: RequestId,
-    read: () => watchedGroup(runtime, ID),
+    read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
-      const member = await servingNamed(runtime, ID, Instance);
+      const member = await requireNonWarmMember(runtime, ID, Instance);
       const others = await otherReports(runtime, record, member);
       const before = record.reported?.find(({ instance }) => instance === member.id);
       if (HealthStatus === 'Healthy') {
@@ -39,12 +43,12 @@ export const setInstanceHealth = (
       }
       const skipsGrace = params.ShouldRespectGracePeriod === false;
       if (before !== undefined && (before.skipsGrace || !skipsGrace)) return { answer: answer(false) };
-      if (others.length >= MOST_REPORTED)
+      if (others.length >= MAX_UNHEALTHY_REPORTS)
         throw new RefusedError(
           `group "${ID}" has ${others.length} members that were reported unhealthy, and keeps no more at once: wait until some are replaced`,
         );
       const reason = params.Reason ?? '';
-      const report: ReportedUnhealthy = {
+      const report: UnhealthyReport = {
         instance: member.id,
         reason,
         at: runtime.clock.now(),
@@ -53,8 +57,8 @@ export const setInstanceHealth = (
       };
       const reported = [...others, report];
       const apply = (members: readonly InstanceRecord[]) =>
-        applyReported(members, reported, report.at).records;
-      const wait = await standstillOf(runtime, { ...record, reported }, [member.id], apply);
+        applyUnhealthyReports(members, reported, report.at).records;
+      const wait = await whyReplacementWaits(runtime, { ...record, reported }, [member.id], apply);
       return {
         change: { reported },
         answer: { ...answer(true), ...(wait && { Waits: wait.why }) },
@@ -69,7 +73,7 @@ const otherReports = async (
   { store }: Pick<Runtime, 'store'>,
   { id, reported = [] }: GroupRecord,
   { id: named }: InstanceRecord,
-): Promise<readonly ReportedUnhealthy[]> => {
-  const present = new Set((await store.instances(id)).filter(isPresent).map((member) => member.id));
+): Promise<readonly UnhealthyReport[]> => {
+  const present = new Set((await store.instances(id)).filter(isLiveMember).map((member) => member.id));
   return reported.filter(({ instance }) => instance !== named && present.has(instance));
 };

@@ -1,21 +1,21 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupStatus } from '../../core/group/group-status.js';
-import { reserveOf } from '../../core/scaling/follow-forecast.js';
-import { DAY_MINUTES } from '../../core/scaling/forecaster.js';
-import { nextGrowth } from '../../core/scaling/pattern/next-growths.js';
-import type { Outlook } from '../../core/scaling/pattern/outlook.js';
-import { minuteOf } from '../../core/scaling/service-log.js';
-import type { Scaling } from '../../core/spec/group-spec.js';
-import type { ShortView } from '../views/api-views.js';
-import { iso } from './iso.js';
+import { forecastReserveOf } from '../../core/scaling/follow-forecast.js';
+import { MINUTES_PER_DAY } from '../../core/scaling/forecaster.js';
+import { nextPlannedScaleOut } from '../../core/scaling/pattern/next-growths.js';
+import type { PatternOutlook } from '../../core/scaling/pattern/outlook.js';
+import { epochMinuteOf } from '../../core/scaling/service-log.js';
+import type { ScalingSpec } from '../../core/spec/group-spec.js';
+import type { ShortageForecastView } from '../views/api-views.js';
+import { isoTimestamp } from './iso.js';
 
-const tenths = (value: number): number => Math.round(10 * value) / 10;
+const roundToTenths = (value: number): number => Math.round(10 * value) / 10;
 
-export const shortView = (
-  { short, min }: Scaling,
+export const shortageForecastView = (
+  { short, min }: ScalingSpec,
   { learned }: GroupStatus,
   now: Instant,
-): { readonly Short?: ShortView } => {
+): { readonly Short?: ShortageForecastView } => {
   if (short === undefined) return {};
   const { days = [], forecast, bootSeconds } = learned ?? {};
   return {
@@ -26,10 +26,10 @@ export const shortView = (
       ...(bootSeconds === undefined ? {} : { BootSeconds: bootSeconds }),
       ...(forecast && {
         Forecast: {
-          At: iso(forecast.at),
-          Instances: tenths(forecast.expected),
-          Reserve: tenths(reserveOf(forecast)),
-          ...(forecast.minutes < DAY_MINUTES ? { Cautious: true } : {}),
+          At: isoTimestamp(forecast.at),
+          Instances: roundToTenths(forecast.expected),
+          Reserve: roundToTenths(forecastReserveOf(forecast)),
+          ...(forecast.minutes < MINUTES_PER_DAY ? { Cautious: true } : {}),
         },
       }),
       ...patternView(learned?.outlooks ?? [], min, now),
@@ -37,18 +37,22 @@ export const shortView = (
   };
 };
 
-const patternView = (outlooks: readonly Outlook[], min: number, now: Instant): Pick<ShortView, 'Pattern'> => {
+const patternView = (
+  outlooks: readonly PatternOutlook[],
+  min: number,
+  now: Instant,
+): Pick<ShortageForecastView, 'Pattern'> => {
   const patterns = outlooks.flatMap(({ used }) => used ?? []);
   if (patterns.length === 0) return {};
-  const growth = nextGrowth(
+  const growth = nextPlannedScaleOut(
     patterns.flatMap(({ growths }) => growths),
-    minuteOf(now),
+    epochMinuteOf(now),
     min,
   );
   return {
     Pattern: {
       Saving: Math.round(100 * Math.max(...patterns.map(({ saving }) => saving))),
-      ...(growth && { NextGrowth: { At: iso(growth.at * 60_000), Instances: growth.expected } }),
+      ...(growth && { NextGrowth: { At: isoTimestamp(growth.at * 60_000), Instances: growth.expected } }),
     },
   };
 };

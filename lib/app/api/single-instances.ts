@@ -1,24 +1,28 @@
-import { keyValues } from '../../core/access/document-keys.js';
+import { flattenProperties } from '../../core/access/document-keys.js';
 import { contentHash } from '../../core/base/content-hash.js';
 import { InvalidInputError, NotFoundError, NotSignedError, RefusedError } from '../../core/base/errors.js';
 import { groupId, instanceId, logicalId, orderId } from '../../core/base/ids.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import {
-  BOOTSTRAP_HASH,
+  BOOTSTRAP_CONFIG_HASH,
   CONFIG_HASH_TAG,
   GROUP_TAG,
   LOGICAL_ID_TAG,
-  OWN_TAGS,
+  RESERVED_TAGS,
 } from '../../core/member/tags.js';
-import type { Pins } from '../../core/spec/group-spec.js';
+import type { PinnedValues } from '../../core/spec/group-spec.js';
 import { poolsToValidate } from '../../core/spec/instance-types.js';
-import { inFigures } from '../../core/text/in-figures.js';
+import { withThousandsSeparators } from '../../core/text/in-figures.js';
 import { jsonBytes } from '../../core/text/shorten.js';
-import { atRiskText, mappingsAtRisk, preserveArguments } from '../../core/volumes/delete-on-termination.js';
-import type { Params, Result } from '../api-types.js';
-import { askEc2 } from '../commit/check/check-launches.js';
-import { profileRefusal, requireOwnSnapshots } from '../require-team.js';
+import {
+  deletedOnTerminationText,
+  mappingsDeletedOnTermination,
+  preserveVolumeArguments,
+} from '../../core/volumes/delete-on-termination.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
+import { uncachedDryRunFindings } from '../commit/check/check-launches.js';
+import { requireTeamSnapshots, teamProfileRefusal } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
 import { MAX_RESPONSE_BYTES } from './fit-response.js';
 
@@ -30,14 +34,17 @@ const requireValid = (runtime: Runtime, properties: Json): void => {
 /** Validates against the schema, then with an EC2 dry run for each subnet and instance type, as for a new group. */
 export const validateInstance = async (
   runtime: Runtime,
-  { Properties }: Params<'Instance.Validate'>,
-): Promise<Result<'Instance.Validate'>> => {
+  { Properties }: ApiParams<'Instance.Validate'>,
+): Promise<ApiResult<'Instance.Validate'>> => {
   requireValid(runtime, Properties);
   const pins = await runtime.pins.resolve(Properties);
   const warnings: string[] = [];
   for (const pools of poolsToValidate(pins, runtime.parser.pools(Properties, pins))) {
-    const request = renderedBare(runtime, 'example', Properties, pins, pools[0]?.instanceType);
-    const { issues = [], warnings: inconclusive = [] } = await askEc2(runtime, { request, pools });
+    const request = launchRequestWithoutFlavor(runtime, 'example', Properties, pins, pools[0]?.instanceType);
+    const { issues = [], warnings: inconclusive = [] } = await uncachedDryRunFindings(runtime, {
+      request,
+      pools,
+    });
     if (issues.length > 0) throw new InvalidInputError(issues.map(({ message }) => ({ path: '', message })));
     warnings.push(...inconclusive);
   }
@@ -45,28 +52,28 @@ export const validateInstance = async (
 };
 
 /** The launch request for these properties, without a flavor. */
-const renderedBare = (
+const launchRequestWithoutFlavor = (
   runtime: Runtime,
   group: string,
   properties: Json,
-  pins: Pins = { images: {}, subnets: [] },
+  pins: PinnedValues = { images: {}, subnets: [] },
   instanceType?: string,
 ): JsonObject =>
   runtime.instances.render({
     group: groupId(group),
     properties,
     pins,
-    configHash: BOOTSTRAP_HASH,
+    configHash: BOOTSTRAP_CONFIG_HASH,
     tags: {},
     init: '',
     instanceType,
   });
 
 /** Launches one instance manually, for an unwatched group. A watched group launches its own. */
-export const provision = async (
+export const requestSingleLaunch = async (
   runtime: Runtime,
-  params: Params<'Instance.Provision'>,
-): Promise<Result<'Instance.Provision'>> => {
+  params: ApiParams<'Instance.Provision'>,
+): Promise<ApiResult<'Instance.Provision'>> => {
   if (runtime.signers !== undefined && runtime.unsigned === undefined)
     throw new NotSignedError('an instance by hand is in no document that could be signed: commit a group');
   const group = params.Tags[GROUP_TAG];
@@ -80,13 +87,13 @@ export const provision = async (
     ]);
   }
   if (runtime.team !== undefined) {
-    const request = renderedBare(runtime, group, params.Properties);
-    const refusal = profileRefusal(runtime.team, request);
+    const request = launchRequestWithoutFlavor(runtime, group, params.Properties);
+    const refusal = teamProfileRefusal(runtime.team, request);
     if (refusal !== undefined) throw refusal;
-    await requireOwnSnapshots(
+    await requireTeamSnapshots(
       runtime,
       runtime.team,
-      keyValues({ Instance: { Properties: { RunInstancesInput: request } } }),
+      flattenProperties({ Instance: { Properties: { RunInstancesInput: request } } }),
     );
   }
   const record = await runtime.store.read(groupId(group));
@@ -96,7 +103,9 @@ export const provision = async (
     );
   }
   await requireBelowLimit(runtime);
-  return (await runtime.functions.call('reconcile', { provision: params })) as Result<'Instance.Provision'>;
+  return (await runtime.functions.call('reconcile', {
+    provision: params,
+  })) as ApiResult<'Instance.Provision'>;
 };
 
 /** Enforces `limits.instances`. Commits count declared sizes, but a manual launch counts existing instances. */
@@ -106,24 +115,26 @@ const requireBelowLimit = async ({ limits, instances }: Runtime): Promise<void> 
   const there = (await instances.fleet()).length;
   if (there >= most)
     throw new RefusedError(
-      `${inFigures(there)} instances are there, and this control plane allows ${inFigures(most)} (limits.instances)`,
+      `${withThousandsSeparators(there)} instances are there, and this control plane allows ${withThousandsSeparators(most)} (limits.instances)`,
     );
 };
 
 /** Reconcile's side. The client token derives from the request ID, if there is one, so a retry launches nothing more. */
-export const provisionNow = async (
+export const launchSingleInstance = async (
   runtime: Runtime,
-  params: Params<'Instance.Provision'>,
-): Promise<Result<'Instance.Provision'>> => {
+  params: ApiParams<'Instance.Provision'>,
+): Promise<ApiResult<'Instance.Provision'>> => {
   const group = groupId(params.Tags[GROUP_TAG] ?? '');
-  const tags = Object.fromEntries(Object.entries(params.Tags).filter(([key]) => !OWN_TAGS.includes(key)));
+  const tags = Object.fromEntries(
+    Object.entries(params.Tags).filter(([key]) => !RESERVED_TAGS.includes(key)),
+  );
   const slot = params.LogicalID ?? params.Tags[LOGICAL_ID_TAG];
   const pins = await runtime.pins.resolve(params.Properties);
   const request = runtime.instances.render({
     group,
     properties: params.Properties,
     pins,
-    configHash: params.Tags[CONFIG_HASH_TAG] ?? BOOTSTRAP_HASH,
+    configHash: params.Tags[CONFIG_HASH_TAG] ?? BOOTSTRAP_CONFIG_HASH,
     tags,
     init: params.Init ?? '',
     ...(slot === undefined ? {} : { slot: logicalId(slot) }),
@@ -141,10 +152,10 @@ export const provisionNow = async (
   return { ID: launched.id };
 };
 
-export const destroySingle = async (
+export const requestSingleTerminations = async (
   runtime: Runtime,
-  params: Params<'Instance.Destroy'>,
-): Promise<Result<'Instance.Destroy'>> => {
+  params: ApiParams<'Instance.Destroy'>,
+): Promise<ApiResult<'Instance.Destroy'>> => {
   for (const id of params.IDs) {
     const found = await runtime.store.findInstance(instanceId(id));
     const group = found === undefined ? undefined : await runtime.store.read(found.group);
@@ -155,14 +166,16 @@ export const destroySingle = async (
       );
     }
   }
-  return (await runtime.functions.call('reconcile', { destroy: params.IDs })) as Result<'Instance.Destroy'>;
+  return (await runtime.functions.call('reconcile', {
+    destroy: params.IDs,
+  })) as ApiResult<'Instance.Destroy'>;
 };
 
 /** Reconcile's side. It terminates only instances of this stack whose group is not watched. */
-export const destroyNow = async (
+export const terminateSingleInstances = async (
   runtime: Runtime,
   ids: readonly string[],
-): Promise<Result<'Instance.Destroy'>> => {
+): Promise<ApiResult<'Instance.Destroy'>> => {
   const described = await runtime.instances.byIds(ids.map(instanceId));
   const unknown = ids.filter((id) => !described.some((instance) => instance.id === id));
   if (unknown.length > 0) throw new NotFoundError(`no instance "${unknown.join('", "')}"`);
@@ -190,17 +203,20 @@ export const destroyNow = async (
 /** No pass clears `DeleteOnTermination` in a group that is not watched. */
 const requireVolumesStay = async ({ volumes }: Runtime, instance: InstanceDescription): Promise<void> => {
   if (instance.deletedOnTermination === undefined) return;
-  const [mapping] = mappingsAtRisk(instance, await volumes.kept(groupId(instance.tags[GROUP_TAG] ?? '')));
+  const [mapping] = mappingsDeletedOnTermination(
+    instance,
+    await volumes.kept(groupId(instance.tags[GROUP_TAG] ?? '')),
+  );
   if (mapping !== undefined)
     throw new RefusedError(
-      `${atRiskText(instance.id, mapping)}; first run: aws ec2 ${preserveArguments(instance.id, mapping.device)}`,
+      `${deletedOnTerminationText(instance.id, mapping)}; first run: aws ec2 ${preserveVolumeArguments(instance.id, mapping.device)}`,
     );
 };
 
-export const describeInstances = async (
+export const describeFleetInstances = async (
   runtime: Runtime,
-  { Tags, Properties, Limit, After }: Params<'Instance.DescribeInstances'>,
-): Promise<Result<'Instance.DescribeInstances'>> => {
+  { Tags, Properties, Limit, After }: ApiParams<'Instance.DescribeInstances'>,
+): Promise<ApiResult<'Instance.DescribeInstances'>> => {
   const wanted = Object.entries(Tags ?? {});
   const all = await runtime.instances.fleet();
   const matching = all.filter((instance) => wanted.every(([key, value]) => instance.tags[key] === value));
@@ -212,10 +228,10 @@ export const describeInstances = async (
 const PAGE_BYTES = MAX_RESPONSE_BYTES - 100_000;
 
 const pageOf = (
-  views: Result<'Instance.DescribeInstances'>['Instances'],
+  views: ApiResult<'Instance.DescribeInstances'>['Instances'],
   limit = Number.POSITIVE_INFINITY,
   after = '',
-): Result<'Instance.DescribeInstances'> => {
+): ApiResult<'Instance.DescribeInstances'> => {
   const rest = views.filter(({ ID }) => ID > after).sort((a, b) => (a.ID < b.ID ? -1 : 1));
   let bytes = 0;
   const end = rest.findIndex((view, index) => {

@@ -1,35 +1,35 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import { RefusedError } from '../../core/base/errors.js';
 import { groupId, logicalId } from '../../core/base/ids.js';
-import { OBSERVING } from '../../core/group/freeze.js';
+import { OBSERVE_ONLY_FREEZE } from '../../core/group/freeze.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
-import { firstOf } from '../../core/text/first-of.js';
-import { canSnapshot, SET_REQUEST_MS } from '../../core/volumes/snapshot-schedule.js';
-import { setName, snapshotSets } from '../../core/volumes/snapshots.js';
-import type { Params, Result } from '../api-types.js';
+import { truncatedListText } from '../../core/text/first-of.js';
+import { canSnapshot, SNAPSHOT_REQUEST_TTL_MS } from '../../core/volumes/snapshot-schedule.js';
+import { snapshotSetName, snapshotSets } from '../../core/volumes/snapshots.js';
+import type { ApiParams, ApiResult } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { unlessDamaged } from '../unless-damaged.js';
-import { setView } from '../views/snapshot-views.js';
-import { command } from './command.js';
-import { watchedGroup } from './require-group.js';
+import { unlessGroupDamaged } from '../unless-damaged.js';
+import { snapshotSetView } from '../views/snapshot-views.js';
+import { runGroupCommand } from './command.js';
+import { requireWatchedGroup } from './require-group.js';
 
 /** Lists a group's sets, newest first. The tags find them, so the group need not exist any more. */
-export const listSnapshots = async (
+export const listSnapshotSets = async (
   runtime: Runtime,
-  { ID, Set: name }: Params<'Volume.Snapshots'>,
-): Promise<Result<'Volume.Snapshots'>> => {
+  { ID, Set: name }: ApiParams<'Volume.Snapshots'>,
+): Promise<ApiResult<'Volume.Snapshots'>> => {
   const id = groupId(ID);
   const listed = await (name === undefined
     ? runtime.snapshots.ofGroup(id)
     : runtime.snapshots.ofSets(id, { name }));
-  const record = await unlessDamaged(runtime.store.read(id));
+  const record = await unlessGroupDamaged(runtime.store.read(id));
   const Refused = record && name !== undefined ? await refusalsOf(runtime, record, name) : [];
   return {
     ID,
     Sets: snapshotSets(listed)
-      .map((set) => setView(set, record?.volumes ?? []))
+      .map((set) => snapshotSetView(set, record?.volumes ?? []))
       .reverse(),
     ...(Refused.length > 0 && { Refused }),
   };
@@ -48,13 +48,14 @@ const MAX_REQUESTS = 10;
 /** Asks the reconciler, which alone may create snapshots, for a manual set of one pet or of each. */
 export const requestSnapshot = (
   runtime: Runtime,
-  { ID, Pet, RequestId }: Params<'Volume.Snapshot'>,
-): Promise<Result<'Volume.Snapshot'>> =>
-  command(runtime, {
+  { ID, Pet, RequestId }: ApiParams<'Volume.Snapshot'>,
+): Promise<ApiResult<'Volume.Snapshot'>> =>
+  runGroupCommand(runtime, {
     requestId: RequestId,
-    read: () => watchedGroup(runtime, ID),
+    read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
-      if (runtime.observes) throw new RefusedError(`${OBSERVING.reason}: deploy it without observeOnly`);
+      if (runtime.observes)
+        throw new RefusedError(`${OBSERVE_ONLY_FREEZE.reason}: deploy it without observeOnly`);
       const { spec } = await loadRevision(runtime, record);
       requireEc2(spec, 'volume snapshot');
       if (spec.allocation.kind === 'size')
@@ -63,7 +64,7 @@ export const requestSnapshot = (
       const running = [...new Set(members.map(({ logicalId = '' }) => logicalId))].sort();
       const Pets = running.filter((it) => it === (Pet ?? it));
       if (Pets.length === 0) {
-        const others = running.length === 0 ? '' : `; these have one: ${firstOf(running, 10)}`;
+        const others = running.length === 0 ? '' : `; these have one: ${truncatedListText(running, 10)}`;
         const who = Pet === undefined ? `no pet of group "${ID}" has an` : `"${Pet}" of group "${ID}" has no`;
         throw new RefusedError(`${who} instance to take a snapshot of${others}`);
       }
@@ -71,7 +72,7 @@ export const requestSnapshot = (
       const earlier = record.setRequests ?? [];
       const open = earlier.filter(
         ({ at, slot }) =>
-          now < at + SET_REQUEST_MS &&
+          now < at + SNAPSHOT_REQUEST_TTL_MS &&
           members.some(
             ({ logicalId: own, launchedAt, snapshots }) =>
               own === (slot ?? own) && launchedAt <= at && (snapshots?.manual?.at ?? 0) < at,
@@ -82,11 +83,15 @@ export const requestSnapshot = (
           `${open.length} snapshots of group "${ID}" have yet to start: try again in a minute`,
         );
       const at = Math.max(now, (earlier.at(-1)?.at ?? 0) + 1);
-      const set = setName('manual', contentHash([ID, at]).slice(0, 12));
+      const set = snapshotSetName('manual', contentHash([ID, at]).slice(0, 12));
       // A served request stays for a while, so that its command can still learn of a refusal.
-      const kept = earlier.filter((it, index) => open.includes(it) || index >= earlier.length - MAX_REQUESTS);
+      const retainedRequests = earlier.filter(
+        (it, index) => open.includes(it) || index >= earlier.length - MAX_REQUESTS,
+      );
       return {
-        change: { setRequests: [...kept, { set, at, ...(Pet !== undefined && { slot: logicalId(Pet) }) }] },
+        change: {
+          setRequests: [...retainedRequests, { set, at, ...(Pet !== undefined && { slot: logicalId(Pet) }) }],
+        },
         answer: { ID, Set: set, Pets: Pets.length },
       };
     },

@@ -1,12 +1,16 @@
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type Declaration, resourcesOf, withResource } from '../../core/revision/stack-resources.js';
-import type { Committed } from '../api-types.js';
+import {
+  type StackDeclaration,
+  stackResourcesOf,
+  withStackResource,
+} from '../../core/revision/stack-resources.js';
+import type { GroupCommitResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { command } from './command.js';
-import { knownGroup } from './require-group.js';
+import { runGroupCommand } from './command.js';
+import { requireKnownGroup } from './require-group.js';
 
-export const noop = (ID: string): Committed => ({
+export const noopCommitResult = (ID: string): GroupCommitResult => ({
   ID,
   Plan: 'Noop',
   Changed: false,
@@ -14,17 +18,22 @@ export const noop = (ID: string): Committed => ({
   Warnings: [],
 });
 
-export const declaredBy = (group: GroupRecord, declaration: Declaration | undefined): GroupChange =>
-  declaration === undefined ? {} : { stackResources: withResource(resourcesOf(group), declaration) };
+export const stackDeclarationChange = (
+  group: GroupRecord,
+  declaration: StackDeclaration | undefined,
+): GroupChange =>
+  declaration === undefined
+    ? {}
+    : { stackResources: withStackResource(stackResourcesOf(group), declaration) };
 
 /** A commit that changes nothing writes nothing, so its request is recorded separately. */
-export const record = (
+export const recordStackRequest = (
   runtime: Runtime,
   id: string,
   next: (group: GroupRecord) => GroupChange,
 ): Promise<undefined> =>
-  command(runtime, {
-    read: () => knownGroup(runtime, id),
+  runGroupCommand(runtime, {
+    read: () => requireKnownGroup(runtime, id),
     decide: async (group) => {
       const change = next(group);
       return { answer: undefined, ...(Object.keys(change).length > 0 && { change }) };

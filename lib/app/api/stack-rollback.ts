@@ -3,77 +3,82 @@ import { type GroupId, groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isPresent, wasHealthy } from '../../core/member/instance.js';
-import { hasOtherImages } from '../../core/revision/kept-members.js';
-import type { Declaration } from '../../core/revision/stack-resources.js';
+import { isLiveMember, wasEverHealthy } from '../../core/member/instance.js';
+import { mayRunOtherImages } from '../../core/revision/kept-members.js';
+import type { StackDeclaration } from '../../core/revision/stack-resources.js';
 import {
-  CONFIG_KEYS,
   differingKeys,
   hasSameConfig,
-  reverted,
+  INSTANCE_CONFIG_KEYS,
+  revertedProperties,
   type StackUpdate,
-  takeoverToUndo,
-  updatesToUndo,
-  withUnrestored,
+  stackUpdatesToUndo,
+  takeoverUpdatesToUndo,
+  withUnrestoredKeys,
 } from '../../core/revision/stack-updates.js';
-import { configHashOf, hashedParts } from '../../core/spec/config-hash.js';
+import { configHashOf, hashedConfigParts } from '../../core/spec/config-hash.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
-import type { Committed, Params, SpecDocument } from '../api-types.js';
-import { basedOn } from '../commit/basis.js';
-import { answersWith } from '../commit/commit-change.js';
-import { answerTo, commitGroups } from '../commit/commit-groups.js';
-import type { Origin } from '../commit/origin.js';
+import type { ApiParams, GroupCommitResult, SpecDocument } from '../api-types.js';
+import { preconditionOf } from '../commit/basis.js';
+import { withStoredAnswer } from '../commit/commit-change.js';
+import { commitGroups, storedAnswerTo } from '../commit/commit-groups.js';
+import type { CommitOrigin } from '../commit/origin.js';
 import { loadRevision } from '../load-revision.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { only } from './commits.js';
-import { parseAll } from './declared.js';
-import { declaredBy, noop, record } from './stack-record.js';
+import { onlyCommitResult } from './commits.js';
+import { parseAllSpecs } from './declared.js';
+import { noopCommitResult, recordStackRequest, stackDeclarationChange } from './stack-record.js';
 
-type Request = Params<'Group.CommitGroup'>;
+type StackRollbackRequest = ApiParams<'Group.CommitGroup'>;
 
 /** Undoes what the stack's failed update committed, and nothing else (docs/internals/protocol/rollouts.md#stack-rollbacks). */
 export const rollBackStack = async (
   runtime: Runtime,
   template: SpecDocument,
-  { Version: version, Since, Leaves }: NonNullable<Request['Stack']>,
-  { RequestId, Pretend = false }: Request,
-  declaration: Declaration | undefined,
-): Promise<Committed> => {
+  { Version: version, Since, Leaves }: NonNullable<StackRollbackRequest['Stack']>,
+  { RequestId, Pretend = false }: StackRollbackRequest,
+  declaration: StackDeclaration | undefined,
+): Promise<GroupCommitResult> => {
   const { ID } = template;
   const { signers, unsigned } = runtime;
   if (signers !== undefined && unsigned === undefined)
     throw new NotSignedError("only a template's function may roll back a stack: use Group.Rollback");
   const group = await runtime.store.read(groupId(ID));
-  if (group === undefined) return noop(ID);
+  if (group === undefined) return noopCommitResult(ID);
   if (Leaves !== undefined) {
     if (!Pretend) await reportNotRestored(runtime, group.id, Leaves);
-    return noop(ID);
+    return noopCommitResult(ID);
   }
-  const repeated = answerTo(group, RequestId);
-  if (repeated !== undefined) return repeated as unknown as Committed;
+  const repeated = storedAnswerTo(group, RequestId);
+  if (repeated !== undefined) return repeated as unknown as GroupCommitResult;
   const updates = group.stackUpdates ?? [];
   const takeover = declaration?.isNew ? declaration.resource.id : undefined;
-  const undone = takeover ? takeoverToUndo(updates, takeover, Since) : updatesToUndo(updates, version);
-  if (undone.length === 0) return noop(ID);
-  if (!takeover && !Pretend) await record(runtime, ID, (current) => declaredBy(current, declaration));
-  const remaining = (kept: readonly string[]) => withUnrestored(updates.slice(undone.length), version, kept);
+  const undone = takeover
+    ? takeoverUpdatesToUndo(updates, takeover, Since)
+    : stackUpdatesToUndo(updates, version);
+  if (undone.length === 0) return noopCommitResult(ID);
+  if (!takeover && !Pretend)
+    await recordStackRequest(runtime, ID, (current) => stackDeclarationChange(current, declaration));
+  const remaining = (unrestored: readonly string[]) =>
+    withUnrestoredKeys(updates.slice(undone.length), version, unrestored);
   const withdrawn = await withdrawnConfigs(runtime, group, undone);
-  const undo = group.watch === 'watched' ? await undoing(runtime, group, undone, template) : undefined;
-  const commit = async ({ properties, origin, kept }: Undo): Promise<Committed> =>
-    only({
+  const undo =
+    group.watch === 'watched' ? await undoCandidatesFor(runtime, group, undone, template) : undefined;
+  const commit = async ({ properties, origin, unrestoredKeys }: UndoCommit): Promise<GroupCommitResult> =>
+    onlyCommitResult({
       Groups: await commitGroups(runtime, {
-        specs: parseAll(runtime, [{ ID, Properties: properties }], origin.again === true),
+        specs: parseAllSpecs(runtime, [{ ID, Properties: properties }], origin.again === true),
         pretend: Pretend,
         // The basis ties this consent to the revision that the result was computed from.
         confirm: true,
-        basis: basedOn(group),
+        basis: preconditionOf(group),
         origin: {
           ...origin,
           ...(unsigned === undefined ? {} : { admission: { unsigned } }),
           stack: {
-            remaining: remaining(kept),
+            remaining: remaining(unrestoredKeys),
             withdrawn,
             documentSize: takeover ? undefined : sizeIn(template.Properties),
           },
@@ -81,13 +86,17 @@ export const rollBackStack = async (
         ...(RequestId === undefined ? {} : { requestId: RequestId }),
       }),
     });
-  const { committed, kept = [], refusal }: Partial<Outcome> = undo ? await asFarAsAccepted(undo, commit) : {};
-  const answer = committed ?? { ...noop(ID), Withdrawn: withdrawn };
+  const {
+    committed,
+    unrestoredKeys: kept = [],
+    refusal,
+  }: Partial<UndoOutcome> = undo ? await commitFirstAcceptedUndo(undo, commit) : {};
+  const answer = committed ?? { ...noopCommitResult(ID), Withdrawn: withdrawn };
   if (Pretend) return answer;
   if (!answer.Changed)
-    await record(runtime, ID, (current) => ({
+    await recordStackRequest(runtime, ID, (current) => ({
       stackUpdates: remaining(kept),
-      ...(answerTo(current, RequestId) === undefined && answersWith(current, RequestId, answer)),
+      ...(storedAnswerTo(current, RequestId) === undefined && withStoredAnswer(current, RequestId, answer)),
     }));
   if (refusal !== undefined && kept.length > 0)
     await reportNotRestored(runtime, group.id, `it could not restore ${kept.join(' and ')}: ${refusal}`);
@@ -95,49 +104,49 @@ export const rollBackStack = async (
 };
 
 /** The commit that undoes a stack's updates, except for the top-level keys `kept`. */
-interface Undo {
+interface UndoCommit {
   readonly properties: Json;
-  readonly origin: Origin;
-  readonly kept: readonly string[];
+  readonly origin: CommitOrigin;
+  readonly unrestoredKeys: readonly string[];
 }
 
 /** The whole undo, the undos that keep more and more, and the keys that stay if all are refused. */
-interface Undos {
-  readonly inTurn: readonly Undo[];
+interface UndoCandidates {
+  readonly inTurn: readonly UndoCommit[];
   readonly changed: readonly string[];
   /** Why the whole undo is not among them. */
   readonly danger?: string;
 }
 
-interface Outcome {
-  readonly committed?: Committed;
-  readonly kept: readonly string[];
+interface UndoOutcome {
+  readonly committed?: GroupCommitResult;
+  readonly unrestoredKeys: readonly string[];
   /** Why the whole undo was refused. */
   readonly refusal: string | undefined;
 }
 
 /** A refusal would stop the stack in `UPDATE_ROLLBACK_FAILED`, so a refused rollback keeps as few of the update's keys as it can. */
-const KEPT_IN_TURN: readonly (readonly string[])[] = [
+const UNRESTORED_KEY_CHOICES: readonly (readonly string[])[] = [
   ['Allocation'],
-  CONFIG_KEYS,
-  ['Allocation', ...CONFIG_KEYS],
+  INSTANCE_CONFIG_KEYS,
+  ['Allocation', ...INSTANCE_CONFIG_KEYS],
 ];
 
-const asFarAsAccepted = async (
-  { inTurn, changed, danger }: Undos,
-  commit: (undo: Undo) => Promise<Committed>,
-): Promise<Outcome> => {
+const commitFirstAcceptedUndo = async (
+  { inTurn, changed, danger }: UndoCandidates,
+  commit: (undo: UndoCommit) => Promise<GroupCommitResult>,
+): Promise<UndoOutcome> => {
   let refusal = danger;
   for (const undo of inTurn) {
     try {
-      return { committed: await commit(undo), kept: undo.kept, refusal };
+      return { committed: await commit(undo), unrestoredKeys: undo.unrestoredKeys, refusal };
     } catch (error) {
       // The handler repeats a request that waits for a permission.
       if (!(error instanceof InvalidInputError) || error.issues.every((it) => it.transient)) throw error;
       refusal ??= error.message;
     }
   }
-  return { kept: changed, refusal };
+  return { unrestoredKeys: changed, refusal };
 };
 
 const reportNotRestored = async (runtime: Runtime, id: GroupId, why: string): Promise<void> => {
@@ -164,12 +173,12 @@ const withdrawnConfigs = async (
 };
 
 /** The commits that can undo those of these updates; `undefined` if they made none. */
-const undoing = async (
+const undoCandidatesFor = async (
   runtime: Runtime,
   group: GroupRecord,
   updates: readonly StackUpdate[],
   template: SpecDocument,
-): Promise<Undos | undefined> => {
+): Promise<UndoCandidates | undefined> => {
   if (updates.every(({ committed }) => committed === undefined)) return undefined;
   const { id } = group;
   const current = await loadRevision(runtime, group);
@@ -188,30 +197,30 @@ const undoing = async (
       before && (await loadRevision(runtime, { id, specHash: before.specHash, revision: before.number }));
     // Such an update may have adopted instances, so its allocation stays.
     const restored = earlier?.properties ?? withAllocation(template.Properties, made.spec.allocation);
-    const next = reverted(properties, made.properties, restored);
+    const next = revertedProperties(properties, made.properties, restored);
     if (!hasSameConfig(next, properties) || restoresBucket(properties, next, restored)) source = earlier;
     isStored &&= earlier !== undefined;
     properties = next;
   }
   const changed = differingKeys(current.properties, properties);
   const origin = await originOf(runtime, group, current, isStored ? source : undefined);
-  const inTurn: Undo[] = [{ properties, origin, kept: [] }];
-  for (const keys of KEPT_IN_TURN) {
-    const kept = changed.filter((key) => keys.includes(key));
-    if (inTurn.some((it) => it.kept.join() === kept.join())) continue;
-    const keeping = Object.entries(Object(current.properties)).filter(([key]) => kept.includes(key));
+  const inTurn: UndoCommit[] = [{ properties, origin, unrestoredKeys: [] }];
+  for (const keys of UNRESTORED_KEY_CHOICES) {
+    const unrestored = changed.filter((key) => keys.includes(key));
+    if (inTurn.some((it) => it.unrestoredKeys.join() === unrestored.join())) continue;
+    const keeping = Object.entries(Object(current.properties)).filter(([key]) => unrestored.includes(key));
     const partly = { ...Object(properties), ...Object.fromEntries(keeping) };
     const keepsConfig = hasSameConfig(partly, current.properties);
     inTurn.push({
       properties: partly,
       origin: keepsConfig ? await originOf(runtime, group, current, current) : origin,
-      kept,
+      unrestoredKeys: unrestored,
     });
   }
   const displaced = await displacedVolume(runtime, group, updates, current, properties);
   if (displaced === undefined) return { inTurn, changed };
   return {
-    inTurn: inTurn.filter(({ kept }) => kept.includes('Instance')),
+    inTurn: inTurn.filter(({ unrestoredKeys }) => unrestoredKeys.includes('Instance')),
     changed,
     danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}". Destroy the group before you deploy that name again`,
   };
@@ -219,7 +228,7 @@ const undoing = async (
 
 /** The bucket of a `postgres` group is a part of its config, although it stands outside `CONFIG_KEYS`. */
 const restoresBucket = (from: Json, to: Json, earlier: Json): boolean =>
-  hashedParts(from).Backup?.Bucket !== hashedParts(to).Backup?.Bucket &&
+  hashedConfigParts(from).Backup?.Bucket !== hashedConfigParts(to).Backup?.Bucket &&
   configHashOf(to) === configHashOf(earlier);
 
 /**
@@ -239,7 +248,7 @@ const displacedVolume = async (
   const members = await runtime.store.instances(id);
   const hasStarted =
     orders.some(({ kind }) => kind === 'launch') ||
-    members.some((member) => isPresent(member) || wasHealthy(member) || member.copy !== undefined);
+    members.some((member) => isLiveMember(member) || wasEverHealthy(member) || member.copy !== undefined);
   if (!hasStarted) return undefined;
   return Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {})
     .filter((name) => !current.volumes?.some((it) => it.name === name))
@@ -252,12 +261,12 @@ const originOf = async (
   group: GroupRecord,
   current: Revision,
   source: Revision | undefined,
-): Promise<Origin> => {
+): Promise<CommitOrigin> => {
   const says = ["the stack's rollback undoes its update"];
   if (source === undefined) return { name: 'api', says };
-  const origin: Origin = { name: 'api', again: true, pins: source.pins, says };
+  const origin: CommitOrigin = { name: 'api', again: true, pins: source.pins, says };
   if (source.spec.configHash === current.spec.configHash) return origin;
-  const restart = hasOtherImages(group, source, await runtime.store.instances(group.id)) || undefined;
+  const restart = mayRunOtherImages(group, source, await runtime.store.instances(group.id)) || undefined;
   return { ...origin, name: 'rollback', restores: source.number, restart };
 };
 

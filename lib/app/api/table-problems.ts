@@ -1,29 +1,29 @@
 import type { GroupId } from '../../core/base/ids.js';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { change, inspect } from '../../core/state/advice/step.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { accountStep, inspectStep } from '../../core/state/advice/step.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 import { plural } from '../../core/text/plural.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsOf, stepView } from '../views/problem-views.js';
+import { commandsAmongSteps, stepView } from '../views/problem-views.js';
 
-const MOST_NAMED = 10;
-const RUNBOOK = 'follow "Restore the control plane" in docs/reference/runbooks.md';
+const MAX_NAMED_ORPHANS = 10;
+const RESTORE_RUNBOOK_TEXT = 'follow "Restore the control plane" in docs/reference/runbooks.md';
 
 /** A group whose item cannot be read is not managed, and has no line of its own. */
-export const damageProblem = ([id, { message }]: readonly [GroupId, Error]): FleetProblemView => ({
+export const damagedItemProblem = ([id, { message }]: readonly [GroupId, Error]): FleetProblemView => ({
   Level: 'blocked',
   Name: 'damaged item',
   Cause: message,
   Groups: [id],
   Diagnosis: { Kind: 'damaged-item', Resource: id },
-  Steps: [stepView(change('table', `delete the item; then, for this group, ${RUNBOOK}`))],
+  Steps: [stepView(accountStep('table', `delete the item; then, for this group, ${RESTORE_RUNBOOK_TEXT}`))],
   Next: [],
 });
 
 /** Names the instances that the sweep has found with this control plane's tag and without a group. */
-export const orphanProblems = async (
+export const orphanedInstanceProblems = async (
   { store }: Pick<Runtime, 'store'>,
   groups: readonly GroupSummary[],
 ): Promise<readonly FleetProblemView[]> => {
@@ -35,19 +35,19 @@ export const orphanProblems = async (
     ({ group, count, first }) => `${group} (${first}${count > 1 ? ` and ${count - 1} more` : ''})`,
   );
   const steps = [
-    inspect('instance describe', `lists the EC2 instances; the tag ${GROUP_TAG} names their groups`),
-    change('table', `if the table has lost these groups, ${RUNBOOK}`),
-    change('tags', `otherwise remove the tag ${STACK_TAG} from the instances`),
+    inspectStep('instance describe', `lists the EC2 instances; the tag ${GROUP_TAG} names their groups`),
+    accountStep('table', `if the table has lost these groups, ${RESTORE_RUNBOOK_TEXT}`),
+    accountStep('tags', `otherwise remove the tag ${STACK_TAG} from the instances`),
   ].map(stepView);
   return [
     {
       Level: 'blocked',
       Name: 'orphaned instances',
-      Cause: `${plural(total, 'instance has', 'instances have')} this control plane's tag but no group, and will not be repaired: ${firstOf(named, MOST_NAMED)}`,
+      Cause: `${plural(total, 'instance has', 'instances have')} this control plane's tag but no group, and will not be repaired: ${truncatedListText(named, MAX_NAMED_ORPHANS)}`,
       Groups: orphans.map(({ group }) => group),
       Diagnosis: { Kind: 'orphaned-instances' },
       Steps: steps,
-      Next: commandsOf(steps),
+      Next: commandsAmongSteps(steps),
     },
   ];
 };

@@ -1,40 +1,42 @@
 import type { Json } from '../../core/base/json.js';
-import { getAt } from '../../core/base/json-path.js';
+import { getAtPath } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isSpecOf } from '../../core/revision/applied-document.js';
+import { isStoredSpecOfDocument } from '../../core/revision/applied-document.js';
 import { isFromDocument } from '../../core/revision/history.js';
-import { declaring, resourcesOf } from '../../core/revision/stack-resources.js';
+import { declaringStackResources, stackResourcesOf } from '../../core/revision/stack-resources.js';
 import { lastDocumentSize } from '../../core/scaling/kept-size.js';
-import { readableRevision } from '../commit/draft-revision.js';
+import { loadRevisionIfReadable } from '../commit/draft-revision.js';
 import type { Runtime } from '../runtime.js';
 
 /** A new resource's properties of the group, their hash, and the hash of all its properties. */
-interface Takeover {
+interface TakeoverProperties {
   readonly properties: Json;
   readonly document: string | undefined;
   readonly version: string;
 }
 
-const SIZE = ['Allocation', 'Size'];
+const ALLOCATION_SIZE_PATH = ['Allocation', 'Size'];
 
 /** Whether a new resource declares a watched group exactly as its predecessor does, or else its last document. The group may have changed since. */
 export const isUnchangedTakeover = async (
   runtime: Runtime,
   group: GroupRecord | undefined,
-  { properties, document, version }: Takeover,
+  { properties, document, version }: TakeoverProperties,
 ): Promise<boolean> => {
   if (group?.watch !== 'watched') return false;
   const { id, stackResources, stackUpdates, history } = group;
-  const [predecessor] = declaring(resourcesOf(group));
+  const [predecessor] = declaringStackResources(stackResourcesOf(group));
   if (predecessor?.document !== undefined) return predecessor.document === document;
   // The unknown resource's last request may be on record. Its version differs in another stack.
   const request = stackUpdates?.find(({ replaces }) => !stackResources?.some((it) => it.id === replaces));
   if (predecessor !== undefined && request?.version === version) return true;
-  const current = await readableRevision(runtime, group);
-  if (current?.spec.allocation.kind !== 'size' || !isSpecOf(properties, current.properties)) return false;
+  const current = await loadRevisionIfReadable(runtime, group);
+  if (current?.spec.allocation.kind !== 'size' || !isStoredSpecOfDocument(properties, current.properties))
+    return false;
   const entry = history.find(isFromDocument);
   const last =
-    entry && (await readableRevision(runtime, { id, specHash: entry.specHash, revision: entry.number }));
-  const size = lastDocumentSize(group) ?? (last && getAt(last.properties, SIZE));
-  return size !== undefined && size === getAt(properties, SIZE);
+    entry &&
+    (await loadRevisionIfReadable(runtime, { id, specHash: entry.specHash, revision: entry.number }));
+  const size = lastDocumentSize(group) ?? (last && getAtPath(last.properties, ALLOCATION_SIZE_PATH));
+  return size !== undefined && size === getAtPath(properties, ALLOCATION_SIZE_PATH);
 };

@@ -8,7 +8,7 @@ import type { Runtime } from '../runtime.js';
 const MAX_AGE_MS = 2 * SWEEP_PERIOD_SECONDS * 1000;
 
 /** When a sweep last observed the fleet, if that is too long ago; `undefined` while the records are fresh. */
-export const unobservedSince = async ({
+export const fleetUnobservedSince = async ({
   store,
   clock,
 }: Pick<Runtime, 'store' | 'clock'>): Promise<Instant | undefined> => {

@@ -1,13 +1,13 @@
 import { PROPOSED_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
-import { change } from '../../core/state/advice/step.js';
+import { accountStep } from '../../core/state/advice/step.js';
 import { uploadError } from '../../core/state/open-upload.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
 import { stepView } from '../views/problem-views.js';
-import { iso } from './iso.js';
+import { isoTimestamp } from './iso.js';
 
-const REMEDIES = {
+const UPLOAD_REMEDIES = {
   refused: (key: string) => `correct the file and upload it again; ${RESULTS_PREFIX}${key} lists every error`,
   failed: () => 'Holdfast tries three times; if all fail, fix the cause and upload the file again',
 };
@@ -23,7 +23,7 @@ export const uploadProblems = async (
     if (error === undefined) return [];
     const { key } = upload;
     const steps = [
-      REMEDIES[error.kind](key),
+      UPLOAD_REMEDIES[error.kind](key),
       'or delete the file from the config bucket; its groups stay as they are',
     ];
     return [
@@ -32,8 +32,8 @@ export const uploadProblems = async (
         Name: `upload ${error.kind}`,
         Cause: error.namesFile ? error.why : `${key}: ${error.why}`,
         ...(upload.groups && { Groups: upload.groups.filter((id) => known.has(id)) }),
-        Diagnosis: { Kind: `upload-${error.kind}`, Resource: key, Since: iso(upload.since) },
-        Steps: steps.map((does) => stepView(change('upload', does))),
+        Diagnosis: { Kind: `upload-${error.kind}`, Resource: key, Since: isoTimestamp(upload.since) },
+        Steps: steps.map((does) => stepView(accountStep('upload', does))),
         Next: [],
       },
     ];

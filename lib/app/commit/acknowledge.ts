@@ -1,21 +1,21 @@
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { CommittedRevision, GroupRecord } from '../../core/group/group-record.js';
 import { isFromDocument } from '../../core/revision/history.js';
-import { lastFile } from './last-applied.js';
-import type { Origin } from './origin.js';
-import type { Proposal } from './propose-commit.js';
+import { lastAppliedFile } from './last-applied.js';
+import type { CommitOrigin } from './origin.js';
+import type { CommitProposal } from './propose-commit.js';
 
 /** Ends the reports that a commit answers, even if it changes no spec. */
-export const acknowledgedBy = (proposal: Proposal): GroupChange => ({
+export const acknowledgementChange = (proposal: CommitProposal): GroupChange => ({
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
-  ...((proposal.origin.name === 'api' || proposal.origin.upload) && claimed(proposal.record)),
+  ...((proposal.origin.name === 'api' || proposal.origin.upload) && clearedStackNotices(proposal.record)),
 });
 
 /**
  * A commit shows that the group is still wanted after a resource's Delete, and answers a rollback that left it different from its
  * template. A scale or a `Refresh` may be automatic, and does neither.
  */
-export const claimed = (record: GroupRecord | undefined): GroupChange => {
+export const clearedStackNotices = (record: GroupRecord | undefined): GroupChange => {
   const [{ unrestored, ...newest } = { version: '' }, ...older] = record?.stackUpdates ?? [];
   return {
     ...(record?.skippedDelete !== undefined && { skippedDelete: undefined }),
@@ -27,7 +27,7 @@ export const claimed = (record: GroupRecord | undefined): GroupChange => {
  * Whether a document changes from the config that failed to the one that an automatic rollback has restored. After a failed `Refresh`, restart or edit, the
  * previous document has that config too, and a mere sync must not hide the failure.
  */
-const takesBackFailure = ({ record, origin, parsed: { spec } }: Proposal): boolean => {
+const takesBackFailure = ({ record, origin, parsed: { spec } }: CommitProposal): boolean => {
   if (record?.rollout?.failedRevision === undefined || record.acknowledged === record.rollout.number)
     return false;
   if (origin.again || origin.edited || spec.configHash !== record.rollout.configHash) return false;
@@ -38,7 +38,7 @@ const takesBackFailure = ({ record, origin, parsed: { spec } }: Proposal): boole
 };
 
 /** A file follows its own last version, whatever others have committed since. */
-const previousDocument = (record: GroupRecord, { mark }: Origin): CommittedRevision | undefined => {
-  const file = mark && lastFile(record);
+const previousDocument = (record: GroupRecord, { mark }: CommitOrigin): CommittedRevision | undefined => {
+  const file = mark && lastAppliedFile(record);
   return record.history.find((it) => (file ? it.number === file.revision : isFromDocument(it)));
 };

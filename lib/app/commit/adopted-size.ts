@@ -1,41 +1,49 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import { specHash } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
-import { budgetOf } from '../../core/spec/amount.js';
+import { disruptionBudgetOf } from '../../core/spec/amount.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
-import { sizedNow } from '../window/limits-in-force.js';
-import type { Adoption } from './adoption.js';
-import type { Draft } from './draft-revision.js';
-import { type Findings, mergeFindings } from './findings.js';
+import { revisionAtCurrentSize } from '../window/limits-in-force.js';
+import type { InstanceAdoption } from './adoption.js';
+import type { RevisionDraft } from './draft-revision.js';
+import { type CommitFindings, mergeFindings } from './findings.js';
 
 /**
  * Raises the size to the number of the group's own cattle, as a scale would: the group had scaled or surged before it was unwatched, or
  * before its record was lost. A size that the load or a schedule already gives needs no change.
  */
-export const withAdoptedSize = (runtime: Runtime, draft: Draft, adoption: Adoption): Draft => {
+export const withAdoptedSize = (
+  runtime: Runtime,
+  draft: RevisionDraft,
+  adoption: InstanceAdoption,
+): RevisionDraft => {
   const { ownCattle = 0 } = adoption;
   if (ownCattle === 0) return draft;
   const from = sizeInForce(runtime, draft);
   if (ownCattle <= from) return draft;
-  const raised = atSize(runtime, draft, ownCattle);
+  const raised = draftAtSize(runtime, draft, ownCattle);
   const to = sizeInForce(runtime, raised);
   const says = [
     `Raising the size from ${from} to ${to}, as a scale would: this control plane launched ${plural(ownCattle, 'instance')} for the group`,
   ];
-  const size = mergeFindings([to > from ? { says } : draft.found.size, surplus(raised, adoption, to)]);
+  const size = mergeFindings([
+    to > from ? { says } : draft.found.size,
+    surplusFindings(raised, adoption, to),
+  ]);
   return { ...(to > from ? raised : draft), found: { ...draft.found, size } };
 };
 
-const sizeInForce = ({ clock }: Runtime, { revision, record }: Draft): number =>
+const sizeInForce = ({ clock }: Runtime, { revision, record }: RevisionDraft): number =>
   declaredSize(
-    sizedNow(revision, clock.now(), record?.watch === 'destroyed' ? undefined : record).spec.allocation,
+    revisionAtCurrentSize(revision, clock.now(), record?.watch === 'destroyed' ? undefined : record).spec
+      .allocation,
   );
 
 /** A flavor can refuse the size, as a quorum refuses an even one. A group that follows a load starts again from the new size. */
-const atSize = ({ parser }: Runtime, draft: Draft, size: number): Draft => {
+const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): RevisionDraft => {
   const { record } = draft;
   const parsed = parser.group(
     draft.stored.id,
@@ -57,14 +65,14 @@ const atSize = ({ parser }: Runtime, draft: Draft, size: number): Draft => {
 };
 
 /** Instances beyond `Max` are scaled in. Only a surge needs no consent: the document may be outdated, or a stopped instance wanted. */
-const surplus = (
-  { revision: { spec }, origin }: Draft,
-  { ownCattle: found = 0, hasStopped }: Adoption,
+const surplusFindings = (
+  { revision: { spec }, origin }: RevisionDraft,
+  { ownCattle: found = 0, hasStopped }: InstanceAdoption,
   size: number,
-): Findings => {
+): CommitFindings => {
   if (found <= size) return {};
   const text = `The group can have ${plural(size, 'instance')} now, so it terminates ${found - size} of the ${found} that it adopts`;
-  const { ceiling } = budgetOf({ ...spec, allocation: { kind: 'size', size } });
+  const { ceiling } = disruptionBudgetOf({ ...spec, allocation: { kind: 'size', size } });
   const isSurge = !hasStopped && found <= Math.max(ceiling, size + 1);
   if (isSurge || spec.allow.includes('shrink')) return { warnings: [text] };
   if (origin.upload === undefined) return { warnings: [text], questions: [text] };

@@ -1,17 +1,17 @@
 import { RefusedError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, LogicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { unlistedMembers } from '../../core/group/unwatch-memory.js';
+import { unlistedFormerMembers } from '../../core/group/unwatch-memory.js';
 import {
   type InstanceDescription,
   type InstanceRecord,
-  isLive,
-  isPresent,
+  isLiveMember,
+  isLiveState,
 } from '../../core/member/instance.js';
-import { placeOf } from '../../core/member/place-of.js';
-import { retainedIds } from '../../core/member/retained.js';
+import { logicalIdOfInstance } from '../../core/member/place-of.js';
+import { retainedInstanceIds } from '../../core/member/retained.js';
 import {
-  BOOTSTRAP_HASH,
+  BOOTSTRAP_CONFIG_HASH,
   CONFIG_HASH_TAG,
   GROUP_TAG,
   LOGICAL_ID_TAG,
@@ -19,12 +19,12 @@ import {
   WARM_TAG,
 } from '../../core/member/tags.js';
 import { declaredSize, type GroupSpec } from '../../core/spec/group-spec.js';
-import { providerName } from '../../core/spec/instance-plugin.js';
+import { instanceProviderName } from '../../core/spec/instance-plugin.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
-import { isOfAnother } from './explain/explain-namesakes.js';
+import { isOfAnotherControlPlane } from './explain/explain-namesakes.js';
 
-export interface Adoption {
+export interface InstanceAdoption {
   /** Instances that the next pass adopts. */
   readonly ids: readonly InstanceId[];
   /** How many of them are in the warm pool or retained, and so hold no place. */
@@ -50,17 +50,17 @@ export interface Adoption {
  * unwatch or a lost table). Once a group is watched, a new instance with both tags is unmanaged, unless it is a missing pet. More
  * instances than declared are refused, unless all are this control plane's own cattle; so is a pet without a free logical ID.
  */
-export const findAdoption = async (
+export const findInstancesToAdopt = async (
   runtime: Runtime,
   group: GroupId,
   spec: GroupSpec,
   before: GroupRecord | undefined,
-): Promise<Adoption> => {
+): Promise<InstanceAdoption> => {
   const { allocation } = spec;
   const places = allocation.kind === 'logicalIds' ? allocation.logicalIds : undefined;
   const tagged = await runtime.instances.candidates([group], 'any');
-  const found = tagged.filter((it) => !isOfAnother(it, runtime.stack));
-  const unlisted = unlistedMembers(before ?? {}, found, runtime.clock.now());
+  const found = tagged.filter((it) => !isOfAnotherControlPlane(it, runtime.stack));
+  const unlisted = unlistedFormerMembers(before ?? {}, found, runtime.clock.now());
   const ending = await endingPets(runtime, spec, unlisted);
   // A detached instance is adopted again only when a user names it.
   const detached = new Set(
@@ -70,9 +70,9 @@ export const findAdoption = async (
     before?.watch === 'watched' ? found.filter((it) => isUnowned(it) || hasPlace(it, places)) : found;
   const stored = candidates.length === 0 ? [] : await runtime.store.instances(group);
   const records = before === undefined ? [] : stored;
-  const retained = retainedIds(before);
+  const retained = retainedInstanceIds(before);
   const members = records.filter(
-    (record) => isPresent(record) && record.warm === undefined && !retained.includes(record.id),
+    (record) => isLiveMember(record) && record.warm === undefined && !retained.includes(record.id),
   );
   const adopted = candidates
     .filter(({ id }) => !detached.has(id) && !records.some((record) => record.id === id))
@@ -84,9 +84,9 @@ export const findAdoption = async (
   const count = serving.length + staying.length;
   const isOwnCattle = places === undefined && serving.length > 0 && !serving.some(isUnowned);
   if (serving.length > 0 && count > declared && !isOwnCattle)
-    throw tooMany(group, serving, staying.length, declared);
-  if (places !== undefined) requirePlaces(group, adopted, members, places);
-  const current: readonly (string | undefined)[] = [spec.configHash, BOOTSTRAP_HASH];
+    throw tooManyToAdoptError(group, serving, staying.length, declared);
+  if (places !== undefined) requireFreeLogicalIds(group, adopted, members, places);
+  const current: readonly (string | undefined)[] = [spec.configHash, BOOTSTRAP_CONFIG_HASH];
   const others = serving.filter((instance) => !current.includes(instance.tags[CONFIG_HASH_TAG]));
   return {
     ids: adopted.map(({ id }) => id),
@@ -97,7 +97,7 @@ export const findAdoption = async (
     ...(isOwnCattle && { ownCattle: count }),
     hasStopped: serving.some(({ state }) => state === 'stopping' || state === 'stopped'),
     hasLeftovers: stored.length > records.length,
-    namesakes: tagged.filter((it) => isOfAnother(it, runtime.stack)),
+    namesakes: tagged.filter((it) => isOfAnotherControlPlane(it, runtime.stack)),
   };
 };
 
@@ -109,17 +109,17 @@ export const findAdoption = async (
 const endingPets = async (
   { instances, stack }: Runtime,
   spec: GroupSpec,
-  { recent, pets }: ReturnType<typeof unlistedMembers>,
+  { recent, pets }: ReturnType<typeof unlistedFormerMembers>,
 ): Promise<readonly InstanceId[]> => {
   const unlisted = [...new Set([...recent, ...pets])];
   const shown = unlisted.length === 0 ? [] : await instances.byIds(unlisted);
   const isOursAndLive = ({ state, tags }: InstanceDescription) =>
-    isLive(state) && tags[GROUP_TAG] === spec.id && (tags[STACK_TAG] ?? stack) === stack;
+    isLiveState(state) && tags[GROUP_TAG] === spec.id && (tags[STACK_TAG] ?? stack) === stack;
   const shownIds = new Set(shown.map(({ id }) => id));
   const doubtful = shown.find(isOursAndLive)?.id ?? recent.find((id) => !shownIds.has(id));
   if (doubtful !== undefined)
     throw new RefusedError(
-      `${providerName(spec)} does not list ${doubtful} yet as running or as terminated, and it was a member when group "${spec.id}" was unwatched: try again in a minute`,
+      `${instanceProviderName(spec)} does not list ${doubtful} yet as running or as terminated, and it was a member when group "${spec.id}" was unwatched: try again in a minute`,
     );
   const wasPet = new Set(pets);
   return shown.filter(({ id, state }) => state === 'shutting-down' && wasPet.has(id)).map(({ id }) => id);
@@ -128,7 +128,7 @@ const endingPets = async (
 const isUnowned = ({ tags }: InstanceDescription): boolean => tags[STACK_TAG] === undefined;
 
 const hasPlace = (instance: InstanceDescription, places: readonly LogicalId[] = []): boolean => {
-  const place = placeOf(instance, places);
+  const place = logicalIdOfInstance(instance, places);
   return place !== undefined && places.includes(place);
 };
 
@@ -142,14 +142,14 @@ const isMissing = (
   members: readonly InstanceRecord[],
   places: readonly LogicalId[] = [],
 ): boolean => {
-  const place = placeOf(instance, places);
+  const place = logicalIdOfInstance(instance, places);
   const isOrdered =
     orders.some(({ id }) => id === instance.token) ||
     closedTokens.some(({ token }) => token === instance.token);
   return !isOrdered && members.every(({ logicalId }) => logicalId !== place);
 };
 
-const tooMany = (
+const tooManyToAdoptError = (
   group: GroupId,
   adopted: readonly InstanceDescription[],
   members: number,
@@ -168,7 +168,7 @@ const tooMany = (
 };
 
 /** A pet without its own logical ID would be terminated as surplus, or block every rollout. */
-const requirePlaces = (
+const requireFreeLogicalIds = (
   group: GroupId,
   adopted: readonly InstanceDescription[],
   members: readonly InstanceRecord[],
@@ -176,27 +176,27 @@ const requirePlaces = (
 ): void => {
   const holders = new Map(members.map(({ id, logicalId }) => [logicalId, id]));
   for (const instance of adopted) {
-    const place = placeOf(instance, declared);
+    const place = logicalIdOfInstance(instance, declared);
     const holder = place && holders.get(place);
     if (place !== undefined && declared.includes(place) && holder === undefined)
       holders.set(place, instance.id);
-    else throw noPlace(group, instance.id, place, holder);
+    else throw noFreeLogicalIdError(group, instance.id, place, holder);
   }
 };
 
-const noPlace = (
+const noFreeLogicalIdError = (
   group: GroupId,
   id: InstanceId,
   place: LogicalId | undefined,
   holder: InstanceId | undefined,
 ): RefusedError => {
   const what = `${id} carries the tag infrakit.group=${group}`;
-  const mend = `${LOGICAL_ID_TAG} to a declared logical ID that is free, or take ${GROUP_TAG} off it if it is not yours`;
+  const remedy = `${LOGICAL_ID_TAG} to a declared logical ID that is free, or take ${GROUP_TAG} off it if it is not yours`;
   if (place === undefined)
-    return new RefusedError(`${what} and has no logical ID: to adopt it, set its tag ${mend}`);
+    return new RefusedError(`${what} and has no logical ID: to adopt it, set its tag ${remedy}`);
   return holder === undefined
     ? new RefusedError(
-        `${what} and the logical ID ${place}, which is not declared: declare it, or set its tag ${mend}`,
+        `${what} and the logical ID ${place}, which is not declared: declare it, or set its tag ${remedy}`,
       )
-    : new RefusedError(`${what} and the logical ID ${place}, which ${holder} has: set its tag ${mend}`);
+    : new RefusedError(`${what} and the logical ID ${place}, which ${holder} has: set its tag ${remedy}`);
 };

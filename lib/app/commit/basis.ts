@@ -16,7 +16,7 @@ interface StoredBasis {
   readonly watch?: WatchState;
 }
 
-export const basedOn = ({ revision, watch }: GroupRecord): StoredBasis => ({ revision, watch });
+export const preconditionOf = ({ revision, watch }: GroupRecord): StoredBasis => ({ revision, watch });
 
 /** Another command changed the group after a command had read it. Nothing was written. */
 export class StaleBasisError extends ConflictError {
@@ -25,20 +25,20 @@ export class StaleBasisError extends ConflictError {
   }
 }
 
-export const holdsFor = (basis: CommitPrecondition, record: GroupRecord | undefined): boolean =>
+export const isPreconditionMet = (basis: CommitPrecondition, record: GroupRecord | undefined): boolean =>
   basis === 'document' ||
   (basis.revision === (record?.revision ?? 0) &&
     (basis.watch === undefined || basis.watch === record?.watch));
 
-const MOST_TRIES = 4;
+const MAX_STALE_BASIS_TRIES = 4;
 
 /** Runs a command again from its first read when it lost a race. For commands that mean the same on any revision. */
-export const onLatestRevision = async <Answer>(run: () => Promise<Answer>): Promise<Answer> => {
+export const retryOnLatestRevision = async <Answer>(run: () => Promise<Answer>): Promise<Answer> => {
   for (let tries = 1; ; tries += 1) {
     try {
       return await run();
     } catch (error) {
-      if (!(error instanceof StaleBasisError) || tries >= MOST_TRIES) throw error;
+      if (!(error instanceof StaleBasisError) || tries >= MAX_STALE_BASIS_TRIES) throw error;
     }
   }
 };

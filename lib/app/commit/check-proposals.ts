@@ -1,33 +1,33 @@
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Runtime } from '../runtime.js';
-import { claimIssues } from './check/check-claims.js';
+import { duplicateClaimIssues } from './check/check-claims.js';
 import { clusterPluginIssues } from './check/check-cluster-plugin.js';
-import { clusterSizeIssues, type Planned } from './check/check-cluster-size.js';
-import { roomIssues } from './commit-change.js';
+import { clusterSizeIssues, type PlannedRevision } from './check/check-cluster-size.js';
+import { itemSpaceIssues } from './commit-change.js';
 import type { CommitRequest } from './commit-request.js';
-import { limitIssues } from './growth.js';
-import type { Proposal } from './propose-commit.js';
+import { fleetLimitIssues } from './growth.js';
+import type { CommitProposal } from './propose-commit.js';
 import { unconfirmedIssues } from './require-confirmed.js';
 
-type JointCheck = (runtime: Runtime, planned: readonly Planned[]) => Promise<readonly Issue[]>;
+type JointCheck = (runtime: Runtime, planned: readonly PlannedRevision[]) => Promise<readonly InputIssue[]>;
 
 /** The checks that judge all groups of a commit together, since one group may shrink to let another grow. */
 const JOINT_CHECKS: readonly JointCheck[] = [
   clusterSizeIssues,
   clusterPluginIssues,
-  limitIssues,
-  claimIssues,
+  fleetLimitIssues,
+  duplicateClaimIssues,
 ];
 
 /** The refusals of one group: those of `CHECKS`, the open questions of a strict commit, and a lack of room in its item. They apply before every write. */
-export const groupIssues = (
+export const groupCommitIssues = (
   runtime: Runtime,
   request: CommitRequest,
-  proposal: Proposal,
-): readonly Issue[] => [
+  proposal: CommitProposal,
+): readonly InputIssue[] => [
   ...proposal.issues,
   ...unconfirmedIssues(request, proposal),
-  ...roomIssues(runtime, request, proposal),
+  ...itemSpaceIssues(runtime, request, proposal),
 ];
 
 /**
@@ -36,13 +36,13 @@ export const groupIssues = (
  *
  * These checks do not apply to an open commit: it promises that all its groups will be written.
  */
-export const jointIssues = async (
+export const crossGroupIssues = async (
   runtime: Runtime,
-  proposals: readonly Proposal[],
-  accepted: readonly Proposal[] = [],
-): Promise<readonly Issue[]> => {
+  proposals: readonly CommitProposal[],
+  accepted: readonly CommitProposal[] = [],
+): Promise<readonly InputIssue[]> => {
   const planned = [...proposals, ...accepted.map(({ revision }) => ({ before: revision, revision }))];
-  const issues: Issue[] = [];
+  const issues: InputIssue[] = [];
   for (const check of JOINT_CHECKS) issues.push(...(await check(runtime, planned)));
   return issues;
 };

@@ -1,34 +1,38 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import type { GroupChange, RevisionChange } from '../../core/group/group-change.js';
 import type { CommittedRevision, Freeze, GroupRecord } from '../../core/group/group-record.js';
-import { lifecycle } from '../../core/group/lifecycle.js';
-import { type AppliedDocument, markOf } from '../../core/revision/applied-document.js';
-import { ONE_UNKNOWN, resourcesOf, withResource } from '../../core/revision/stack-resources.js';
+import { applyLifecycleEvent } from '../../core/group/lifecycle.js';
+import { type AppliedDocument, documentFingerprintOf } from '../../core/revision/applied-document.js';
+import {
+  stackResourcesOf,
+  UNKNOWN_STACK_RESOURCES,
+  withStackResource,
+} from '../../core/revision/stack-resources.js';
 import { withStackUpdate } from '../../core/revision/stack-updates.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { volumeResets } from '../../core/volumes/wanted-shape.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
-import type { Committed } from '../api-types.js';
+import type { GroupCommitResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { acknowledgedBy } from './acknowledge.js';
+import { acknowledgementChange } from './acknowledge.js';
 import type { CommitRequest } from './commit-request.js';
-import { lackOfRoom } from './item-room.js';
-import type { Origin } from './origin.js';
-import type { Proposal } from './propose-commit.js';
-import { signedAtOf, uploadMark } from './signed-record.js';
-import { storeReverted } from './store-document.js';
+import { whyItemTooLarge } from './item-room.js';
+import type { CommitOrigin } from './origin.js';
+import type { CommitProposal } from './propose-commit.js';
+import { signedAtChange, uploadSequencers } from './signed-record.js';
+import { storeRevertedDocument } from './store-document.js';
 
-const ANSWERS_KEPT = 16;
+const MAX_STORED_ANSWERS = 16;
 
 /** The change that a commit writes to its group's record. */
-export const changeOf = async (
+export const commitRecordChange = async (
   runtime: Runtime,
   request: CommitRequest,
-  proposal: Proposal,
+  proposal: CommitProposal,
   entry: CommittedRevision,
-  committed: Committed,
+  committed: GroupCommitResult,
 ): Promise<RevisionChange> => {
   const { record, parsed } = proposal;
   const fleet = await runtime.store.fleet();
@@ -36,13 +40,14 @@ export const changeOf = async (
     ...lifecycleChange(request, proposal, entry, runtime.clock.now()),
     fleetFreeze: fleet.freeze,
     ...volumeResets(record?.volumes, proposal.current, proposal.revision),
-    ...answersWith(record, request.requestId, committed),
-    ...documentFields(record, request.origin, writtenIn(request, parsed), {
+    ...withStoredAnswer(record, request.requestId, committed),
+    ...lastFileChange(record, request.origin, specAsSent(request, parsed), {
       revision: entry.number,
-      specHash: (await storeReverted(runtime, request.origin, writtenIn(request, parsed))) ?? entry.specHash,
+      specHash:
+        (await storeRevertedDocument(runtime, request.origin, specAsSent(request, parsed))) ?? entry.specHash,
     }),
-    ...acknowledgedBy(proposal),
-    ...signedAtOf(record, request.origin),
+    ...acknowledgementChange(proposal),
+    ...signedAtChange(record, request.origin),
     ...stackUpdatesAfter(request, record, entry),
     ...stackResourcesAfter(request, proposal, fleet.freeze),
     ...(restoresSpec(request, proposal, fleet.freeze) && { restored: true }),
@@ -52,7 +57,7 @@ export const changeOf = async (
 /** An empty group adopts nothing. It counts as restored if the fleet is frozen and its commit restores another group. */
 const restoresSpec = (
   { origin, restoresGroups }: CommitRequest,
-  { record, adoption }: Proposal,
+  { record, adoption }: CommitProposal,
   fleetFreeze: Freeze | undefined,
 ): boolean =>
   record === undefined &&
@@ -60,18 +65,18 @@ const restoresSpec = (
   Boolean(adoption.hasOwn || (restoresGroups && fleetFreeze));
 
 /** Records a document as the group's last file. */
-export const documentFields = (
+export const lastFileChange = (
   record: GroupRecord | undefined,
-  { name, mark, upload }: Origin,
+  { name, mark, upload }: CommitOrigin,
   written: ParsedSpec,
   at: Pick<AppliedDocument, 'revision' | 'specHash'>,
 ): GroupChange => {
   const followed = record?.restored && { restored: undefined };
   if (upload === undefined) return mark === undefined ? {} : { ...followed, applied: { ...mark, ...at } };
-  const document = { ...markOf(written.properties), ...at };
+  const document = { ...documentFingerprintOf(written.properties), ...at };
   return {
     ...followed,
-    upload: { ...uploadMark(record, upload), allocation: written.spec.allocation, document },
+    upload: { ...uploadSequencers(record, upload), allocation: written.spec.allocation, document },
     applied: { ...document, file: name },
   };
 };
@@ -104,20 +109,20 @@ const stackUpdatesAfter = (
  */
 const stackResourcesAfter = (
   { origin: { stack } }: CommitRequest,
-  { record, adoption }: Proposal,
+  { record, adoption }: CommitProposal,
   fleetFreeze: Freeze | undefined,
 ): GroupChange => {
   const declaration = stack && 'update' in stack ? stack.declaration : undefined;
   const exists = record !== undefined && record.watch !== 'destroyed';
   const isRestored = record === undefined && (adoption.hasOwn || (fleetFreeze !== undefined && !stack));
-  const initial = isRestored || (stack && !declaration) ? ONE_UNKNOWN : [];
+  const initial = isRestored || (stack && !declaration) ? UNKNOWN_STACK_RESOURCES : [];
   if (exists && !declaration) return {};
-  const before = exists ? resourcesOf(record) : initial;
-  return { stackResources: declaration ? withResource(before, declaration) : before };
+  const before = exists ? stackResourcesOf(record) : initial;
+  return { stackResources: declaration ? withStackResource(before, declaration) : before };
 };
 
 /** The commit's entry in the history. */
-export const entryOf = (
+export const historyEntryOf = (
   runtime: Runtime,
   request: CommitRequest,
   revision: Revision,
@@ -151,11 +156,11 @@ const lifecycleChange = (
     barredConfigs,
     restoredFrom,
     documentSize,
-  }: Proposal,
+  }: CommitProposal,
   entry: CommittedRevision,
   now: Instant,
 ): RevisionChange =>
-  lifecycle(
+  applyLifecycleEvent(
     record,
     {
       kind: 'committed',
@@ -178,17 +183,17 @@ const lifecycleChange = (
   );
 
 /** Refuses a commit that leaves its group's item too little room. A revision that was stored before is not refused. */
-export const roomIssues = (
+export const itemSpaceIssues = (
   runtime: Runtime,
   request: CommitRequest,
-  proposal: Proposal,
-): readonly Issue[] => {
+  proposal: CommitProposal,
+): readonly InputIssue[] => {
   const { record, before, parsed, revision } = proposal;
   const { id } = parsed.spec;
   if (request.origin.again && request.naming === undefined) return [];
-  const entry = entryOf(runtime, request, revision, runtime.clock.now());
+  const entry = historyEntryOf(runtime, request, revision, runtime.clock.now());
   const claims = lifecycleChange(request, proposal, entry, entry.at);
-  const message = lackOfRoom(
+  const message = whyItemTooLarge(
     id,
     { group: record ?? {}, revision: before },
     { group: { ...record, ...claims }, revision },
@@ -197,15 +202,20 @@ export const roomIssues = (
 };
 
 /** The document as it was sent. A proposal's may hold a size or an encryption step that it took over from the revision in force. */
-export const writtenIn = (request: CommitRequest, parsed: ParsedSpec): ParsedSpec =>
-  request.specs.find((asked) => asked.spec.id === parsed.spec.id) ?? parsed;
+export const specAsSent = (request: CommitRequest, parsed: ParsedSpec): ParsedSpec =>
+  request.specs.find((sent) => sent.spec.id === parsed.spec.id) ?? parsed;
 
 /** Prepends an answer to the stored ones, which make retries of a request idempotent. */
-export const answersWith = (
+export const withStoredAnswer = (
   record: GroupRecord | undefined,
   requestId: string | undefined,
   answer: unknown,
 ): GroupChange =>
   requestId === undefined
     ? {}
-    : { answers: [{ requestId, answer: answer as Json }, ...(record?.answers ?? [])].slice(0, ANSWERS_KEPT) };
+    : {
+        answers: [{ requestId, answer: answer as Json }, ...(record?.answers ?? [])].slice(
+          0,
+          MAX_STORED_ANSWERS,
+        ),
+      };

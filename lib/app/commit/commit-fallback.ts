@@ -1,24 +1,24 @@
 import type { ConfigHash } from '../../core/base/ids.js';
 import type { FallbackLimit, GroupRecord, SteadyRevision } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { isPresent } from '../../core/member/instance.js';
-import { limitOfConfig } from '../../core/revision/fallback-limit.js';
+import { isLiveMember } from '../../core/member/instance.js';
+import { fallbackLimitOfConfig } from '../../core/revision/fallback-limit.js';
 import {
   currentRollback,
-  nextSteady,
-  steadyForRelease,
-  withdrawnFallback,
+  nextSteadyRevision,
+  steadyRevisionForRelease,
+  withdrawnFallbackNumber,
 } from '../../core/revision/rollback-target.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
-import type { Draft } from './draft-revision.js';
-import { readableRevision } from './draft-revision.js';
-import { rollsBack } from './origin.js';
-import { isStillSigned } from './require-signed.js';
-import { launchRefusal } from './team-limits.js';
+import type { RevisionDraft } from './draft-revision.js';
+import { loadRevisionIfReadable } from './draft-revision.js';
+import { isRollbackOrigin } from './origin.js';
+import { isRevisionStillSigned } from './require-signed.js';
+import { teamLaunchRefusal } from './team-limits.js';
 
 /** The steady revision, which fills places until the committed one has proved itself. */
-export interface Fallback {
+export interface FallbackRevision {
   readonly revision: Revision;
   readonly limit: FallbackLimit | undefined;
   /** A rollback has withdrawn it, and a release has interrupted that rollback. */
@@ -26,25 +26,26 @@ export interface Fallback {
 }
 
 /** Decides whether the caller could roll back to the fallback. The answer is stored, because a pass knows neither signers nor teams. */
-export const commitFallback = async (
+export const fallbackOfCommit = async (
   runtime: Runtime,
-  draft: Draft,
+  draft: RevisionDraft,
   members: readonly InstanceRecord[],
   size: number,
 ): Promise<{
-  readonly fallback: Fallback | undefined;
+  readonly fallback: FallbackRevision | undefined;
   readonly fallbackLimit: FallbackLimit | undefined;
 }> => {
   const { record, revision, origin } = draft;
-  const isRelease = !rollsBack(origin) && (origin.restart || record?.configHash !== revision.spec.configHash);
-  const steady = record && isRelease ? steadyForRelease(record) : record?.steady;
+  const isRelease =
+    !isRollbackOrigin(origin) && (origin.restart || record?.configHash !== revision.spec.configHash);
+  const steady = record && isRelease ? steadyRevisionForRelease(record) : record?.steady;
   const fallback = await fallbackTo(runtime, draft, steady, members, size);
-  const other = record && nextSteady({ ...record, steady });
+  const other = record && nextSteadyRevision({ ...record, steady });
   const next = (await fallbackTo(runtime, draft, other, members, size))?.limit;
   const isWithdrawn =
     record !== undefined &&
     (isRelease || currentRollback(record) === undefined) &&
-    withdrawnFallback({ ...record, steady }) !== undefined;
+    withdrawnFallbackNumber({ ...record, steady }) !== undefined;
   return {
     fallback: fallback && { ...fallback, isWithdrawn },
     fallbackLimit: fallback?.limit ? { ...fallback.limit, ...(next && { next }) } : next,
@@ -53,11 +54,11 @@ export const commitFallback = async (
 
 const fallbackTo = async (
   runtime: Runtime,
-  { record, before, revision: { spec }, origin }: Draft,
+  { record, before, revision: { spec }, origin }: RevisionDraft,
   steady: SteadyRevision | undefined,
   members: readonly InstanceRecord[],
   size: number,
-): Promise<Fallback | undefined> => {
+): Promise<FallbackRevision | undefined> => {
   if (
     record === undefined ||
     before === undefined ||
@@ -66,39 +67,40 @@ const fallbackTo = async (
   )
     return undefined;
   const { number, specHash, configHash } = steady;
-  const revision = await readableRevision(runtime, { id: record.id, specHash, revision: number });
+  const revision = await loadRevisionIfReadable(runtime, { id: record.id, specHash, revision: number });
   if (revision === undefined) return undefined;
   // A commit that keeps the config, such as a scale, does not lift the limit.
-  const earlier = before.spec.configHash === spec.configHash ? limitOfConfig(record, configHash) : undefined;
+  const earlier =
+    before.spec.configHash === spec.configHash ? fallbackLimitOfConfig(record, configHash) : undefined;
   if (mayUse(runtime, record, origin, revision) && earlier === undefined)
     return { revision, limit: undefined };
-  const running = members.filter((it) => isPresent(it) && it.configHash === configHash).length;
+  const running = members.filter((it) => isLiveMember(it) && it.configHash === configHash).length;
   return { revision, limit: { configHash, instances: Math.min(size, earlier ?? running) } };
 };
 
 const mayUse = (
   runtime: Runtime,
   record: GroupRecord,
-  origin: Draft['origin'],
+  origin: RevisionDraft['origin'],
   revision: Revision,
 ): boolean =>
   !origin.limitsFallback &&
-  isStillSigned(runtime, record, revision.number) &&
-  (runtime.team === undefined || launchRefusal(runtime, runtime.team, revision) === undefined);
+  isRevisionStillSigned(runtime, record, revision.number) &&
+  (runtime.team === undefined || teamLaunchRefusal(runtime, runtime.team, revision) === undefined);
 
 /** A cluster may heal from any revision that its members run, so the same decision is stored for each of them. */
-export const barredConfigs = async (
+export const configsBarredForCaller = async (
   runtime: Runtime,
-  { record, before, revision: { spec, quorum }, origin }: Draft,
+  { record, before, revision: { spec, quorum }, origin }: RevisionDraft,
   members: readonly InstanceRecord[],
 ): Promise<readonly ConfigHash[] | undefined> => {
   if (record === undefined || quorum === undefined) return undefined;
-  const inUse = new Set([record.configHash, ...members.filter(isPresent).map((it) => it.configHash)]);
+  const inUse = new Set([record.configHash, ...members.filter(isLiveMember).map((it) => it.configHash)]);
   const earlier = before?.spec.configHash === spec.configHash ? record.barredConfigs : undefined;
   const barred: ConfigHash[] = [];
   for (const { number, specHash, configHash } of record.history) {
     if (configHash === spec.configHash || !inUse.delete(configHash)) continue;
-    const revision = await readableRevision(runtime, { id: record.id, specHash, revision: number });
+    const revision = await loadRevisionIfReadable(runtime, { id: record.id, specHash, revision: number });
     if (earlier?.includes(configHash) || (revision && !mayUse(runtime, record, origin, revision)))
       barred.push(configHash);
   }

@@ -1,32 +1,38 @@
 import { ConflictError, InvalidInputError } from '../../core/base/errors.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
-import { editionOf } from '../../core/group/fields.js';
+import { editionCondition } from '../../core/group/fields.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { newGroup } from '../../core/group/new-group.js';
 import { baseRevision } from '../../core/revision/based-on.js';
 import { lastDocumentSize } from '../../core/scaling/kept-size.js';
-import type { Committed } from '../api-types.js';
+import type { GroupCommitResult } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
-import { acknowledgedBy } from './acknowledge.js';
-import { holdsFor, StaleBasisError } from './basis.js';
-import { groupIssues, jointIssues } from './check-proposals.js';
-import { answersWith, changeOf, documentFields, entryOf, writtenIn } from './commit-change.js';
-import { type CommitRequest, requestFor } from './commit-request.js';
-import { isOpen, openCommit } from './open-commit.js';
-import { proposeAll } from './propose-all.js';
-import { type Proposal, proposeCommit } from './propose-commit.js';
+import { acknowledgementChange } from './acknowledge.js';
+import { isPreconditionMet, StaleBasisError } from './basis.js';
+import { crossGroupIssues, groupCommitIssues } from './check-proposals.js';
+import {
+  commitRecordChange,
+  historyEntryOf,
+  lastFileChange,
+  specAsSent,
+  withStoredAnswer,
+} from './commit-change.js';
+import { type CommitRequest, commitRequestForGroup } from './commit-request.js';
+import { isCommitAlreadyOpen, recordOpenCommit } from './open-commit.js';
+import { proposeAllGroups } from './propose-all.js';
+import { type CommitProposal, proposeCommit } from './propose-commit.js';
 import { requireConfirmed } from './require-confirmed.js';
-import { requirePlanned } from './require-planned.js';
-import { newestSignature, requireSigned } from './require-signed.js';
+import { requirePlansCurrent } from './require-planned.js';
+import { newestSignatureTime, requireProposalsSigned } from './require-signed.js';
 import { admissionText } from './signed-record.js';
-import { isApplied, isSupersededUpload } from './upload-order.js';
-import { warnCannotJoin } from './warn-cannot-join.js';
-import { warnUnmanaged } from './warn-unmanaged.js';
-import { writeAll } from './write-all.js';
+import { isSupersededUpload, isUploadApplied } from './upload-order.js';
+import { withCannotJoinWarnings } from './warn-cannot-join.js';
+import { withNoFounderWarnings } from './warn-unmanaged.js';
+import { writeAllProposals } from './write-all.js';
 
 const MAX_ATTEMPTS = 4;
 
@@ -38,38 +44,40 @@ const MAX_ATTEMPTS = 4;
 export const commitGroups = async (
   runtime: Runtime,
   request: CommitRequest,
-): Promise<readonly Committed[]> => {
-  const proposed = await proposeAll(runtime, request);
-  const first = await warnUnmanaged(runtime, await warnCannotJoin(runtime, proposed));
+): Promise<readonly GroupCommitResult[]> => {
+  const proposed = await proposeAllGroups(runtime, request);
+  const first = await withNoFounderWarnings(runtime, await withCannotJoinWarnings(runtime, proposed));
   const fresh = first.filter(({ record }) => !isRepeat(record, request));
   const restoresGroups = fresh.some(({ record, adoption }) => record === undefined && adoption.hasOwn);
-  const own = ({ parsed }: Proposal) => requestFor({ ...request, restoresGroups }, parsed.spec.id);
-  const joint = await jointIssues(runtime, fresh);
-  const resumes = joint.length > 0 && (await isOpen(runtime, request.requestId, fresh));
+  const own = ({ parsed }: CommitProposal) =>
+    commitRequestForGroup({ ...request, restoresGroups }, parsed.spec.id);
+  const joint = await crossGroupIssues(runtime, fresh);
+  const resumes = joint.length > 0 && (await isCommitAlreadyOpen(runtime, request.requestId, fresh));
   const issues = [
-    ...fresh.flatMap((proposal) => groupIssues(runtime, own(proposal), proposal)),
+    ...fresh.flatMap((proposal) => groupCommitIssues(runtime, own(proposal), proposal)),
     ...(resumes ? [] : joint),
   ];
   if (issues.length > 0)
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);
   // A proposal in the bucket is reviewed before it is signed.
-  if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireSigned(fresh);
+  if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireProposalsSigned(fresh);
   if (request.pretend) return first.map(plannedOf);
-  requirePlanned(request.basedOn, fresh);
+  requirePlansCurrent(request.basedOn, fresh);
   requireConfirmed(request, fresh);
   // An upload needs no open commit: Lambda retries an interrupted one.
-  const open = request.origin.upload === undefined ? await openCommit(runtime, fresh, request) : undefined;
-  const whole = resumes || open !== undefined ? 'open' : fresh;
-  return writeAll(
+  const open =
+    request.origin.upload === undefined ? await recordOpenCommit(runtime, fresh, request) : undefined;
+  const allProposals = resumes || open !== undefined ? 'open' : fresh;
+  return writeAllProposals(
     runtime,
     first,
-    (within, proposal) => commitOne(within, own(proposal), proposal, whole),
+    (within, proposal) => commitOneGroup(within, own(proposal), proposal, allProposals),
     open,
   );
 };
 
 /** Reports the groups that an earlier, interrupted attempt of this commit has written. */
-const alreadyCommitted = (groups: number, all: number): readonly Issue[] =>
+const alreadyCommitted = (groups: number, all: number): readonly InputIssue[] =>
   groups === 0
     ? []
     : [
@@ -81,12 +89,17 @@ const alreadyCommitted = (groups: number, all: number): readonly Issue[] =>
 
 /** Whether this request was already applied, or a newer upload was. */
 const isRepeat = (record: GroupRecord | undefined, request: CommitRequest): boolean =>
-  answerTo(record, request.requestId) !== undefined || isApplied(record, request.origin);
+  storedAnswerTo(record, request.requestId) !== undefined || isUploadApplied(record, request.origin);
 
-export const answerTo = (record: GroupRecord | undefined, requestId: string | undefined): Json | undefined =>
-  requestId === undefined ? undefined : record?.answers.find((kept) => kept.requestId === requestId)?.answer;
+export const storedAnswerTo = (
+  record: GroupRecord | undefined,
+  requestId: string | undefined,
+): Json | undefined =>
+  requestId === undefined
+    ? undefined
+    : record?.answers.find((earlier) => earlier.requestId === requestId)?.answer;
 
-const committedOf = (proposal: Proposal): Committed => ({
+const committedOf = (proposal: CommitProposal): GroupCommitResult => ({
   ID: proposal.parsed.spec.id,
   Plan: proposal.plan,
   Changed: proposal.changed,
@@ -99,7 +112,7 @@ const committedOf = (proposal: Proposal): Committed => ({
   Warnings: proposal.warnings,
 });
 
-const plannedOf = (proposal: Proposal): Committed => ({
+const plannedOf = (proposal: CommitProposal): GroupCommitResult => ({
   ...committedOf(proposal),
   BasedOn: baseRevision(proposal.record),
   ...(proposal.question !== undefined && { Question: proposal.question }),
@@ -109,35 +122,35 @@ const plannedOf = (proposal: Proposal): Committed => ({
  * Writes one group's proposal. After a write conflict, it proposes and checks again. `whole` has the proposals of all groups of the
  * commit, unless the commit is open.
  */
-export const commitOne = async (
+export const commitOneGroup = async (
   runtime: Runtime,
   request: CommitRequest,
-  first: Proposal,
-  whole: readonly Proposal[] | 'open',
-): Promise<Committed> => {
+  first: CommitProposal,
+  allProposals: readonly CommitProposal[] | 'open',
+): Promise<GroupCommitResult> => {
   const { id } = first.parsed.spec;
-  const written = writtenIn(request, first.parsed);
+  const written = specAsSent(request, first.parsed);
   let proposal = first;
   for (let tries = 1; ; tries += 1) {
-    const before = answerTo(proposal.record, request.requestId);
+    const before = storedAnswerTo(proposal.record, request.requestId);
     if (before !== undefined) {
       await wakeGroup(runtime, id);
-      return before as unknown as Committed;
+      return before as unknown as GroupCommitResult;
     }
     if (await isSupersededUpload(runtime, proposal.record, request.origin))
       return { ...committedOf(proposal), Plan: 'Noop', Changed: false };
-    if (!holdsFor(request.basis, proposal.record)) throw new StaleBasisError(id);
-    const issues = [...groupIssues(runtime, request, proposal)];
-    if (tries > 1 && whole !== 'open') {
-      const others = whole.filter((other) => other !== first);
-      issues.push(...(await jointIssues(runtime, [proposal], others)));
+    if (!isPreconditionMet(request.basis, proposal.record)) throw new StaleBasisError(id);
+    const issues = [...groupCommitIssues(runtime, request, proposal)];
+    if (tries > 1 && allProposals !== 'open') {
+      const others = allProposals.filter((other) => other !== first);
+      issues.push(...(await crossGroupIssues(runtime, [proposal], others)));
     }
     if (issues.length > 0) throw new InvalidInputError(issues);
-    requireSigned([proposal]);
-    requirePlanned(request.basedOn, [proposal]);
+    requireProposalsSigned([proposal]);
+    requirePlansCurrent(request.basedOn, [proposal]);
     requireConfirmed(request, [proposal]);
     try {
-      return await write(runtime, { ...request, origin: proposal.origin }, proposal);
+      return await writeProposal(runtime, { ...request, origin: proposal.origin }, proposal);
     } catch (error) {
       if (!(error instanceof ConflictError) || tries >= MAX_ATTEMPTS) throw error;
       proposal = await proposeCommit(runtime, written, request.origin);
@@ -149,12 +162,12 @@ export const commitOne = async (
 const recordDocument = async (
   runtime: Runtime,
   request: CommitRequest,
-  proposal: Proposal,
+  proposal: CommitProposal,
 ): Promise<void> => {
   const { record, documentSize: size } = proposal;
   if (record === undefined) return;
   const isNewSize = size !== undefined && size !== lastDocumentSize(record);
-  const acknowledged = acknowledgedBy(proposal);
+  const acknowledged = acknowledgementChange(proposal);
   const wakes = request.origin.mark !== undefined || Object.keys(acknowledged).length > 0;
   if (!isNewSize && !wakes) return;
   await runtime.store.command(
@@ -162,22 +175,26 @@ const recordDocument = async (
     {
       ...acknowledged,
       ...(isNewSize && { lastDocument: { size, declared: record.declared } }),
-      ...documentFields(record, request.origin, writtenIn(request, proposal.parsed), {
+      ...lastFileChange(record, request.origin, specAsSent(request, proposal.parsed), {
         revision: record.revision,
         specHash: record.specHash,
       }),
-      ...answersWith(record, request.requestId, committedOf(proposal)),
+      ...withStoredAnswer(record, request.requestId, committedOf(proposal)),
     },
     { intent: record.intent },
   );
   if (wakes) await wakeGroup(runtime, record.id);
 };
 
-const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposal): Promise<Committed> => {
+const writeProposal = async (
+  runtime: Runtime,
+  request: CommitRequest,
+  proposal: CommitProposal,
+): Promise<GroupCommitResult> => {
   const { record, revision, stored } = proposal;
   const committed = committedOf(proposal);
   const names = (request.naming ?? []).length > 0;
-  const signedAt = newestSignature(request.origin);
+  const signedAt = newestSignatureTime(request.origin);
   const isSignedAnew = signedAt !== undefined && signedAt > (record?.signedAt ?? Number.NEGATIVE_INFINITY);
   const needsNoUploadMark = request.origin.upload === undefined || signedAt !== undefined;
   if (!proposal.changed && !names && !isSignedAnew && needsNoUploadMark) {
@@ -187,8 +204,8 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
   const now = runtime.clock.now();
   const { id } = proposal.parsed.spec;
   await runtime.store.putSpec(revision.specHash, stored);
-  const entry = entryOf(runtime, request, revision, now);
-  const change = await changeOf(runtime, request, proposal, entry, committed);
+  const entry = historyEntryOf(runtime, request, revision, now);
+  const change = await commitRecordChange(runtime, request, proposal, entry, committed);
   // Leftover records refuse a write with a lower fencing number than their own. No count of passes reaches the time.
   const fence = proposal.adoption.hasLeftovers ? now : 0;
   if (record === undefined) await runtime.store.create({ ...newGroup(id, entry, now), fence, ...change });
@@ -196,7 +213,7 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
     await runtime.store.command(
       id,
       { ...change, basedOn: record.revision },
-      { intent: record.intent, ...editionOf(record, change) },
+      { intent: record.intent, ...editionCondition(record, change) },
     );
   const event = groupEvent(
     now,
@@ -208,7 +225,7 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
     },
   );
   await publishEvents(runtime, [event]);
-  const acknowledges = Object.keys(acknowledgedBy(proposal)).length > 0;
+  const acknowledges = Object.keys(acknowledgementChange(proposal)).length > 0;
   if (proposal.changed || names || request.origin.mark || acknowledges) await wakeGroup(runtime, id);
   return committed;
 };

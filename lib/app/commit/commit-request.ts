@@ -1,10 +1,10 @@
 import type { GroupId } from '../../core/base/ids.js';
-import type { NamedDestroy } from '../../core/group/group-record.js';
-import type { DocumentMark } from '../../core/revision/applied-document.js';
-import type { BasedOn } from '../../core/revision/based-on.js';
+import type { DestroyRequest } from '../../core/group/group-record.js';
+import type { DocumentFingerprint } from '../../core/revision/applied-document.js';
+import type { BaseRevisionsByGroup } from '../../core/revision/based-on.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { CommitPrecondition } from './basis.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 
 export interface CommitRequest {
   readonly specs: readonly ParsedSpec[];
@@ -14,24 +14,24 @@ export interface CommitRequest {
   /** The caller is interactive, so unusually large growth needs confirmation. */
   readonly asksToGrow?: boolean;
   readonly requestId?: string;
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
   /** For groups from several files: what the signatures of each group's own file prove. */
-  readonly signed?: ReadonlyMap<GroupId, Pick<Origin, 'admission' | 'rejected'>>;
+  readonly signed?: ReadonlyMap<GroupId, Pick<CommitOrigin, 'admission' | 'rejected'>>;
   /** With `--changed`: the mark of each group's document. */
-  readonly marks?: ReadonlyMap<GroupId, DocumentMark>;
+  readonly marks?: ReadonlyMap<GroupId, DocumentFingerprint>;
   /** A text for the history. */
   readonly message?: string | undefined;
   /** Instances to terminate, stored in the same write, so that a scale-in removes these and no others. */
-  readonly naming?: readonly NamedDestroy[];
+  readonly naming?: readonly DestroyRequest[];
   /** A group of this commit has no record, and adopts this control plane's instances. */
   readonly restoresGroups?: boolean;
   readonly basis: CommitPrecondition;
   /** The revisions of the plan that the user has seen. */
-  readonly basedOn?: BasedOn | undefined;
+  readonly basedOn?: BaseRevisionsByGroup | undefined;
 }
 
 /** The request as it applies to one of its groups. */
-export const requestFor = (request: CommitRequest, id: GroupId): CommitRequest => ({
+export const commitRequestForGroup = (request: CommitRequest, id: GroupId): CommitRequest => ({
   ...request,
   origin: {
     ...request.origin,

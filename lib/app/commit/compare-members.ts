@@ -1,14 +1,14 @@
 import type { InstanceId, LogicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
-import type { InForce } from '../../core/member/outdated.js';
+import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
+import type { DeclaredConfig } from '../../core/member/outdated.js';
 import { isAdoptedAsIs, isOutdated } from '../../core/member/outdated.js';
 import type { LaunchOrder } from '../../core/order.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
-import type { Adoption } from './adoption.js';
+import type { InstanceAdoption } from './adoption.js';
 
 /** A group's members, including those that the commit adopts, compared with the declared config. */
-export interface Compared {
+export interface MemberComparison {
   readonly count: number;
   /** A rolling update replaces these. */
   readonly outdated: number;
@@ -17,33 +17,33 @@ export interface Compared {
   readonly asAdopted: readonly InstanceId[];
   readonly adopts: boolean;
   /** Members plus pending launches. */
-  readonly filled: Filled;
+  readonly filled: FilledPlaces;
   /** The value of `filled` once a pass has processed the last commit. */
-  readonly expected: Filled;
+  readonly expected: FilledPlaces;
 }
 
-export interface Filled {
+export interface FilledPlaces {
   readonly count: number;
   /** The logical IDs that are taken; absent while they are unknown. */
   readonly slots?: ReadonlySet<LogicalId>;
 }
 
-export const compareMembers = (
+export const compareMembersToConfig = (
   record: GroupRecord | undefined,
   records: readonly InstanceRecord[],
-  adoption: Adoption,
-  declared: InForce,
-): Compared => {
-  const members = records.filter(isPresent);
+  adoption: InstanceAdoption,
+  declared: DeclaredConfig,
+): MemberComparison => {
+  const members = records.filter(isLiveMember);
   const outdated = members.filter((member) => isOutdated(member, declared)).length;
-  const kept = members.filter((member) => isAdoptedAsIs(member, declared)).map(({ id }) => id);
-  const asAdopted = [...kept, ...adoption.others].sort();
+  const alreadyAdopted = members.filter((member) => isAdoptedAsIs(member, declared)).map(({ id }) => id);
+  const asAdopted = [...alreadyAdopted, ...adoption.others].sort();
   const count = members.length + adoption.ids.length - (adoption.warm ?? 0);
   const launches = (record?.orders ?? []).filter(
     (order): order is LaunchOrder => order.kind === 'launch' && !order.warm,
   );
   const slots = [...members.map((member) => member.logicalId), ...launches.map((order) => order.slot)];
-  const filled: Filled = {
+  const filled: FilledPlaces = {
     count: count + launches.reduce((sum, order) => sum + order.count, 0),
     ...(adoption.ids.length > 0 ? {} : { slots: new Set(slots.filter((slot) => slot !== undefined)) }),
   };
@@ -62,7 +62,7 @@ export const compareMembers = (
 };
 
 /** The next pass launches up to the declared size, or only up to `basis` during a rollout: a group grows after it has rolled. */
-const afterNextPass = ({ basis, declared }: GroupRecord, { count, slots }: Filled): Filled => {
+const afterNextPass = ({ basis, declared }: GroupRecord, { count, slots }: FilledPlaces): FilledPlaces => {
   if (basis === undefined) return { count: Math.max(count, declared) };
   const grown = { count: Math.max(count, declaredSize(basis)) };
   if (basis.kind === 'size' || slots === undefined) return grown;

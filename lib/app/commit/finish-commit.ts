@@ -1,34 +1,40 @@
 import { HoldfastError } from '../../core/base/errors.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { OpenCommit } from '../../ports/group-store.js';
-import type { Invocation, Runtime } from '../runtime.js';
-import { type CommitPrecondition, holdsFor } from './basis.js';
-import { commitOne } from './commit-groups.js';
-import { MARGIN_MS, WRITES_AT_ONCE } from './open-commit.js';
-import { type Proposal, proposeCommit } from './propose-commit.js';
-import { sharedReads } from './shared-reads.js';
-import { isUnfinished, writeAll } from './write-all.js';
+import type { LambdaInvocation, Runtime } from '../runtime.js';
+import { type CommitPrecondition, isPreconditionMet } from './basis.js';
+import { commitOneGroup } from './commit-groups.js';
+import { COMMIT_WRITES_AT_ONCE, LATE_WRITE_MARGIN_MS } from './open-commit.js';
+import { type CommitProposal, proposeCommit } from './propose-commit.js';
+import { runtimeWithSharedReads } from './shared-reads.js';
+import { isTransientWriteError, writeAllProposals } from './write-all.js';
 
 /** After this long, an unfinished commit is too stale to retry. */
 const GIVE_UP_AFTER_MS = 24 * 3600_000;
 
 /** Writes the remaining groups of a commit whose function was interrupted. It skips groups that were committed since. Idempotent. */
-export const finishCommit = async (own: Runtime, id: string, invocation: Invocation): Promise<void> => {
+export const finishInterruptedCommit = async (
+  own: Runtime,
+  id: string,
+  invocation: LambdaInvocation,
+): Promise<void> => {
   const { store, clock, log } = own;
   const commit = (await store.openCommits()).find((open) => open.id === id);
   if (commit === undefined || clock.now() < commit.until) return;
   const runtime: Runtime = commit.by === undefined ? own : { ...own, by: commit.by };
-  await store.putOpenCommit(id, { ...commit, until: invocation.deadline + MARGIN_MS });
-  const shared = sharedReads(
+  await store.putOpenCommit(id, { ...commit, until: invocation.deadline + LATE_WRITE_MARGIN_MS });
+  const shared = runtimeWithSharedReads(
     runtime,
     commit.groups.map((group) => group.id),
   );
   const left = (
-    await mapInFlight(WRITES_AT_ONCE, commit.groups, (group) => proposeAgain(shared, commit, group))
+    await mapConcurrently(COMMIT_WRITES_AT_ONCE, commit.groups, (group) =>
+      proposeAgain(shared, commit, group),
+    )
   ).flat();
   const bases = new Map(commit.groups.map((group) => [group.id, basisOf(group)]));
   try {
-    await writeAll(runtime, left, (within, proposal) => {
+    await writeAllProposals(runtime, left, (within, proposal) => {
       const basis = bases.get(proposal.parsed.spec.id) ?? { revision: 0 };
       const request = {
         specs: [proposal.parsed],
@@ -38,7 +44,7 @@ export const finishCommit = async (own: Runtime, id: string, invocation: Invocat
         message: commit.message,
       };
       const requestId = commit.requestId === undefined ? {} : { requestId: commit.requestId };
-      return commitOne(
+      return commitOneGroup(
         within,
         {
           ...request,
@@ -56,13 +62,13 @@ export const finishCommit = async (own: Runtime, id: string, invocation: Invocat
     log.info('an interrupted commit was completed', { commit: id, written: left.length });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    if (isUnfinished(error) && clock.now() - commit.startedAt < GIVE_UP_AFTER_MS) throw error;
+    if (isTransientWriteError(error) && clock.now() - commit.startedAt < GIVE_UP_AFTER_MS) throw error;
     log.warn('an interrupted commit was partly applied', { commit: id, error: error.message });
   }
   await store.putOpenCommit(id, undefined);
 };
 
-const originOf = (commit: OpenCommit, { id, pins }: Proposal['stored'], limitsFallback?: true) => {
+const originOf = (commit: OpenCommit, { id, pins }: CommitProposal['stored'], limitsFallback?: true) => {
   const { file, documentSize, mark, reverts, document } =
     commit.groups.find((group) => group.id === id) ?? {};
   const admission = file === undefined ? commit.admission : commit.admissions?.[file];
@@ -88,11 +94,11 @@ const proposeAgain = async (
   runtime: Runtime,
   commit: OpenCommit,
   group: OpenCommit['groups'][number],
-): Promise<readonly Proposal[]> => {
+): Promise<readonly CommitProposal[]> => {
   const { id, specHash } = group;
   const record = await runtime.store.read(id);
   const isWritten = record?.watch === 'watched' && record.specHash === specHash;
-  if (isWritten || !holdsFor(basisOf(group), record)) return [];
+  if (isWritten || !isPreconditionMet(basisOf(group), record)) return [];
   const stored = await runtime.store.spec(id, specHash);
   const parsed = stored && runtime.parser.group(id, stored.properties, true);
   if (stored === undefined || !parsed?.ok) {

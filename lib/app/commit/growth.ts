@@ -1,6 +1,11 @@
-import type { Issue } from '../../core/base/issue.js';
-import { declaredSize, followsLoad, type GroupSpec, type Revision } from '../../core/spec/group-spec.js';
-import { inFigures } from '../../core/text/in-figures.js';
+import type { InputIssue } from '../../core/base/issue.js';
+import {
+  declaredSize,
+  type GroupSpec,
+  type Revision,
+  scalesOnLoadOrAlarms,
+} from '../../core/spec/group-spec.js';
+import { withThousandsSeparators } from '../../core/text/in-figures.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 
@@ -8,37 +13,37 @@ import type { Runtime } from '../runtime.js';
 const SUSPICIOUS_GROWTH = 20;
 
 /** The prompt or warning for growth so large that it may be a typo. */
-export const suddenGrowth = (before: Revision | undefined, after: Revision): string | undefined => {
+export const suspiciousGrowthText = (before: Revision | undefined, after: Revision): string | undefined => {
   if (before === undefined) return undefined;
   const [from, to] = [declaredSize(before.spec.allocation), declaredSize(after.spec.allocation)];
   return to > 2 * from && to - from > SUSPICIOUS_GROWTH
-    ? `grows from ${inFigures(from)} to ${inFigures(to)} instances: check that the size is not a typo`
+    ? `grows from ${withThousandsSeparators(from)} to ${withThousandsSeparators(to)} instances: check that the size is not a typo`
     : undefined;
 };
 
-interface Growing {
+interface RevisionPair {
   readonly before: Revision | undefined;
   readonly revision: Revision;
 }
 
 /** Checks growth against the limits; a group already over one may stay or shrink. Reads the store only for `limits.instances`. */
-export const limitIssues = async (
+export const fleetLimitIssues = async (
   { limits, store }: Pick<Runtime, 'limits' | 'store'>,
-  proposals: readonly Growing[],
-): Promise<readonly Issue[]> => {
-  const growing = proposals.filter((proposal) => growth(proposal) > 0);
+  proposals: readonly RevisionPair[],
+): Promise<readonly InputIssue[]> => {
+  const growing = proposals.filter((proposal) => maxSizeIncrease(proposal) > 0);
   if (limits === undefined || growing.length === 0) return [];
   const { perGroup = Number.POSITIVE_INFINITY, instances } = limits;
   const tooLarge = growing.flatMap(({ revision: { spec } }) => {
     const size = maxSizeOf(spec);
     if (size <= perGroup) return [];
-    const message = `${inFigures(size)} instances are more than this control plane allows a group: ${inFigures(perGroup)} (limits.perGroup)`;
+    const message = `${withThousandsSeparators(size)} instances are more than this control plane allows a group: ${withThousandsSeparators(perGroup)} (limits.perGroup)`;
     return [{ path: `groups.${spec.id}.Properties.Allocation`, message }];
   });
   if (instances === undefined) return tooLarge;
   const total = totalWith(await store.list(), proposals);
   if (total <= instances) return tooLarge;
-  const message = `all groups would have ${inFigures(total)} instances, and this control plane allows ${inFigures(instances)} (limits.instances)`;
+  const message = `all groups would have ${withThousandsSeparators(total)} instances, and this control plane allows ${withThousandsSeparators(instances)} (limits.instances)`;
   const [only] = growing;
   const path = only && growing.length === 1 ? `groups.${only.revision.spec.id}.Properties.Allocation` : '';
   return [...tooLarge, { path, message }];
@@ -47,14 +52,14 @@ export const limitIssues = async (
 /** The largest size that the allocation, a schedule or the load can require. */
 const maxSizeOf = ({ allocation, scaling }: GroupSpec): number => {
   const limits = scaling === undefined ? [] : [scaling, ...scaling.schedules];
-  const follows = followsLoad(scaling);
+  const follows = scalesOnLoadOrAlarms(scaling);
   return Math.max(declaredSize(allocation), ...limits.map(({ min = 0, max = 0 }) => (follows ? max : min)));
 };
 
-const growth = ({ before, revision }: Growing): number =>
+const maxSizeIncrease = ({ before, revision }: RevisionPair): number =>
   maxSizeOf(revision.spec) - (before === undefined ? 0 : maxSizeOf(before.spec));
 
-const totalWith = (groups: readonly GroupSummary[], proposals: readonly Growing[]): number => {
+const totalWith = (groups: readonly GroupSummary[], proposals: readonly RevisionPair[]): number => {
   const sizes = new Map<string, number>();
   for (const { id, watch, declared } of groups) if (watch === 'watched') sizes.set(id, declared);
   for (const { revision } of proposals) sizes.set(revision.spec.id, maxSizeOf(revision.spec));

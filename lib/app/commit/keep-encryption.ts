@@ -1,31 +1,31 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isPresent } from '../../core/member/instance.js';
+import { isLiveMember } from '../../core/member/instance.js';
 import { differsFromDeclared } from '../../core/member/outdated.js';
 import { STACK_TAG } from '../../core/member/tags.js';
 import {
   declaredEncryption,
-  type Encryption,
-  stepTowards,
+  type EncryptionStep,
+  nextEncryptionStep,
   withEncryption,
 } from '../../core/spec/encryption.js';
 import type { GroupSpec, Revision } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
-import { oldMembers } from '../health/ended-cluster.js';
+import { joinAddresses } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
-import type { Findings } from './findings.js';
-import type { Origin } from './origin.js';
+import type { CommitFindings } from './findings.js';
+import type { CommitOrigin } from './origin.js';
 
-export interface KeptEncryption extends Findings {
+export interface EncryptionDecision extends CommitFindings {
   readonly parsed: ParsedSpec;
 }
 
-interface Before {
+interface EncryptionContext {
   readonly record: GroupRecord | undefined;
   readonly current: Revision | undefined;
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
 }
 
-const FOR_CLIENTS: Readonly<Record<Encryption, string>> = {
+const ENCRYPTION_EFFECT_TEXTS: Readonly<Record<EncryptionStep, string>> = {
   none: 'Encryption is turned off: clients that use a certificate cannot connect any more',
   allowed: 'Clients may connect with or without encryption',
   preferred: 'Members encrypt among each other; clients may connect with or without encryption',
@@ -33,7 +33,7 @@ const FOR_CLIENTS: Readonly<Record<Encryption, string>> = {
 };
 
 /** The stored spec is lost, and `none` and `required` have the same config hash. */
-const STEP_UNKNOWN =
+const ENCRYPTION_UNKNOWN_WARNING =
   'Without Encryption, new members of this running cluster do not encrypt. Clusters are encrypted by default: if this one is, add "Encryption": "required"';
 
 /**
@@ -41,38 +41,39 @@ const STEP_UNKNOWN =
  * or moves one step when its file asks: members that are two steps apart cannot communicate. A cluster that is adopted or joined
  * is not encrypted by default.
  */
-export const keepEncryption = async (
+export const decideEncryption = async (
   runtime: Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'store'>,
-  asked: ParsedSpec,
-  { record, current, origin }: Before,
-): Promise<KeptEncryption> => {
+  requested: ParsedSpec,
+  { record, current, origin }: EncryptionContext,
+): Promise<EncryptionDecision> => {
   const canEncrypt = ({ flavor: { plugin, properties } }: GroupSpec): boolean =>
     runtime.flavors.find(plugin)?.encrypts?.(properties) === true;
-  if (!canEncrypt(asked.spec)) return { parsed: asked, says: [], issues: [] };
-  const declared = declaredEncryption(asked.properties);
-  const as = (step: Encryption, ...says: readonly string[]): KeptEncryption => {
-    const properties = withEncryption(asked.properties, step);
+  if (!canEncrypt(requested.spec)) return { parsed: requested, says: [], issues: [] };
+  const declared = declaredEncryption(requested.properties);
+  const as = (step: EncryptionStep, ...says: readonly string[]): EncryptionDecision => {
+    const properties = withEncryption(requested.properties, step);
     const parsed =
-      properties === asked.properties ? undefined : runtime.parser.group(asked.spec.id, properties);
-    return { parsed: parsed?.ok ? parsed.value : asked, says, issues: [] };
+      properties === requested.properties ? undefined : runtime.parser.group(requested.spec.id, properties);
+    return { parsed: parsed?.ok ? parsed.value : requested, says, issues: [] };
   };
-  const joins = oldMembers(runtime, asked.spec).length > 0;
+  const joins = joinAddresses(runtime, requested.spec).length > 0;
   const exists = record !== undefined && record.watch !== 'destroyed';
   if (exists && current !== undefined && current.quorum !== undefined) {
     const from = current.spec.encryption ?? 'none';
-    const to = origin.name === 'rollback' ? backTo(from, declared ?? 'none') : (declared ?? from);
+    const to =
+      origin.name === 'rollback' ? encryptionAfterRollback(from, declared ?? 'none') : (declared ?? from);
     if (to === from) return as(from);
     const message = joins
       ? `must stay "${from}" while Join is set: Holdfast does not change the old members`
       : await transitionProblem(runtime, record, from, to);
-    if (message === undefined) return as(to, FOR_CLIENTS[to]);
+    if (message === undefined) return as(to, ENCRYPTION_EFFECT_TEXTS[to]);
     return { ...as(from), issues: [{ path: 'Properties.Encryption', message }] };
   }
   if (declared !== undefined) return as(declared);
   const running =
-    joins || (exists && current !== undefined) ? [] : await runtime.instances.candidates([asked.spec.id]);
+    joins || (exists && current !== undefined) ? [] : await runtime.instances.candidates([requested.spec.id]);
   if (running.some(({ tags }) => tags[STACK_TAG] !== undefined))
-    return { ...as('none'), warnings: [STEP_UNKNOWN] };
+    return { ...as('none'), warnings: [ENCRYPTION_UNKNOWN_WARNING] };
   const isNew = !exists && !joins && running.length === 0;
   return isNew
     ? as(
@@ -83,24 +84,24 @@ export const keepEncryption = async (
 };
 
 /** A rollback moves encryption back by one step. If its target is further away, it restores everything except encryption. */
-const backTo = (from: Encryption, stored: Encryption): Encryption =>
-  stepTowards(from, stored) === stored ? stored : from;
+const encryptionAfterRollback = (from: EncryptionStep, stored: EncryptionStep): EncryptionStep =>
+  nextEncryptionStep(from, stored) === stored ? stored : from;
 
 /** Members also launch from the steady revision, so a cluster stays within one step of it, and may always return to it. */
 const transitionProblem = async (
   { store }: Pick<Runtime, 'store'>,
   { id, watch, steady, configHash, orders, rollsSince, rolledBackTo }: GroupRecord,
-  from: Encryption,
-  to: Encryption,
+  from: EncryptionStep,
+  to: EncryptionStep,
 ): Promise<string | undefined> => {
-  const next = stepTowards(from, to);
+  const next = nextEncryptionStep(from, to);
   if (next !== to)
     return `must be "${next}" first, not "${to}": the cluster is at "${from}", and its members would not hear new ones`;
   const stored = steady === undefined ? undefined : await store.spec(id, steady.specHash);
   const steadyStep = stored === undefined ? undefined : (declaredEncryption(stored.properties) ?? 'none');
   if (steadyStep === to) return undefined;
   if (watch !== 'watched') return `must stay "${from}" until the group is watched again`;
-  const members = (await store.instances(id)).filter(isPresent);
+  const members = (await store.instances(id)).filter(isLiveMember);
   const isConverged =
     steadyStep === from &&
     orders.length === 0 &&

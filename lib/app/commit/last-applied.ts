@@ -1,64 +1,71 @@
 import type { Json } from '../../core/base/json.js';
-import { agreeAt, getAt } from '../../core/base/json-path.js';
+import { areEqualAtPath, getAtPath } from '../../core/base/json-path.js';
 import type { CommittedRevision, GroupRecord } from '../../core/group/group-record.js';
-import { comparable } from '../../core/group/item-size.js';
-import { type AppliedDocument, documentIn, isSpecOf, markOf } from '../../core/revision/applied-document.js';
+import { comparableAllocation } from '../../core/group/item-size.js';
+import {
+  type AppliedDocument,
+  documentFingerprintOf,
+  documentInStoredSpec,
+  isStoredSpecOfDocument,
+} from '../../core/revision/applied-document.js';
 import { isFromDocument } from '../../core/revision/history.js';
-import { originOf } from '../../core/revision/origin.js';
+import { revisionOriginOf } from '../../core/revision/origin.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
-import { type Origin, uploadKey } from './origin.js';
-import { readSteps } from './read-steps.js';
+import { type CommitOrigin, groupFileKeyOf } from './origin.js';
+import { readRevisionSteps } from './read-steps.js';
 
 /** The last document that was committed with `--changed`, or else an upload that no other document has followed. */
-export const lastFile = ({ applied, upload, history }: GroupRecord): AppliedDocument | undefined => {
+export const lastAppliedFile = ({ applied, upload, history }: GroupRecord): AppliedDocument | undefined => {
   if (applied !== undefined || upload?.document === undefined) return applied;
   const isFollowed = (history.find(isFromDocument)?.number ?? 0) > upload.document.revision;
   return isFollowed ? undefined : { ...upload.document, file: `s3:${upload.key}` };
 };
 
 /** A stored upload may lack `applied`. Such a file follows its own last version, whatever was committed since. */
-const lastUpload = ({ applied, upload }: GroupRecord, origin: Origin): AppliedDocument | undefined =>
-  upload?.document && upload.key === uploadKey(origin) && upload.document.revision > (applied?.revision ?? 0)
+const lastUpload = ({ applied, upload }: GroupRecord, origin: CommitOrigin): AppliedDocument | undefined =>
+  upload?.document &&
+  upload.key === groupFileKeyOf(origin) &&
+  upload.document.revision > (applied?.revision ?? 0)
     ? { ...upload.document, file: `s3:${upload.key}` }
     : undefined;
 
 /** The properties of a document, at any size. Without `specHash`, they are unknown once its revision is pruned and the group differs. */
-export const appliedProperties = async (
+export const appliedDocumentProperties = async (
   { store }: Pick<Runtime, 'store'>,
   { id, history }: GroupRecord,
   applied: AppliedDocument,
   live: Json,
 ): Promise<Json | undefined> => {
-  const same = documentIn(live, applied);
+  const same = documentInStoredSpec(live, applied);
   const hash = applied.specHash ?? history.find(({ number }) => number === applied.revision)?.specHash;
   if (same !== undefined || hash === undefined) return same;
   const stored = await store.spec(id, hash);
-  return stored && documentIn(stored.properties, applied);
+  return stored && documentInStoredSpec(stored.properties, applied);
 };
 
 /**
  * The document that `--changed` compares `written` with. Before the first such commit, it is reconstructed from the newest revision
  * from a document, whose stored spec may have taken over a size and an encryption step.
  */
-export const lastApplied = async (
+export const lastAppliedDocument = async (
   { store }: Pick<Runtime, 'store'>,
   record: GroupRecord,
   written: ParsedSpec,
-  origin: Origin,
+  origin: CommitOrigin,
 ): Promise<AppliedDocument | undefined> => {
-  const recorded = lastUpload(record, origin) ?? lastFile(record);
+  const recorded = lastUpload(record, origin) ?? lastAppliedFile(record);
   if (recorded !== undefined) return recorded;
   const entry = newestDocument(record);
   const stored = entry && (await store.spec(record.id, entry.specHash))?.properties;
   if (entry === undefined || stored === undefined) return undefined;
-  const { allocation, rest } = markOf(written.properties);
-  const own = markOf(stored);
+  const { allocation, rest } = documentFingerprintOf(written.properties);
+  const own = documentFingerprintOf(stored);
   const otherAllocation = own.allocation === allocation ? '' : own.allocation;
   return {
     revision: entry.number,
     specHash: entry.specHash,
-    rest: isSpecOf(written.properties, stored) ? rest : own.rest,
+    rest: isStoredSpecOfDocument(written.properties, stored) ? rest : own.rest,
     allocation: hadAllocation(record, entry, stored, written) ? allocation : otherAllocation,
   };
 };
@@ -81,15 +88,23 @@ const hadAllocation = (
   stored: Json,
   { spec: { allocation }, properties }: ParsedSpec,
 ): boolean => {
-  if (originOf(entry) === 'upload' && upload !== undefined)
-    return agreeAt({ ...comparable(upload.allocation) }, { ...comparable(allocation) }, []);
+  if (revisionOriginOf(entry) === 'upload' && upload !== undefined)
+    return areEqualAtPath(
+      { ...comparableAllocation(upload.allocation) },
+      { ...comparableAllocation(allocation) },
+      [],
+    );
   // An edit in the console also sets `lastDocument`, and only a spec with `Scaling` differs from its document.
   const isExact =
-    getAt(stored, ['Scaling']) === undefined && history.some((it) => it.edited && it.number > entry.number);
+    getAtPath(stored, ['Scaling']) === undefined &&
+    history.some((it) => it.edited && it.number > entry.number);
   if (allocation.kind === 'size' && lastDocument !== undefined && !isExact)
     return allocation.size === lastDocument.size;
   // Without any record of the document's allocation, the group keeps its own.
-  return ['scale', 'shrink'].includes(originOf(entry)) || agreeAt(stored, properties, ['Allocation']);
+  return (
+    ['scale', 'shrink'].includes(revisionOriginOf(entry)) ||
+    areEqualAtPath(stored, properties, ['Allocation'])
+  );
 };
 
 /** Whether a rollback has withdrawn the allocation of the last document. The next document must then be able to set it again. */
@@ -99,9 +114,11 @@ export const wasSizeRolledBack = async (
   { revision }: AppliedDocument,
 ): Promise<boolean> => {
   const since = record.history.findLast(({ number }) => number >= revision);
-  const hasRollback = record.history.some((it) => it.number > revision && originOf(it) === 'rollback');
+  const hasRollback = record.history.some(
+    (it) => it.number > revision && revisionOriginOf(it) === 'rollback',
+  );
   if (since === undefined || !hasRollback) return false;
-  const steps = await readSteps(runtime, record, since);
-  const resized = steps.find(({ before, after }) => !agreeAt(before, after, ['Allocation']));
-  return originOf(resized?.entry) === 'rollback' && !resized?.hasGap;
+  const steps = await readRevisionSteps(runtime, record, since);
+  const resized = steps.find(({ before, after }) => !areEqualAtPath(before, after, ['Allocation']));
+  return revisionOriginOf(resized?.entry) === 'rollback' && !resized?.hasGap;
 };

@@ -1,45 +1,45 @@
-import { inFlight, mapInFlight } from '../../core/base/in-flight.js';
+import { forEachConcurrently, mapConcurrently } from '../../core/base/in-flight.js';
 import type { OpenCommit } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
-import { writtenIn } from './commit-change.js';
+import { specAsSent } from './commit-change.js';
 import type { CommitRequest } from './commit-request.js';
-import type { Proposal } from './propose-commit.js';
-import { storeReverted } from './store-document.js';
+import type { CommitProposal } from './propose-commit.js';
+import { storeRevertedDocument } from './store-document.js';
 
 /** The maximum number of concurrent writes in one commit. */
-export const WRITES_AT_ONCE = 25;
+export const COMMIT_WRITES_AT_ONCE = 25;
 
 /** Added to a function's timeout: until then its writes may still arrive. */
-export const MARGIN_MS = 10_000;
+export const LATE_WRITE_MARGIN_MS = 10_000;
 
 /** The time for a commit's writes, after which `finishCommit` takes over. Both write conditionally, so they may overlap. */
 const WRITING_MS = 60_000;
 
 /** Records a commit of several groups before the first write, so that it can be finished after a crash. One group needs no record. */
-export const openCommit = async (
+export const recordOpenCommit = async (
   runtime: Runtime,
-  proposals: readonly Proposal[],
+  proposals: readonly CommitProposal[],
   request: CommitRequest,
 ): Promise<OpenCommit | undefined> => {
   const { origin, requestId, message, signed, marks } = request;
   const changing = proposals.filter(({ changed }) => changed);
   if (changing.length < 2) return undefined;
-  await inFlight(WRITES_AT_ONCE, changing, ({ revision, stored }) =>
+  await forEachConcurrently(COMMIT_WRITES_AT_ONCE, changing, ({ revision, stored }) =>
     runtime.store.putSpec(revision.specHash, stored),
   );
-  const documents = await mapInFlight(WRITES_AT_ONCE, changing, (it) =>
-    storeReverted(runtime, it.origin, writtenIn(request, it.parsed)),
+  const documents = await mapConcurrently(COMMIT_WRITES_AT_ONCE, changing, (it) =>
+    storeRevertedDocument(runtime, it.origin, specAsSent(request, it.parsed)),
   );
   const startedAt = runtime.clock.now();
   const admissions = [
     ...new Set(changing.flatMap(({ parsed }) => signed?.get(parsed.spec.id)?.admission ?? [])),
   ];
-  const fileOf = ({ spec }: Proposal['parsed']) => {
+  const fileOf = ({ spec }: CommitProposal['parsed']) => {
     const admission = signed?.get(spec.id)?.admission;
     return admission === undefined ? {} : { file: admissions.indexOf(admission) };
   };
   // The file names of a thousand groups might not fit into the item. The next commit stores them.
-  const markOf = ({ spec }: Proposal['parsed']) => {
+  const markOf = ({ spec }: CommitProposal['parsed']) => {
     const mark = marks?.get(spec.id);
     return mark && { mark: { allocation: mark.allocation, rest: mark.rest } };
   };
@@ -52,7 +52,7 @@ export const openCommit = async (
     ...(runtime.by === undefined ? {} : { by: runtime.by }),
     id: runtime.random.id(),
     startedAt,
-    until: startedAt + WRITING_MS + MARGIN_MS,
+    until: startedAt + WRITING_MS + LATE_WRITE_MARGIN_MS,
     groups: changing.map(
       (
         { parsed, record, revision, fallbackLimit, barredConfigs, documentSize, origin: { reverts } },
@@ -76,10 +76,10 @@ export const openCommit = async (
 };
 
 /** Whether an earlier try of this request opened a commit that includes every change of `proposals`. */
-export const isOpen = async (
+export const isCommitAlreadyOpen = async (
   runtime: Runtime,
   requestId: string | undefined,
-  proposals: readonly Proposal[],
+  proposals: readonly CommitProposal[],
 ): Promise<boolean> => {
   if (requestId === undefined) return false;
   const open = (await runtime.store.openCommits()).find((commit) => commit.requestId === requestId);

@@ -1,15 +1,15 @@
-import type { Admission } from '../../core/access/signature.js';
+import type { SignatureAdmission } from '../../core/access/signature.js';
 import type { ConfigHash, SpecHash } from '../../core/base/ids.js';
 import { GROUPS_PREFIX, PROPOSED_PREFIX } from '../../core/deployment.js';
-import type { DocumentMark } from '../../core/revision/applied-document.js';
-import type { OriginName } from '../../core/revision/origin.js';
-import type { Declaration } from '../../core/revision/stack-resources.js';
+import type { DocumentFingerprint } from '../../core/revision/applied-document.js';
+import type { RevisionOriginName } from '../../core/revision/origin.js';
+import type { StackDeclaration } from '../../core/revision/stack-resources.js';
 import type { StackUpdate } from '../../core/revision/stack-updates.js';
-import type { Pins } from '../../core/spec/group-spec.js';
+import type { PinnedValues } from '../../core/spec/group-spec.js';
 
 /** Where a commit comes from. An upload carries its object, so that it is applied once and in order. */
-export interface Origin {
-  readonly name: OriginName;
+export interface CommitOrigin {
+  readonly name: RevisionOriginName;
   readonly upload?: {
     readonly key: string;
     readonly sequencer: string;
@@ -20,7 +20,7 @@ export interface Origin {
   /** Everything launched before now is replaced, whatever its config. A rollback keeps the members that run its target. */
   readonly restart?: true;
   /** The pins of the revision to restore, so that a rollback launches the same images. */
-  readonly pins?: Pins;
+  readonly pins?: PinnedValues;
   /** The number of that revision. */
   readonly restores?: number;
   /** Its config hash, if a kept subnet changes that. */
@@ -28,7 +28,7 @@ export interface Origin {
   /** The rollback keeps `Scaling.Max`. */
   readonly keepsMax?: true;
   /** The signatures or exemption that admit the commit, where signing is required. */
-  readonly admission?: Admission;
+  readonly admission?: SignatureAdmission;
   /** Why other signatures do not count. */
   readonly rejected?: readonly string[];
   /** The commit repeats a stored revision, possibly with another size. `admission` is that revision's. */
@@ -40,11 +40,11 @@ export interface Origin {
   /** The history records an edit, but the commit follows the rules of a document. */
   readonly fromEditor?: true;
   /** The commit uses `--changed`, and records this mark of the group's document. */
-  readonly mark?: DocumentMark;
+  readonly mark?: DocumentFingerprint;
   /** With `--strict`: a conflict is refused, and a plan fails if its commit would. */
   readonly strict?: true;
   /** The document is committed as a rollback, with these images. It is checked like any other document. */
-  readonly reverts?: Pins;
+  readonly reverts?: PinnedValues;
   /** The commit finishes an interrupted one, whose stored spec may hold another size than its document did. */
   readonly resumed?: {
     readonly documentSize: number | undefined;
@@ -53,7 +53,7 @@ export interface Origin {
   };
   /** The commit is a stack's update, or its rollback: then with the updates that stay in force, and the `Size` of its template. */
   readonly stack?:
-    | { readonly update: StackUpdate; readonly declaration?: Declaration | undefined }
+    | { readonly update: StackUpdate; readonly declaration?: StackDeclaration | undefined }
     | {
         readonly remaining: readonly StackUpdate[];
         /** The config hashes for `Committed.Withdrawn`. */
@@ -67,16 +67,19 @@ export interface Origin {
 }
 
 /** A proposal stands for the file of the same name under `groups/`. */
-export const uploadKey = ({ upload }: Origin): string | undefined =>
+export const groupFileKeyOf = ({ upload }: CommitOrigin): string | undefined =>
   upload?.key.startsWith(PROPOSED_PREFIX)
     ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_PREFIX.length)}`
     : upload?.key;
 
 /** The history records the commit as a rollback. */
-export const rollsBack = ({ name, reverts }: Origin): boolean => name === 'rollback' || reverts !== undefined;
+export const isRollbackOrigin = ({ name, reverts }: CommitOrigin): boolean =>
+  name === 'rollback' || reverts !== undefined;
 
 /** The commit is a stack's rollback. */
-export const undoesStackUpdate = ({ stack }: Origin): boolean => stack !== undefined && 'remaining' in stack;
+export const undoesStackUpdate = ({ stack }: CommitOrigin): boolean =>
+  stack !== undefined && 'remaining' in stack;
 
 /** The commit is a rollback of the group, or of its stack. */
-export const undoesCommit = (origin: Origin): boolean => rollsBack(origin) || undoesStackUpdate(origin);
+export const isGroupOrStackRollback = (origin: CommitOrigin): boolean =>
+  isRollbackOrigin(origin) || undoesStackUpdate(origin);

@@ -1,21 +1,22 @@
 import type { Json } from '../../core/base/json.js';
-import { getAt } from '../../core/base/json-path.js';
-import type { GroupSpec, Pins, PluginSpec, Revision } from '../../core/spec/group-spec.js';
+import { getAtPath } from '../../core/base/json-path.js';
+import type { GroupSpec, PinnedValues, PluginSpec, Revision } from '../../core/spec/group-spec.js';
 import {
-  type DefaultPins,
   defaultHopLimit,
   hasLaunchTemplate,
-  hasOneHop,
+  hasMetadataHopLimitOne,
   launchedImageIds,
-  rootToEncrypt,
+  type PinnedLaunchDefaults,
+  rootDeviceToEncrypt,
 } from '../../core/spec/launch-defaults.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import type { Runtime } from '../runtime.js';
-import type { Findings } from './findings.js';
-import { type Origin, undoesCommit } from './origin.js';
-import { ifAnswered } from './unoffered-zones.js';
+import type { CommitFindings } from './findings.js';
+import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
+import { unlessEc2Unavailable } from './unoffered-zones.js';
 
-const HOP_LIMIT = 'Properties.Instance.Properties.RunInstancesInput.MetadataOptions.HttpPutResponseHopLimit';
+const HOP_LIMIT_PATH =
+  'Properties.Instance.Properties.RunInstancesInput.MetadataOptions.HttpPutResponseHopLimit';
 
 const STATE_THE_LIMIT =
   "this running cluster must state its hop limit (metadataHopLimit in the CDK): 1 keeps containers from their node's role, which reads the join token; 2 lets them use it";
@@ -26,30 +27,30 @@ const ONE_HOP =
 const ENCRYPTED_ROOT =
   "Encrypted root volumes: if the account's default EBS key is customer managed, it must be in volumeKeys";
 
-interface Before {
+interface LaunchDefaultsContext {
   /** The revisions that the group launches from: the current one, then the steady one. Empty for a new group. */
   readonly running: readonly Revision[];
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
 }
 
 /**
  * Pins one hop for a cluster and encrypted root volumes, for a config that is new to the group. A config that the group runs keeps
  * what it has: a rollback compares only hashes and images, so it could not undo a default that a restart had added.
  */
-export const pinDefaults = async (
+export const pinLaunchDefaults = async (
   runtime: Runtime,
   spec: GroupSpec,
-  pins: Pins,
-  { running, origin }: Before,
-): Promise<Findings & { readonly pins: Pins }> => {
+  pins: PinnedValues,
+  { running, origin }: LaunchDefaultsContext,
+): Promise<CommitFindings & { readonly pins: PinnedValues }> => {
   const { properties } = spec.instance;
   if (hasLaunchTemplate(properties)) return { pins };
   const lookUp = () => {
     const stored = storedRootDevices(launchedImageIds(properties, pins), running);
     if (stored !== undefined) return stored;
-    const question = runtime.pins.rootDevices(properties, pins);
+    const lookup = runtime.pins.rootDevices(properties, pins);
     // A rollback must not fail for want of a default.
-    return undoesCommit(origin) ? ifAnswered(question) : question;
+    return isGroupOrStackRollback(origin) ? unlessEc2Unavailable(lookup) : lookup;
   };
   const same = running.find((it) => it.spec.configHash === spec.configHash);
   if (same !== undefined) {
@@ -61,7 +62,7 @@ export const pinDefaults = async (
   const lowersLimit =
     defaultHopLimit(properties, { hopLimit }) !== undefined &&
     runsContainers(runtime, spec.flavor) &&
-    running.some((it) => !hasOneHop(it.spec.instance.properties, it.pins));
+    running.some((it) => !hasMetadataHopLimitOne(it.spec.instance.properties, it.pins));
   const pinned = withDefaults(pins, {
     hopLimit: lowersLimit ? undefined : hopLimit,
     rootDevices: await lookUp(),
@@ -70,19 +71,25 @@ export const pinDefaults = async (
     pins: pinned,
     says: explainDefaults(properties, pinned, running[0]),
     // No health check notices that containers have lost the role.
-    issues: lowersLimit && !undoesCommit(origin) ? [{ path: HOP_LIMIT, message: STATE_THE_LIMIT }] : [],
+    issues:
+      lowersLimit && !isGroupOrStackRollback(origin)
+        ? [{ path: HOP_LIMIT_PATH, message: STATE_THE_LIMIT }]
+        : [],
   };
 };
 
 /** The root devices of these images, if the running revisions have them all. An image's root device never changes. */
-const storedRootDevices = (images: readonly string[], running: readonly Revision[]): Pins['rootDevices'] => {
+const storedRootDevices = (
+  images: readonly string[],
+  running: readonly Revision[],
+): PinnedValues['rootDevices'] => {
   const stored = new Map(running.flatMap(({ pins }) => Object.entries(pins.rootDevices ?? {})));
   return images.length > 0 && images.every((id) => stored.has(id))
     ? Object.fromEntries([...stored].filter(([id]) => images.includes(id)))
     : undefined;
 };
 
-const withDefaults = (pins: Pins, { hopLimit, rootDevices }: DefaultPins): Pins => ({
+const withDefaults = (pins: PinnedValues, { hopLimit, rootDevices }: PinnedLaunchDefaults): PinnedValues => ({
   ...pins,
   ...(hopLimit !== undefined && { hopLimit }),
   ...(rootDevices !== undefined && { rootDevices }),
@@ -97,22 +104,28 @@ const isCluster = (runtime: Runtime, spec: GroupSpec): boolean =>
 const runsContainers = (runtime: Runtime, { plugin, properties }: PluginSpec): boolean => {
   const { name = '' } = runtime.flavors.find(plugin) ?? {};
   if (name !== 'combo') return name.startsWith('swarm/') || name.startsWith('kubernetes/');
-  return [getAt(properties, ['Flavors']) ?? properties].flat().some((part: Json) =>
+  return [getAtPath(properties, ['Flavors']) ?? properties].flat().some((part: Json) =>
     runsContainers(runtime, {
-      plugin: String(getAt(part, ['Plugin'])),
-      properties: getAt(part, ['Properties']) ?? null,
+      plugin: String(getAtPath(part, ['Plugin'])),
+      properties: getAtPath(part, ['Properties']) ?? null,
     }),
   );
 };
 
 /** Names each default that the current revision does not apply. A new group outside a cluster keeps InfraKit's plan of one line. */
-const explainDefaults = (properties: Json, pins: Pins, current: Revision | undefined): readonly string[] => {
+const explainDefaults = (
+  properties: Json,
+  pins: PinnedValues,
+  current: Revision | undefined,
+): readonly string[] => {
   if (current === undefined && pins.hopLimit === undefined) return [];
   const earlier = current ? appliedDefaults(current.spec.instance.properties, current.pins) : [];
   return appliedDefaults(properties, pins).filter((line) => !earlier.includes(line));
 };
 
-const appliedDefaults = (properties: Json, pins: Pins): readonly string[] => {
-  const encrypts = Object.keys(pins.rootDevices ?? {}).some((id) => rootToEncrypt(properties, pins, id));
+const appliedDefaults = (properties: Json, pins: PinnedValues): readonly string[] => {
+  const encrypts = Object.keys(pins.rootDevices ?? {}).some((id) =>
+    rootDeviceToEncrypt(properties, pins, id),
+  );
   return [...(defaultHopLimit(properties, pins) ? [ONE_HOP] : []), ...(encrypts ? [ENCRYPTED_ROOT] : [])];
 };

@@ -1,29 +1,29 @@
 import { HoldfastError, InvalidInputError, RefusedError } from '../../core/base/errors.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import type { Issue } from '../../core/base/issue.js';
-import type { Pins, PreparedPins } from '../../core/spec/group-spec.js';
-import { type PreparedPlace, preparedFor, preparedPins } from '../../core/spec/prepared.js';
-import { type Path, parsePath, pathText } from '../../core/text/issue-path.js';
-import { nearest } from '../../core/text/nearest.js';
-import { listed, quoted } from '../../core/text/schema-issues.js';
-import type { PluginPart, Prepared } from '../../ports/flavor.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import type { InputIssue } from '../../core/base/issue.js';
+import type { PinnedValues, PreparedFlavorOutputs } from '../../core/spec/group-spec.js';
+import { type PrepareTarget, pinPreparedOutputs, preparedOutputFor } from '../../core/spec/prepared.js';
+import { type DocumentPath, parsePath, pathText } from '../../core/text/issue-path.js';
+import { nearestSpelling } from '../../core/text/nearest.js';
+import { commaListText, quotedValue } from '../../core/text/schema-issues.js';
+import type { PreparedBoot, UsedFlavorPlugin } from '../../ports/flavor.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
-import { isNoAnswer } from '../health/start-command.js';
-import { pluginParts, prepareNow } from '../plugin-pins.js';
+import { isInconclusiveError } from '../health/start-command.js';
+import { flavorPluginsOf, prepareSlotByPlugin } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
-import type { Findings } from './findings.js';
-import type { Origin } from './origin.js';
+import type { CommitFindings } from './findings.js';
+import type { CommitOrigin } from './origin.js';
 
 /** How many pets are prepared concurrently, and for how long a commit starts new preparations. */
-const AT_ONCE = 10;
+const PETS_PREPARED_AT_ONCE = 10;
 const PREPARING_MS = 25_000;
 
-export interface PreparedByPlugins extends Findings {
-  readonly pins: Pick<Pins, 'prepared'>;
+export interface FlavorPluginResults extends CommitFindings {
+  readonly pins: Pick<PinnedValues, 'prepared'>;
 }
 
-interface Place extends PreparedPlace {
-  readonly flavor: PluginPart;
+interface PluginSlot extends PrepareTarget {
+  readonly flavor: UsedFlavorPlugin;
 }
 
 /**
@@ -31,21 +31,21 @@ interface Place extends PreparedPlace {
  * still be scaled. No plugin is called for a revision that was committed before.
  * @throws {InvalidInputError} when a plugin rejects the spec, or a required plugin does not respond.
  */
-export const preparePlugins = async (
+export const prepareByFlavorPlugins = async (
   runtime: Runtime,
   { spec }: ParsedSpec,
-  origin: Origin,
-  known: PreparedPins | undefined,
-): Promise<PreparedByPlugins> => {
-  const parts = pluginParts(runtime, spec);
+  origin: CommitOrigin,
+  known: PreparedFlavorOutputs | undefined,
+): Promise<FlavorPluginResults> => {
+  const parts = flavorPluginsOf(runtime, spec);
   if (parts.length === 0) return { pins: {}, says: [], warnings: [] };
   const { allocation } = spec;
   const slots = allocation.kind === 'size' ? [undefined] : allocation.logicalIds;
-  const places = parts.flatMap((flavor) => slots.map((slot): Place => ({ flavor, slot })));
-  const open = places.filter((place) => preparedFor(known, place) === undefined);
+  const places = parts.flatMap((flavor) => slots.map((slot): PluginSlot => ({ flavor, slot })));
+  const open = places.filter((place) => preparedOutputFor(known, place) === undefined);
   const isCommittedBefore = origin.pins !== undefined && open.length === 0;
   const warnings: string[] = [];
-  const issues: Issue[] = [];
+  const issues: InputIssue[] = [];
   const says: string[] = [];
   for (const part of isCommittedBefore ? [] : parts) {
     const isNeeded = open.some(({ flavor }) => flavor === part);
@@ -53,29 +53,36 @@ export const preparePlugins = async (
     if (wrong === undefined) {
       const [place] = places.filter(({ flavor }) => flavor === part);
       if (!isNeeded && place !== undefined) says.push(...(await explainDrift(runtime, spec, place, known)));
-    } else if (isNeeded || wrong.isRefusal) issues.push(at(spec.id, part, wrong.path, wrong.message));
+    } else if (isNeeded || wrong.isRefusal)
+      issues.push(flavorPluginIssue(spec.id, part, wrong.path, wrong.message));
     else warnings.push(`${wrong.message}; what it prepared before stays`);
   }
   if (issues.length > 0) throw new InvalidInputError(issues);
   const until = runtime.clock.now() + PREPARING_MS;
-  const all = await mapInFlight(AT_ONCE, places, async (place) => {
-    const before = preparedFor(known, place);
+  const all = await mapConcurrently(PETS_PREPARED_AT_ONCE, places, async (place) => {
+    const before = preparedOutputFor(known, place);
     if (before !== undefined) return { ...place, prepared: before };
     const prepared = await tryToPrepare(runtime, spec, place, until);
-    if ('message' in prepared) issues.push(at(spec.id, place.flavor, ['Properties'], prepared.message));
+    if ('message' in prepared)
+      issues.push(flavorPluginIssue(spec.id, place.flavor, ['Properties'], prepared.message));
     return { ...place, prepared: 'message' in prepared ? { init: '', tags: {} } : prepared };
   });
   if (issues.length > 0) throw new InvalidInputError(issues);
-  return { pins: { prepared: preparedPins(all) }, says, warnings };
+  return { pins: { prepared: pinPreparedOutputs(all) }, says, warnings };
 };
 
-const at = (id: string, { path }: PluginPart, below: Path, message: string): Issue => ({
+const flavorPluginIssue = (
+  id: string,
+  { path }: UsedFlavorPlugin,
+  below: DocumentPath,
+  message: string,
+): InputIssue => ({
   path: pathText(['groups', id, 'Properties', 'Flavor', ...parsePath(path), ...below]),
   message,
 });
 
-interface Problem {
-  readonly path: Path;
+interface FlavorPluginProblem {
+  readonly path: DocumentPath;
   readonly message: string;
   /** The plugin responded and rejected the spec. */
   readonly isRefusal: boolean;
@@ -83,21 +90,21 @@ interface Problem {
 
 const findProblem = async (
   { plugins, flavors }: Runtime,
-  { plugin, properties }: PluginPart,
+  { plugin, properties }: UsedFlavorPlugin,
   allocation: ParsedSpec['spec']['allocation'],
-): Promise<Problem | undefined> => {
+): Promise<FlavorPluginProblem | undefined> => {
   if (!plugins.names.includes(plugin)) {
     const known = [...flavors.known, ...plugins.names].sort();
-    const meant = nearest(plugin, known);
-    const hint = meant === undefined ? '' : `did you mean ${quoted(meant)}? `;
-    const message = `this control plane has no flavor ${quoted(plugin)}; ${hint}known: ${listed(known)}`;
+    const meant = nearestSpelling(plugin, known);
+    const hint = meant === undefined ? '' : `did you mean ${quotedValue(meant)}? `;
+    const message = `this control plane has no flavor ${quotedValue(plugin)}; ${hint}known: ${commaListText(known)}`;
     return { path: ['Plugin'], message, isRefusal: false };
   }
   try {
     await plugins.validate({ plugin, properties }, allocation);
     return undefined;
   } catch (error) {
-    if (!isNoAnswer(error) || !(error instanceof Error)) throw error;
+    if (!isInconclusiveError(error) || !(error instanceof Error)) throw error;
     return { path: ['Properties'], message: error.message, isRefusal: error instanceof RefusedError };
   }
 };
@@ -105,18 +112,18 @@ const findProblem = async (
 const tryToPrepare = async (
   runtime: Runtime,
   spec: ParsedSpec['spec'],
-  place: Place,
+  place: PluginSlot,
   until: number,
-): Promise<Prepared | { readonly message: string }> => {
+): Promise<PreparedBoot | { readonly message: string }> => {
   const where = place.slot === undefined ? '' : ` for ${place.slot}`;
   if (runtime.clock.now() >= until)
     return {
       message: `${place.flavor.plugin} took too long to prepare all places: nothing is there${where}`,
     };
   try {
-    return await prepareNow(runtime, spec, place);
+    return await prepareSlotByPlugin(runtime, spec, place);
   } catch (error) {
-    if (!isNoAnswer(error) || !(error instanceof HoldfastError)) throw error;
+    if (!isInconclusiveError(error) || !(error instanceof HoldfastError)) throw error;
     return { message: `nothing is prepared${where}: ${error.message}` };
   }
 };
@@ -125,17 +132,17 @@ const tryToPrepare = async (
 const explainDrift = async (
   runtime: Runtime,
   spec: ParsedSpec['spec'],
-  place: Place,
-  known: PreparedPins | undefined,
+  place: PluginSlot,
+  known: PreparedFlavorOutputs | undefined,
 ): Promise<readonly string[]> => {
   const now = await tryToPrepare(runtime, spec, place, Number.POSITIVE_INFINITY);
-  const before = preparedFor(known, place);
+  const before = preparedOutputFor(known, place);
   if ('message' in now || before === undefined || isSame(now, before)) return [];
   return [
     `${place.flavor.plugin} prepares instances differently by now: group restart ${spec.id} replaces them`,
   ];
 };
 
-const isSame = (one: Prepared, other: Prepared): boolean =>
+const isSame = (one: PreparedBoot, other: PreparedBoot): boolean =>
   one.init === other.init &&
   JSON.stringify(Object.entries(one.tags).sort()) === JSON.stringify(Object.entries(other.tags).sort());

@@ -1,20 +1,20 @@
 import { HoldfastError } from '../../core/base/errors.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type BasedOn, baseRevision } from '../../core/revision/based-on.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { type BaseRevisionsByGroup, baseRevision } from '../../core/revision/based-on.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 import { plural } from '../../core/text/plural.js';
-import type { Proposal } from './propose-commit.js';
+import type { CommitProposal } from './propose-commit.js';
 
 /** The user must confirm the plan in the message. Nothing was changed. A confirmed request sends `basedOn` back. */
 export class ConfirmationNeededError extends HoldfastError {
-  readonly basedOn: BasedOn;
-  constructor(message: string, basedOn: BasedOn) {
+  readonly basedOn: BaseRevisionsByGroup;
+  constructor(message: string, basedOn: BaseRevisionsByGroup) {
     super('ConfirmationNeeded', message);
     this.basedOn = basedOn;
   }
 }
 
-export const basisOfAll = (proposals: readonly Proposal[]): BasedOn =>
+export const baseRevisionsOf = (proposals: readonly CommitProposal[]): BaseRevisionsByGroup =>
   Object.fromEntries(proposals.map(({ parsed, record }) => [parsed.spec.id, baseRevision(record)]));
 
 const MAX_LISTED = 10;
@@ -24,24 +24,28 @@ const staleText = (id: string, plan: readonly string[]): string => {
   return plan.length === 0 ? changed : `${changed}. The plan is now: ${plan.join('; ')}`;
 };
 
-const linesOf = ({ plan, destroys, question }: Proposal): readonly string[] => [
+const linesOf = ({ plan, destroys, question }: CommitProposal): readonly string[] => [
   ...plan.split('\n'),
   ...(destroys > 0 ? [`that terminates ${plural(destroys, 'instance')} at once`] : []),
   ...(question === undefined || plan.includes(question) ? [] : [question]),
 ];
 
 /** @throws {ConfirmationNeededError} with the new plans, unless each group has the revision that the user's plan was made for. */
-export const requirePlanned = (basedOn: BasedOn | undefined, proposals: readonly Proposal[]): void => {
+export const requirePlansCurrent = (
+  basedOn: BaseRevisionsByGroup | undefined,
+  proposals: readonly CommitProposal[],
+): void => {
   if (basedOn === undefined) return;
   const stale = proposals
     .filter(({ parsed, record }) => basedOn[parsed.spec.id] !== baseRevision(record))
     .map((proposal) => staleText(proposal.parsed.spec.id, linesOf(proposal)));
-  if (stale.length > 0) throw new ConfirmationNeededError(firstOf(stale, MAX_LISTED), basisOfAll(proposals));
+  if (stale.length > 0)
+    throw new ConfirmationNeededError(truncatedListText(stale, MAX_LISTED), baseRevisionsOf(proposals));
 };
 
 /** Refuses a stale plan of a command that is not a commit. `plan` has the lines of its new plan, if the control plane makes it. */
-export const requirePlannedGroup = (
-  basedOn: BasedOn | undefined,
+export const requireGroupPlanCurrent = (
+  basedOn: BaseRevisionsByGroup | undefined,
   record: GroupRecord,
   plan: readonly string[] = [],
 ): void => {

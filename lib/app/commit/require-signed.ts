@@ -1,9 +1,9 @@
 import {
-  type Admission,
-  isAdmitted,
-  oneForEachKey,
+  hasEnoughSignatures,
+  newestSignaturePerKey,
   type Signature,
-  signedBy,
+  type SignatureAdmission,
+  signerNamesText,
 } from '../../core/access/signature.js';
 import { NotSignedError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
@@ -11,7 +11,7 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import { admissionOf } from '../../core/revision/history.js';
 import type { DocumentSigners } from '../../ports/document-signers.js';
 import type { Runtime } from '../runtime.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 
 /**
  * The signature check that every commit passes, whatever its origin. A document needs `threshold` signatures, each newer than the
@@ -21,7 +21,7 @@ import type { Origin } from './origin.js';
 export const missingSignatures = (
   { signers }: Pick<Runtime, 'signers'>,
   record: Pick<GroupRecord, 'id' | 'signedAt'> | undefined,
-  { again, admission = {}, rejected = [] }: Origin,
+  { again, admission = {}, rejected = [] }: CommitOrigin,
   changed: boolean,
   rollback?: string,
 ): string | undefined => {
@@ -30,17 +30,20 @@ export const missingSignatures = (
   const lack = signatureShortfall(signers, { signatures, rejected });
   if (lack !== undefined) return lack;
   const since = record?.signedAt ?? Number.NEGATIVE_INFINITY;
-  const newer = counted(signers, signatures).filter(({ at }) => at > since);
+  const newer = trustedSignatures(signers, signatures).filter(({ at }) => at > since);
   if (newer.length >= signers.threshold || !changed) return undefined;
-  const old = counted(signers, signatures).filter(({ at }) => at <= since);
-  return `group "${record?.id}" has accepted a document that was signed at ${isoTime(since)}, and ${signedBy(old)} signed this one no later: if it is meant all the same, sign it again${rollback === undefined ? '' : `; ${rollback}`}`;
+  const old = trustedSignatures(signers, signatures).filter(({ at }) => at <= since);
+  return `group "${record?.id}" has accepted a document that was signed at ${isoTime(since)}, and ${signerNamesText(old)} signed this one no later: if it is meant all the same, sign it again${rollback === undefined ? '' : `; ${rollback}`}`;
 };
 
 const isoTime = (at: Instant): string => new Date(at).toISOString().replace('.000Z', 'Z');
 
 /** One signature for each key that is still trusted. */
-const counted = ({ keys }: DocumentSigners, signatures: readonly Signature[]): readonly Signature[] =>
-  oneForEachKey(signatures.filter((signature) => keys.some(({ key }) => key === signature.key)));
+const trustedSignatures = (
+  { keys }: DocumentSigners,
+  signatures: readonly Signature[],
+): readonly Signature[] =>
+  newestSignaturePerKey(signatures.filter((signature) => keys.some(({ key }) => key === signature.key)));
 
 /** Describes the signatures that a document lacks, regardless of its groups; `undefined` when it has enough. */
 export const signatureShortfall = (
@@ -51,17 +54,17 @@ export const signatureShortfall = (
   }: { readonly signatures: readonly Signature[]; readonly rejected: readonly string[] },
 ): string | undefined => {
   const { threshold, keys } = signers;
-  const by = counted(signers, signatures);
+  const by = trustedSignatures(signers, signatures);
   if (by.length >= threshold) return undefined;
   const needed = `${threshold === 1 ? '1 signature' : `${threshold} signatures`} of ${keys.map(({ name }) => name).join(', ')}`;
-  const has = by.length === 0 ? 'none' : `${by.length === 1 ? 'that' : 'those'} of ${signedBy(by)}`;
+  const has = by.length === 0 ? 'none' : `${by.length === 1 ? 'that' : 'those'} of ${signerNamesText(by)}`;
   return [`a document needs ${needed}, and this has ${has}: run holdfast group sign FILE`, ...rejected].join(
     '; ',
   );
 };
 
 /** @throws {NotSignedError} for the first proposal that lacks signatures. */
-export const requireSigned = (proposals: readonly { readonly unsigned?: string }[]): void => {
+export const requireProposalsSigned = (proposals: readonly { readonly unsigned?: string }[]): void => {
   const first = proposals.find(({ unsigned }) => unsigned !== undefined);
   if (first?.unsigned !== undefined) throw new NotSignedError(first.unsigned);
 };
@@ -77,26 +80,26 @@ export const requireStillSigned = (
   number: number,
 ): void => {
   const { signers } = runtime;
-  if (signers === undefined || isStillSigned(runtime, record, number)) return;
-  const by = counted(signers, admissionOf(record, number).signatures ?? []);
-  const few = by.length === 0 ? 'no signature that counts' : `only that of ${signedBy(by)}`;
+  if (signers === undefined || isRevisionStillSigned(runtime, record, number)) return;
+  const by = trustedSignatures(signers, admissionOf(record, number).signatures ?? []);
+  const few = by.length === 0 ? 'no signature that counts' : `only that of ${signerNamesText(by)}`;
   const has = by.length < signers.threshold ? few : 'tags or target groups with too few signatures';
   throw new NotSignedError(
     `revision ${number} of group "${record.id}" has ${has} today, and needs ${signers.threshold}: write it to a file by holdfast group inspect ${record.id} --revision ${number}, and commit that, signed; or name a signed revision: holdfast group rollback ${record.id} REVISION`,
   );
 };
 
-export const isStillSigned = (
+export const isRevisionStillSigned = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: Pick<GroupRecord, 'history'>,
   number: number,
-): boolean => stillCounts(runtime, admissionOf(record, number));
+): boolean => isAdmissionStillValid(runtime, admissionOf(record, number));
 
-export const stillCounts = (
+export const isAdmissionStillValid = (
   { signers, unsigned }: Pick<Runtime, 'signers' | 'unsigned'>,
-  admission: Admission,
-): boolean => signers === undefined || unsigned !== undefined || isAdmitted(signers, admission);
+  admission: SignatureAdmission,
+): boolean => signers === undefined || unsigned !== undefined || hasEnoughSignatures(signers, admission);
 
 /** The time of the commit's newest signature; `undefined` if it brings none. */
-export const newestSignature = ({ again, admission }: Origin): Instant | undefined =>
+export const newestSignatureTime = ({ again, admission }: CommitOrigin): Instant | undefined =>
   again || !admission?.signatures?.length ? undefined : Math.max(...admission.signatures.map(({ at }) => at));

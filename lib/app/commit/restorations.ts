@@ -1,35 +1,35 @@
-import { type Admission, withKeptSigners } from '../../core/access/signature.js';
+import { type SignatureAdmission, withInheritedSigners } from '../../core/access/signature.js';
 import type { ConfigHash, Instant } from '../../core/base/ids.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
-import { agreeAt, getAt } from '../../core/base/json-path.js';
+import { areEqualAtPath, getAtPath } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { admissionOf, wasScaledSince } from '../../core/revision/history.js';
-import { keptSubnets } from '../../core/revision/kept-subnets.js';
+import { subnetsForRollback } from '../../core/revision/kept-subnets.js';
 import {
-  type KeptValue,
-  largerVolumes,
-  laterChanges,
-  needsSignatures,
+  type CarriedOverValue,
+  carriedValueNeedsSignatures,
+  enlargedVolumeSizes,
   type RollbackSpan,
+  valuesCarriedOverRollback,
   wasChangedLater,
-  withKept,
+  withCarriedOverValues,
 } from '../../core/revision/later-changes.js';
-import { declaredSize, type Pins, type Revision } from '../../core/spec/group-spec.js';
+import { declaredSize, type PinnedValues, type Revision } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
-import { keyNames } from '../../core/text/key-names.js';
-import { plainText } from '../../core/text/plain-text.js';
+import { keyPathsText } from '../../core/text/key-names.js';
+import { sanitizedLine } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
-import { endedBy } from './commit-rules.js';
-import { keptLoadSize, keptMax } from './kept-max.js';
-import { readSteps } from './read-steps.js';
+import { terminationsOfShrink } from './commit-rules.js';
+import { loadSizeToPreserve, maxToPreserve } from './kept-max.js';
+import { readRevisionSteps } from './read-steps.js';
 
 /** A spec that a rollback can commit. */
-export interface Restoration {
+export interface RollbackSpec {
   readonly properties: Json;
-  readonly pins: Pins;
-  readonly admission: Admission;
+  readonly pins: PinnedValues;
+  readonly admission: SignatureAdmission;
   /** The target's config hash, if a kept subnet changes it. */
   readonly targetConfig?: ConfigHash;
   /** The target's `Max`, or its `Size` if it has no `Scaling`, is below the size in force. */
@@ -40,20 +40,20 @@ export interface Restoration {
   readonly isFallback?: true;
 }
 
-export interface Rollback {
+export interface RollbackContext {
   readonly record: GroupRecord;
   readonly good: Revision;
   readonly current: Revision;
   readonly now: Instant;
 }
 
-const INTERFACES = ['Instance', 'Properties', 'NetworkInterfaceIds'];
+const INTERFACE_IDS_PATH = ['Instance', 'Properties', 'NetworkInterfaceIds'];
 
 /** A rollback to a named revision keeps only the size of a group that was scaled since, and the `Max` that its size needs. */
-export const namedRestoration = (rollback: Rollback): Restoration => {
+export const rollbackSpecForRevision = (rollback: RollbackContext): RollbackSpec => {
   const { record, good, current } = rollback;
-  const plain = restoration(rollback, wasScaledSince(record, good.number), []);
-  const stays = largerVolumes({ target: good.properties, current: current.properties, steps: [] }).map(
+  const plain = buildRollbackSpec(rollback, wasScaledSince(record, good.number), []);
+  const stays = enlargedVolumeSizes({ target: good.properties, current: current.properties, steps: [] }).map(
     ({ path, value }) => `Existing volumes "${path.at(-3)}" stay at ${value} GiB: a volume cannot shrink`,
   );
   return { ...plain, says: [...plain.says, ...stays] };
@@ -63,54 +63,56 @@ export const namedRestoration = (rollback: Rollback): Restoration => {
  * The specs that undo a release and keep later changes, best first. The caller commits the first valid one.
  * `counts` says whether a revision's signatures still count.
  */
-export const restorations = async (
+export const rollbackSpecCandidates = async (
   runtime: Pick<Runtime, 'store'>,
-  rollback: Rollback,
-  counts: (admission: Admission) => boolean,
-): Promise<readonly Restoration[]> => {
+  rollback: RollbackContext,
+  counts: (admission: SignatureAdmission) => boolean,
+): Promise<readonly RollbackSpec[]> => {
   const { record, good, current } = rollback;
-  const steps = await readSteps(runtime, record, { ...good, configHash: good.spec.configHash });
+  const steps = await readRevisionSteps(runtime, record, { ...good, configHash: good.spec.configHash });
   const span = { target: good.properties, current: current.properties, steps };
   const wasScaled = wasScaledSince(record, good.number);
   // A later commit has confirmed the release's growth, and may rely on it.
-  const wouldShrink = endedBy(current.spec.allocation, good.spec.allocation, { count: record.declared }) > 0;
+  const wouldShrink =
+    terminationsOfShrink(current.spec.allocation, good.spec.allocation, { count: record.declared }) > 0;
   const keepsSize =
-    !agreeAt(span.target, span.current, ['Allocation']) &&
+    !areEqualAtPath(span.target, span.current, ['Allocation']) &&
     (wasChangedLater(span, ['Allocation']) || (wasScaled && wouldShrink));
   const all = [
     ...(['keys', 'blocks'] as const).map((unit) =>
-      keepingSigned(rollback, span, keepsSize, laterChanges(span, unit), counts),
+      keepingSigned(rollback, span, keepsSize, valuesCarriedOverRollback(span, unit), counts),
     ),
-    ...[restoration(rollback, wasScaled, largerVolumes(span)), namedRestoration(rollback)].map(
-      (it): Restoration => ({ ...it, isFallback: true }),
-    ),
+    ...[
+      buildRollbackSpec(rollback, wasScaled, enlargedVolumeSizes(span)),
+      rollbackSpecForRevision(rollback),
+    ].map((it): RollbackSpec => ({ ...it, isFallback: true })),
   ];
   return all.filter(
-    (it, at) => at === all.findIndex(({ properties }) => agreeAt(properties, it.properties, [])),
+    (it, at) => at === all.findIndex(({ properties }) => areEqualAtPath(properties, it.properties, [])),
   );
 };
 
 /** A tag or target group stays only if a revision whose signatures count has its current value. */
 const keepingSigned = (
-  rollback: Rollback,
+  rollback: RollbackContext,
   { steps, current }: RollbackSpan,
   keepsSize: boolean,
-  later: readonly KeptValue[],
-  counts: (admission: Admission) => boolean,
-): Restoration => {
-  const signedIn = ({ path }: KeptValue) =>
-    steps.find(({ entry, after }) => counts(entry) && agreeAt(after, current, path))?.entry;
-  const guarded = later.filter(needsSignatures);
+  later: readonly CarriedOverValue[],
+  counts: (admission: SignatureAdmission) => boolean,
+): RollbackSpec => {
+  const signedIn = ({ path }: CarriedOverValue) =>
+    steps.find(({ entry, after }) => counts(entry) && areEqualAtPath(after, current, path))?.entry;
+  const guarded = later.filter(carriedValueNeedsSignatures);
   const unsigned = guarded.filter((it) => signedIn(it) === undefined);
-  const restored = restoration(
+  const restored = buildRollbackSpec(
     rollback,
     keepsSize,
     later.filter((it) => !unsigned.includes(it)),
   );
-  const dropped = `Does not keep ${keyNames(unsigned.map(({ path }) => path))}: the change has too few valid signatures`;
+  const dropped = `Does not keep ${keyPathsText(unsigned.map(({ path }) => path))}: the change has too few valid signatures`;
   return {
     ...restored,
-    admission: withKeptSigners(
+    admission: withInheritedSigners(
       restored.admission,
       guarded.flatMap((it) => signedIn(it) ?? []),
     ),
@@ -118,7 +120,11 @@ const keepingSigned = (
   };
 };
 
-const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly KeptValue[]): Restoration => {
+const buildRollbackSpec = (
+  rollback: RollbackContext,
+  keepsSize: boolean,
+  later: readonly CarriedOverValue[],
+): RollbackSpec => {
   const { record, good, current } = rollback;
   const { allocation } = current.spec;
   const size = declaredSize(allocation);
@@ -126,23 +132,23 @@ const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly Kep
   const keepsInterfaces =
     keepsSize &&
     good.interfaces !== undefined &&
-    !agreeAt(good.properties, current.properties, ['Allocation']);
-  const interfaces = { path: INTERFACES, value: getAt(current.properties, INTERFACES) };
-  const placed = keepsSize ? keptSubnets(record, good, current) : undefined;
+    !areEqualAtPath(good.properties, current.properties, ['Allocation']);
+  const interfaces = { path: INTERFACE_IDS_PATH, value: getAtPath(current.properties, INTERFACE_IDS_PATH) };
+  const placed = keepsSize ? subnetsForRollback(record, good, current) : undefined;
   const sized = keepsSize ? withAllocation(good.properties, allocation) : good.properties;
-  const grown = keptLoadSize(rollback, withKept(sized, later));
-  const keepsMax = (good.spec.scaling ? keptMax(rollback, good.properties) : grown).length > 0;
-  const kept = [
+  const grown = loadSizeToPreserve(rollback, withCarriedOverValues(sized, later));
+  const keepsMax = (good.spec.scaling ? maxToPreserve(rollback, good.properties) : grown).length > 0;
+  const preserved = [
     ...later,
     ...grown,
-    ...keptMax(rollback, withKept(good.properties, later), keepsSize),
+    ...maxToPreserve(rollback, withCarriedOverValues(good.properties, later), keepsSize),
     ...(placed?.values ?? []),
     ...(keepsInterfaces && current.interfaces !== undefined ? [interfaces] : []),
   ];
   const { subnets, interfaces: places } = current.pins;
   return {
-    properties: withKept(sized, kept),
-    pins: kept.includes(interfaces)
+    properties: withCarriedOverValues(sized, preserved),
+    pins: preserved.includes(interfaces)
       ? { ...good.pins, subnets, interfaces: places }
       : { ...good.pins, ...(placed && { subnets: placed.subnets }) },
     admission: admissionOf(record, good.number),
@@ -152,21 +158,23 @@ const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly Kep
       ...(keepsSize && grown.length === 0
         ? [`Keeps ${plural(size, 'instance')}: scaled since revision ${good.number}`]
         : []),
-      ...(kept.length === 0
+      ...(preserved.length === 0
         ? []
-        : [`Keeps ${keyNames(kept.map(({ path }) => path))}: changed since revision ${good.number}`]),
+        : [
+            `Keeps ${keyPathsText(preserved.map(({ path }) => path))}: changed since revision ${good.number}`,
+          ]),
     ],
   };
 };
 
 /** The plan lines of a restoration, given the issues of the better ones. */
-export const restorationLines = (
-  { says, isFallback }: Pick<Restoration, 'says' | 'isFallback'>,
-  [issue]: readonly Issue[],
+export const rollbackSpecPlanLines = (
+  { says, isFallback }: Pick<RollbackSpec, 'says' | 'isFallback'>,
+  [issue]: readonly InputIssue[],
 ): readonly string[] =>
   isFallback && issue !== undefined
     ? [
-        `Cannot keep the later changes, because the result would be invalid: ${plainText(`${issue.path}: ${issue.message}`)}`,
+        `Cannot keep the later changes, because the result would be invalid: ${sanitizedLine(`${issue.path}: ${issue.message}`)}`,
         ...says,
       ]
     : says;

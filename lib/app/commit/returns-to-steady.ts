@@ -1,9 +1,15 @@
-import type { Draft } from './draft-revision.js';
+import type { RevisionDraft } from './draft-revision.js';
 
 /** Whether a commit returns to the last converged config, and so reverts a release that has not finished. */
-export const returnsToSteady = ({ origin, record, current, written, parsed }: Draft): boolean => {
+export const returnsToSteadyConfig = ({
+  origin,
+  record,
+  current,
+  written,
+  parsed,
+}: RevisionDraft): boolean => {
   const steady = record?.steady?.configHash;
   // A kept subnet or a step of encryption changes the hash of the config that was asked for.
-  const asked = [origin.targetConfig, written.spec.configHash, parsed.spec.configHash];
-  return steady !== undefined && steady !== current?.spec.configHash && asked.includes(steady);
+  const requestedHashes = [origin.targetConfig, written.spec.configHash, parsed.spec.configHash];
+  return steady !== undefined && steady !== current?.spec.configHash && requestedHashes.includes(steady);
 };

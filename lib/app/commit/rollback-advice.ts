@@ -1,9 +1,9 @@
 import type { ConfigHash } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { hasConverged, isWithdrawn } from '../../core/revision/revision-standing.js';
-import { leftForNewer, rollbackTarget } from '../../core/revision/rollback-target.js';
+import { hasRevisionConverged, isRevisionWithdrawn } from '../../core/revision/revision-standing.js';
+import { revisionLeftForNewerConfig, rollbackTarget } from '../../core/revision/rollback-target.js';
 import type { Runtime } from '../runtime.js';
-import { isStillSigned } from './require-signed.js';
+import { isRevisionStillSigned } from './require-signed.js';
 
 /** Names a rollback that would be accepted, for the refusal of a document with this config. `undefined` if there is none. */
 export const rollbackAdvice = (
@@ -14,18 +14,18 @@ export const rollbackAdvice = (
   if (record?.watch !== 'watched') return undefined;
   const command = `holdfast group rollback ${record.id}`;
   const usual = rollbackTarget(record);
-  if (!('why' in usual) && isStillSigned(runtime, record, usual.number))
+  if (!('why' in usual) && isRevisionStillSigned(runtime, record, usual.number))
     return `to undo a release, run ${command}`;
   const others = record.history.filter(
-    ({ number, configHash }) => configHash !== record.configHash && hasConverged(record, number),
+    ({ number, configHash }) => configHash !== record.configHash && hasRevisionConverged(record, number),
   );
   const named = [
     ...others.filter(({ configHash, imagesLeft }) => configHash === wanted && !imagesLeft),
-    leftForNewer(record),
-    ...others.filter(({ number }) => !isWithdrawn(record, number)),
-  ].find((it) => it !== undefined && isStillSigned(runtime, record, it.number));
+    revisionLeftForNewerConfig(record),
+    ...others.filter(({ number }) => !isRevisionWithdrawn(record, number)),
+  ].find((it) => it !== undefined && isRevisionStillSigned(runtime, record, it.number));
   if (named === undefined) return undefined;
   const { number } = named;
-  const note = isWithdrawn(record, number) ? ', which a rollback withdrew' : '';
+  const note = isRevisionWithdrawn(record, number) ? ', which a rollback withdrew' : '';
   return `to return to revision ${number}${note}, run ${command} ${number}`;
 };

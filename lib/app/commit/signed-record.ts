@@ -1,28 +1,28 @@
-import { signedBy } from '../../core/access/signature.js';
+import { signerNamesText } from '../../core/access/signature.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import type { Origin } from './origin.js';
-import { newestSignature } from './require-signed.js';
+import type { CommitOrigin } from './origin.js';
+import { newestSignatureTime } from './require-signed.js';
 
 /** Describes a commit's signers or emergency exemption, for its event. */
-export const admissionText = ({ again, admission = {} }: Origin): string => {
+export const admissionText = ({ again, admission = {} }: CommitOrigin): string => {
   if (again) return '';
   if (admission.unsigned === 'emergency') return ', without signatures in an emergency';
-  return admission.signatures?.length ? `, signed by ${signedBy(admission.signatures)}` : '';
+  return admission.signatures?.length ? `, signed by ${signerNamesText(admission.signatures)}` : '';
 };
 
 /** The time of the newest signature that the group has accepted. It never decreases. */
-export const signedAtOf = (
+export const signedAtChange = (
   record: GroupRecord | undefined,
-  origin: Origin,
+  origin: CommitOrigin,
 ): Pick<GroupRecord, 'signedAt'> => {
-  const newest = newestSignature(origin);
+  const newest = newestSignatureTime(origin);
   return newest === undefined ? {} : { signedAt: Math.max(newest, record?.signedAt ?? newest) };
 };
 
 /** The sequencers that order later uploads of the same file, or of its signatures. */
-export const uploadMark = (
+export const uploadSequencers = (
   record: GroupRecord | undefined,
-  { key, sequencer, bySignature }: NonNullable<Origin['upload']>,
+  { key, sequencer, bySignature }: NonNullable<CommitOrigin['upload']>,
 ): Omit<NonNullable<GroupRecord['upload']>, 'allocation'> => {
   const last = record?.upload?.key === key ? record.upload : undefined;
   if (bySignature) return { key, sequencer: last?.sequencer ?? '', signature: sequencer };

@@ -1,25 +1,28 @@
-import { type Admission, signedBy } from '../../core/access/signature.js';
+import { type SignatureAdmission, signerNamesText } from '../../core/access/signature.js';
 import { RefusedError } from '../../core/base/errors.js';
 import type { Runtime } from '../runtime.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 import { signatureShortfall } from './require-signed.js';
 
 /** The signatures of `web.yaml` are in `web.yaml.sig`. */
-export const SIGNATURES = '.sig';
+export const SIGNATURE_FILE_SUFFIX = '.sig';
 
 /** Maps the upload of a signature file to the signed file, which is then processed again. */
-export const uploadedFile = ({ signers }: Pick<Runtime, 'signers'>, upload: Upload): Upload =>
-  signers === undefined || upload.kind === 'deleted' || !upload.key.endsWith(SIGNATURES)
+export const documentOfUpload = (
+  { signers }: Pick<Runtime, 'signers'>,
+  upload: ConfigUpload,
+): ConfigUpload =>
+  signers === undefined || upload.kind === 'deleted' || !upload.key.endsWith(SIGNATURE_FILE_SUFFIX)
     ? upload
     : {
-        key: upload.key.slice(0, -SIGNATURES.length),
+        key: upload.key.slice(0, -SIGNATURE_FILE_SUFFIX.length),
         sequencer: upload.sequencer,
         kind: 'created',
         bySignature: true,
       };
 
 interface SignatureCheck {
-  readonly origin: Pick<Origin, 'admission' | 'rejected'>;
+  readonly origin: Pick<CommitOrigin, 'admission' | 'rejected'>;
   /** The requirement that the file must still meet before it may be committed. */
   readonly lack?: string;
   /** A valid signature is present but was made for something else, so the file is refused instead of waiting. */
@@ -27,14 +30,14 @@ interface SignatureCheck {
 }
 
 /** Verifies an uploaded file's signatures against the text that was read. */
-export const signaturesBeside = async (
+export const verifyUploadSignatures = async (
   runtime: Runtime,
   key: string,
   text: string,
 ): Promise<SignatureCheck> => {
   const { signers, bucket, clock } = runtime;
   if (signers === undefined) return { origin: {}, misused: false };
-  const armored = await bucket.read(`${key}${SIGNATURES}`).catch((error: unknown) => {
+  const armored = await bucket.read(`${key}${SIGNATURE_FILE_SUFFIX}`).catch((error: unknown) => {
     // An oversized or binary file holds no signature. A file that S3 denies must be reported.
     if (error instanceof RefusedError && error.cause === undefined) return { text: '' };
     throw error;
@@ -54,11 +57,11 @@ export const signaturesBeside = async (
 };
 
 /** For `results/`. */
-export const signedView = ({ signatures = [] }: Admission = {}): { readonly signedBy?: string } =>
-  signatures.length === 0 ? {} : { signedBy: signedBy(signatures) };
+export const signedByView = ({ signatures = [] }: SignatureAdmission = {}): { readonly signedBy?: string } =>
+  signatures.length === 0 ? {} : { signedBy: signerNamesText(signatures) };
 
 /** An S3 event for an object that was created or deleted in the config bucket. */
-export interface Upload {
+export interface ConfigUpload {
   readonly key: string;
   readonly versionId?: string;
   readonly sequencer: string;

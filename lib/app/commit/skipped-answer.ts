@@ -1,50 +1,50 @@
 import type { Json } from '../../core/base/json.js';
-import { changedPaths, getAt } from '../../core/base/json-path.js';
+import { changedPaths, getAtPath } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type AppliedDocument, asStored } from '../../core/revision/applied-document.js';
+import { type AppliedDocument, documentAsStored } from '../../core/revision/applied-document.js';
 import { driftedPaths } from '../../core/revision/compare-documents.js';
-import { describeChange } from '../../core/revision/describe-change.js';
-import { isRolledBack, leftRevision } from '../../core/revision/history.js';
-import { hasConverged } from '../../core/revision/revision-standing.js';
-import { isHeld, isRolling } from '../../core/rollout.js';
-import { keyNames } from '../../core/text/key-names.js';
+import { describeRevisionChange } from '../../core/revision/describe-change.js';
+import { isRolledBack, withdrawnRevisionOfConfig } from '../../core/revision/history.js';
+import { hasRevisionConverged } from '../../core/revision/revision-standing.js';
+import { isRolloutRunning, isRolloutSuspended } from '../../core/rollout.js';
+import { keyPathsText } from '../../core/text/key-names.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
-import type { Committed } from '../api-types.js';
+import type { GroupCommitResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { NEEDLESS_OVERWRITE } from './check/check-conflicts.js';
-import type { Origin } from './origin.js';
+import { NEEDLESS_OVERWRITE_WARNING } from './check/check-conflicts.js';
+import type { CommitOrigin } from './origin.js';
 import { missingSignatures } from './require-signed.js';
 
 /** A group whose document has not changed. */
-export interface Skipped {
+export interface SkippedGroup {
   readonly written: ParsedSpec;
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
   readonly record: GroupRecord;
   readonly applied: AppliedDocument;
 }
 
-const ROLLED_BACK =
+const ROLLED_BACK_SKIP_WARNING =
   'The document is skipped, because it has not changed and its config was rolled back: revert the file, or add "Allow": ["overwrite"] to try again';
 
-const hasRolledBackConfig = ({ record, applied, written }: Skipped): boolean => {
+const hasRolledBackConfig = ({ record, applied, written }: SkippedGroup): boolean => {
   const { configHash } = record.history.find(({ number }) => number === applied.revision) ?? written.spec;
-  return record.watch !== 'destroyed' && leftRevision(record, configHash) !== undefined;
+  return record.watch !== 'destroyed' && withdrawnRevisionOfConfig(record, configHash) !== undefined;
 };
 
 /** Says how a skipped group differs from its file, and whether a commit with this `message` is answerable for its revision. */
-export const skippedAnswer = async (
+export const skippedGroupResult = async (
   runtime: Runtime,
-  skipped: Skipped,
+  skipped: SkippedGroup,
   message: string | undefined,
-): Promise<Committed> => {
+): Promise<GroupCommitResult> => {
   const { record, origin, written } = skipped;
-  const needless = written.spec.allow.includes('overwrite') ? NEEDLESS_OVERWRITE : undefined;
+  const needless = written.spec.allow.includes('overwrite') ? NEEDLESS_OVERWRITE_WARNING : undefined;
   const Warnings = [
     missingSignatures(runtime, record, origin, false),
-    hasRolledBackConfig(skipped) ? ROLLED_BACK : needless,
+    hasRolledBackConfig(skipped) ? ROLLED_BACK_SKIP_WARNING : needless,
     unfinishedRollout(record),
   ].filter((it) => it !== undefined);
-  const Differs = await difference(runtime, skipped);
+  const Differs = await differenceFromDocument(runtime, skipped);
   return {
     ID: record.id,
     Plan: ['Noop', ...Warnings].join('\n'),
@@ -58,16 +58,19 @@ export const skippedAnswer = async (
 };
 
 /** A job that runs again reports the outcome of its first run. Once its revision has converged, later changes are not its concern. */
-const isAwaited = ({ record, applied }: Skipped, message: string | undefined): boolean => {
+const isAwaited = ({ record, applied }: SkippedGroup, message: string | undefined): boolean => {
   const entry = record.history.find(({ number }) => number === applied.revision);
   if (message === undefined || entry?.message !== message || record.watch !== 'watched') return false;
   return (
-    entry.number === record.revision || !hasConverged(record, entry.number) || isRolledBack(record, entry)
+    entry.number === record.revision ||
+    !hasRevisionConverged(record, entry.number) ||
+    isRolledBack(record, entry)
   );
 };
 
 const unfinishedRollout = ({ watch, rollout, status }: GroupRecord): string | undefined => {
-  if (watch !== 'watched' || status.converged || !(isHeld(rollout) || isRolling(rollout))) return undefined;
+  if (watch !== 'watched' || status.converged || !(isRolloutSuspended(rollout) || isRolloutRunning(rollout)))
+    return undefined;
   const state = rollout.status === 'failed' ? 'has failed' : `is ${rollout.status.replace('-', ' ')}`;
   return `The rollout to revision ${rollout.to} ${state}: ${rollout.reason}`;
 };
@@ -80,7 +83,10 @@ const WATCH_STATES = {
 };
 
 /** Says how to apply an unchanged document, or returns `undefined` if its group differs from it only in its size. */
-export const howToApply = async (runtime: Runtime, written: ParsedSpec): Promise<string | undefined> => {
+export const howToApplyDocument = async (
+  runtime: Runtime,
+  written: ParsedSpec,
+): Promise<string | undefined> => {
   const record = await runtime.store.read(written.spec.id);
   const anyChange = 'change any value, such as a tag';
   if (record === undefined || record.watch === 'destroyed' || record.watch === 'destroying') return anyChange;
@@ -95,19 +101,19 @@ export const howToApply = async (runtime: Runtime, written: ParsedSpec): Promise
 
 /** Whether each of the two documents has a pet that the other lacks. */
 const exchangesPets = (one: Json, other: Json): boolean => {
-  const petsOf = (properties: Json) => [getAt(properties, ['Allocation', 'LogicalIDs']) ?? []].flat();
+  const petsOf = (properties: Json) => [getAtPath(properties, ['Allocation', 'LogicalIDs']) ?? []].flat();
   const hasOwn = (a: Json, b: Json) => petsOf(a).some((id) => !petsOf(b).includes(id));
   return hasOwn(one, other) && hasOwn(other, one);
 };
 
-const difference = async (
+const differenceFromDocument = async (
   { store }: Runtime,
-  { record, written, applied }: Skipped,
+  { record, written, applied }: SkippedGroup,
 ): Promise<string | undefined> => {
   if (record.watch !== 'watched') return `the group is ${WATCH_STATES[record.watch]}`;
   const stored = (await store.spec(record.id, record.specHash))?.properties ?? null;
-  const paths = changedPaths(stored, asStored(written.properties, stored));
+  const paths = changedPaths(stored, documentAsStored(written.properties, stored));
   if (paths.length === 0) return undefined;
   const [last] = record.history.filter(({ number }) => number > applied.revision);
-  return `${keyNames(paths)}${last === undefined ? '' : `; the last change was ${describeChange(last)}`}`;
+  return `${keyPathsText(paths)}${last === undefined ? '' : `; the last change was ${describeRevisionChange(last)}`}`;
 };

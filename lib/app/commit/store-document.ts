@@ -2,7 +2,7 @@ import { contentHash } from '../../core/base/content-hash.js';
 import { type SpecHash, specHash } from '../../core/base/ids.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 
 /** Stores a document that no revision has, so that the next one can be compared with it. */
 export const storeDocument = async (
@@ -16,9 +16,9 @@ export const storeDocument = async (
 };
 
 /** Stores a reverted document whose revision has another `Max`. @returns `undefined` for any other commit. */
-export const storeReverted = async (
+export const storeRevertedDocument = async (
   runtime: Runtime,
-  { reverts, keepsMax, resumed }: Origin,
+  { reverts, keepsMax, resumed }: CommitOrigin,
   written: ParsedSpec,
 ): Promise<SpecHash | undefined> =>
   resumed?.document ?? (reverts && keepsMax && storeDocument(runtime, written));

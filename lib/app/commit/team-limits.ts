@@ -1,41 +1,41 @@
 import {
+  addedDocumentValues,
+  type DocumentKeyKind,
+  type DocumentValue,
   documentValues,
-  introducedValues,
-  type KeyKind,
-  type KeyValue,
 } from '../../core/access/document-keys.js';
 import type { Team } from '../../core/access/team.js';
 import type { HoldfastError } from '../../core/base/errors.js';
-import { matchesId } from '../../core/base/id-pattern.js';
+import { matchesIdPattern } from '../../core/base/id-pattern.js';
 import type { GroupId, InstanceId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isLive } from '../../core/member/instance.js';
+import { isLiveState } from '../../core/member/instance.js';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { nextSteady } from '../../core/revision/rollback-target.js';
+import { nextSteadyRevision } from '../../core/revision/rollback-target.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { clusterPlace, oldMembers } from '../health/ended-cluster.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { clusterPlaceOf, joinAddresses } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
 import { renderLaunch } from '../render-launch.js';
 import {
-  isOwnGroup,
-  isOwnProfile,
-  notAllowed,
-  pluginRefusal,
-  profileRefusal,
-  requireOwnGroup,
-  requireOwnSnapshots,
+  isTeamGroup,
+  isTeamProfile,
+  requireTeamGroup,
+  requireTeamSnapshots,
+  teamNotAllowedError,
+  teamPluginRefusal,
+  teamProfileRefusal,
 } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 
 /**
  * Which instances a new value acts on. A team may introduce it only if these have one of its profiles and are in one of its
  * clusters. `none`: the value gives no access to an instance's role or data.
  */
-const ACTS_ON: Readonly<Record<KeyKind, 'running' | 'new' | 'none'>> = {
+const AFFECTED_INSTANCES_BY_KIND: Readonly<Record<DocumentKeyKind, 'running' | 'new' | 'none'>> = {
   'node command': 'running',
   'local port': 'running',
   bucket: 'running',
@@ -60,7 +60,7 @@ interface TeamCommit {
   /** The stored revision, also of a group that is not watched. */
   readonly current: Revision | undefined;
   readonly revision: Revision;
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
 }
 
 /**
@@ -68,31 +68,31 @@ interface TeamCommit {
  * checked, so that a team can scale and roll back a group that somebody else committed.
  * @throws {HoldfastError} `NotAllowed`
  */
-export const requireOwnRevision = async (runtime: Runtime, commit: TeamCommit): Promise<void> => {
+export const requireTeamMayCommit = async (runtime: Runtime, commit: TeamCommit): Promise<void> => {
   const { team } = runtime;
   if (team === undefined) return;
   const { record, current, revision, origin } = commit;
-  requireOwnGroup(team, revision.spec.id);
+  requireTeamGroup(team, revision.spec.id);
   const stored = record?.watch === 'destroyed' ? undefined : current;
-  const differing = introducedValues(stored, revision);
+  const differing = addedDocumentValues(stored, revision);
   const introduced = origin.again ? [] : differing;
   const isSameConfig = record?.watch === 'watched' && current?.spec.configHash === revision.spec.configHash;
-  if (!isSameConfig || introduced.some(({ kind }) => ACTS_ON[kind] !== 'none')) {
-    const refusal = launchRefusal(runtime, team, revision);
+  if (!isSameConfig || introduced.some(({ kind }) => AFFECTED_INSTANCES_BY_KIND[kind] !== 'none')) {
+    const refusal = teamLaunchRefusal(runtime, team, revision);
     if (refusal !== undefined) throw refusal;
   }
-  await requireOwnSnapshots(runtime, team, introduced);
+  await requireTeamSnapshots(runtime, team, introduced);
   const joined = introduced.filter(({ kind }) => kind === 'cluster member').map(({ value }) => String(value));
   if (joined.length > 0) await requireOwnAddresses(runtime, team, revision.spec.id, joined);
   const acting = differing.find(actsOnRunning);
   if (acting === undefined || record === undefined || record.watch === 'destroyed') return;
   // A rollback to a revision that the team could not have committed brings back commands of an administrator.
-  if (launchRefusal(runtime, team, revision) === undefined)
+  if (teamLaunchRefusal(runtime, team, revision) === undefined)
     await requireOwnMembers(runtime, team, record, stored, acting);
 };
 
 /** The commands of a document also run on the instances that it adopts. @throws {HoldfastError} `NotAllowed` */
-export const requireOwnAdoption = async (
+export const requireTeamMayAdopt = async (
   runtime: Runtime,
   { revision, origin }: Pick<TeamCommit, 'revision' | 'origin'>,
   adopted: readonly InstanceId[],
@@ -103,10 +103,10 @@ export const requireOwnAdoption = async (
   if (acting !== undefined) await requireOwnInstances(runtime, team, adopted, acting);
 };
 
-const actsOnRunning = ({ kind }: KeyValue): boolean => ACTS_ON[kind] === 'running';
+const actsOnRunning = ({ kind }: DocumentValue): boolean => AFFECTED_INSTANCES_BY_KIND[kind] === 'running';
 
 /** Why a team may not launch a revision; `undefined` if it may. */
-export const launchRefusal = (
+export const teamLaunchRefusal = (
   runtime: Runtime,
   team: Team,
   revision: Revision,
@@ -116,16 +116,19 @@ export const launchRefusal = (
   const plugin = instancePluginOf(revision.spec);
   const refusal =
     plugin === undefined
-      ? profileRefusal(team, renderLaunch(runtime, revision, slot))
-      : pluginRefusal(team, plugin);
+      ? teamProfileRefusal(team, renderLaunch(runtime, revision, slot))
+      : teamPluginRefusal(team, plugin);
   const cluster = foreignCluster(runtime, team, revision);
   if (refusal !== undefined || cluster === undefined) return refusal;
-  return notAllowed(team, `join cluster ${quoted(cluster)}: its clusters are ${team.clusters.join(', ')}`);
+  return teamNotAllowedError(
+    team,
+    `join cluster ${quotedValue(cluster)}: its clusters are ${team.clusters.join(', ')}`,
+  );
 };
 
 const foreignCluster = (runtime: Runtime, team: Team, revision: Revision): string | undefined => {
-  const cluster = clusterPlace(runtime, revision)?.path.split('/').at(-1);
-  return cluster === undefined || team.clusters.some((pattern) => matchesId(pattern, cluster))
+  const cluster = clusterPlaceOf(runtime, revision)?.path.split('/').at(-1);
+  return cluster === undefined || team.clusters.some((pattern) => matchesIdPattern(pattern, cluster))
     ? undefined
     : cluster;
 };
@@ -139,19 +142,19 @@ const requireOwnMembers = async (
   team: Team,
   record: GroupRecord,
   current: Revision | undefined,
-  acting: KeyValue,
+  acting: DocumentValue,
 ): Promise<void> => {
   const { id, steady, adopting, declared } = record;
   const members = (await runtime.store.instances(id)).filter(({ goneAt }) => goneAt === undefined);
   await requireOwnInstances(runtime, team, [...members.map((member) => member.id), ...adopting], acting);
   const healsFrom = await Promise.all(
-    [steady, nextSteady(record)].map(
+    [steady, nextSteadyRevision(record)].map(
       (it) => it && loadRevision(runtime, { id, specHash: it.specHash, revision: it.number }),
     ),
   );
   for (const source of [declared > 0 || members.length > 0 ? current : undefined, ...healsFrom])
-    if (source !== undefined && launchRefusal(runtime, team, source) !== undefined)
-      throw notAllowed(
+    if (source !== undefined && teamLaunchRefusal(runtime, team, source) !== undefined)
+      throw teamNotAllowedError(
         team,
         `set ${acting.key} while revision ${source.number} can launch with the profile or cluster of others: ${ROLL_FIRST}`,
       );
@@ -161,14 +164,14 @@ const requireOwnInstances = async (
   { instances }: Runtime,
   team: Team,
   ids: readonly InstanceId[],
-  acting: KeyValue,
+  acting: DocumentValue,
 ): Promise<void> => {
   const shown = ids.length === 0 ? [] : await instances.byIds(ids);
   for (const { id, state, profile } of shown)
-    if (isLive(state) && profile !== undefined && !isOwnProfile(team, profile))
-      throw notAllowed(
+    if (isLiveState(state) && profile !== undefined && !isTeamProfile(team, profile))
+      throw teamNotAllowedError(
         team,
-        `set ${acting.key} while ${id} runs with instance profile ${quoted(profile)}: ${ROLL_FIRST}`,
+        `set ${acting.key} while ${id} runs with instance profile ${quotedValue(profile)}: ${ROLL_FIRST}`,
       );
 };
 
@@ -182,21 +185,26 @@ const requireOwnAddresses = async (
   addresses: readonly string[],
 ): Promise<void> => {
   const refusal = (address: string | undefined, group: string) =>
-    notAllowed(team, `join ${address}: it belongs to group ${quoted(group)}; remove it from Join`);
+    teamNotAllowedError(
+      team,
+      `join ${address}: it belongs to group ${quotedValue(group)}; remove it from Join`,
+    );
   for (const { privateIp, tags } of await runtime.instances.byAddresses(addresses)) {
     const { [GROUP_TAG]: group, [STACK_TAG]: stack = runtime.stack } = tags;
-    if (group !== undefined && (stack !== runtime.stack || !isOwnGroup(team, group)))
+    if (group !== undefined && (stack !== runtime.stack || !isTeamGroup(team, group)))
       throw refusal(privateIp, group);
   }
   const others = (await runtime.store.list()).filter(({ id }) => id !== own);
-  await mapInFlight(READS_AT_ONCE, others, async ({ id }) => {
+  await mapConcurrently(READS_AT_ONCE, others, async ({ id }) => {
     const record = await runtime.store.read(id);
     if (record === undefined) return;
     const theirs = await loadRevision(runtime, record);
-    if (isOwnGroup(team, id) && foreignCluster(runtime, team, theirs) === undefined) return;
+    if (isTeamGroup(team, id) && foreignCluster(runtime, team, theirs) === undefined) return;
     const { allocation } = theirs.spec;
     const declared = allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
-    const taken = [...declared, ...oldMembers(runtime, theirs.spec)].find((one) => addresses.includes(one));
+    const taken = [...declared, ...joinAddresses(runtime, theirs.spec)].find((one) =>
+      addresses.includes(one),
+    );
     if (taken !== undefined) throw refusal(taken, id);
   });
 };

@@ -1,15 +1,15 @@
-import { isTransient, RefusedError } from '../../core/base/errors.js';
-import { agreeAt } from '../../core/base/json-path.js';
-import { objectIn } from '../../core/revision/candidate.js';
-import type { Pins, Revision } from '../../core/spec/group-spec.js';
+import { isTransientError, RefusedError } from '../../core/base/errors.js';
+import { areEqualAtPath } from '../../core/base/json-path.js';
+import { jsonObjectOrEmpty } from '../../core/revision/candidate.js';
+import type { PinnedValues, Revision } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
-import { type Origin, undoesCommit } from './origin.js';
+import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
 
 /** Resolves to `undefined` if EC2 cannot be asked now. A commit then goes on without the answer. */
-export const ifAnswered = <Answer>(question: Promise<Answer>): Promise<Answer | undefined> =>
-  question.catch((error: unknown) => {
-    if (isTransient(error) || error instanceof RefusedError) return undefined;
+export const unlessEc2Unavailable = <Answer>(lookup: Promise<Answer>): Promise<Answer | undefined> =>
+  lookup.catch((error: unknown) => {
+    if (isTransientError(error) || error instanceof RefusedError) return undefined;
     throw error;
   });
 
@@ -17,14 +17,14 @@ export const ifAnswered = <Answer>(question: Promise<Answer>): Promise<Answer | 
 export const withUnofferedZones = async (
   runtime: Pick<Runtime, 'pins'>,
   { spec, properties }: ParsedSpec,
-  pins: Pins,
-  { current, origin, isPinned }: { current: Revision | undefined; origin: Origin; isPinned: boolean },
-): Promise<Pins> => {
+  pins: PinnedValues,
+  { current, origin, isPinned }: { current: Revision | undefined; origin: CommitOrigin; isPinned: boolean },
+): Promise<PinnedValues> => {
   const zones = [...new Set(pins.subnets.map(({ zone }) => zone))];
-  const isUnchanged = isPinned && agreeAt(current?.properties ?? null, properties, []);
-  const hasChoice = zones.length > 1 && objectIn(spec.instance.properties).Volumes !== undefined;
-  if (!hasChoice || isUnchanged || undoesCommit(origin)) return pins;
-  const answer = await ifAnswered(runtime.pins.unoffered(spec.instance.properties, pins, zones));
+  const isUnchanged = isPinned && areEqualAtPath(current?.properties ?? null, properties, []);
+  const hasChoice = zones.length > 1 && jsonObjectOrEmpty(spec.instance.properties).Volumes !== undefined;
+  if (!hasChoice || isUnchanged || isGroupOrStackRollback(origin)) return pins;
+  const answer = await unlessEc2Unavailable(runtime.pins.unoffered(spec.instance.properties, pins, zones));
   if (answer === undefined) return pins;
   const { unofferedZones: _, ...others } = pins;
   return answer.zones.length === 0 ? others : { ...others, unofferedZones: answer.zones };

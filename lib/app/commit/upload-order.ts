@@ -1,15 +1,15 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { Runtime } from '../runtime.js';
-import type { Origin } from './origin.js';
+import type { CommitOrigin } from './origin.js';
 
 /**
  * Compares an upload with the last one that the group recorded; `undefined` when they are different files. Sequencers of one length
  * compare as text. Copies of S3's User Guide ("Event message structure") disagree on which side to pad a shorter one, so two lengths
  * are `unordered`.
  */
-export const uploadOrder = (
+export const compareUploadOrder = (
   record: GroupRecord | undefined,
-  { upload }: Origin,
+  { upload }: CommitOrigin,
 ): 'older' | 'same' | 'newer' | 'unordered' | undefined => {
   const last = record?.upload;
   if (upload === undefined || upload.key !== last?.key) return undefined;
@@ -21,8 +21,8 @@ export const uploadOrder = (
 };
 
 /** Whether the sequencers show that the group has this upload already, or a newer one. */
-export const isApplied = (record: GroupRecord | undefined, origin: Origin): boolean => {
-  const order = uploadOrder(record, origin);
+export const isUploadApplied = (record: GroupRecord | undefined, origin: CommitOrigin): boolean => {
+  const order = compareUploadOrder(record, origin);
   return order === 'older' || order === 'same';
 };
 
@@ -30,8 +30,8 @@ export const isApplied = (record: GroupRecord | undefined, origin: Origin): bool
 export const isSupersededUpload = async (
   { bucket }: Pick<Runtime, 'bucket'>,
   record: GroupRecord | undefined,
-  origin: Origin,
+  origin: CommitOrigin,
 ): Promise<boolean> =>
-  origin.upload?.versionId !== undefined && uploadOrder(record, origin) === 'unordered'
+  origin.upload?.versionId !== undefined && compareUploadOrder(record, origin) === 'unordered'
     ? (await bucket.currentVersion(origin.upload.key)) !== origin.upload.versionId
-    : isApplied(record, origin);
+    : isUploadApplied(record, origin);

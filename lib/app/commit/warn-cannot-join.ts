@@ -1,22 +1,22 @@
 import type { Revision } from '../../core/spec/group-spec.js';
-import { foundingPath, oldMembers } from '../health/ended-cluster.js';
-import { otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import { foundedClusterPath, joinAddresses } from '../health/ended-cluster.js';
+import { otherGroupRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
-import type { Proposal } from './propose-commit.js';
+import type { CommitProposal } from './propose-commit.js';
 
 /** Adds a warning to each proposal that enters another group's cluster and cannot join it, such as a copy that has kept its `Cluster`. */
-export const warnCannotJoin = async (
+export const withCannotJoinWarnings = async (
   runtime: Runtime,
-  proposals: readonly Proposal[],
-): Promise<readonly Proposal[]> => {
+  proposals: readonly CommitProposal[],
+): Promise<readonly CommitProposal[]> => {
   const planned = proposals.map(({ revision }) => revision);
   const entering = new Set(proposals.filter((it) => entersCluster(runtime, it)));
   if (entering.size === 0) return proposals;
-  const others = await otherRevisions(
+  const others = await otherGroupRevisions(
     runtime,
     planned.map(({ spec }) => spec.id),
   );
-  const warned: Proposal[] = [];
+  const warned: CommitProposal[] = [];
   for (const proposal of proposals) {
     const warning = entering.has(proposal)
       ? await warningOf(runtime, proposal.revision, planned, others)
@@ -30,9 +30,9 @@ export const warnCannotJoin = async (
   return warned;
 };
 
-const entersCluster = (runtime: Runtime, { record, current, revision }: Proposal): boolean => {
-  const path = foundingPath(runtime, revision);
-  const was = current && record?.watch !== 'destroyed' ? foundingPath(runtime, current) : undefined;
+const entersCluster = (runtime: Runtime, { record, current, revision }: CommitProposal): boolean => {
+  const path = foundedClusterPath(runtime, revision);
+  const was = current && record?.watch !== 'destroyed' ? foundedClusterPath(runtime, current) : undefined;
   return path !== undefined && path !== was;
 };
 
@@ -42,11 +42,11 @@ const warningOf = async (
   planned: readonly Revision[],
   others: readonly Revision[],
 ): Promise<string | undefined> => {
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   const stored = (await otherVoterGroups(runtime, revision, others)).flatMap((it) =>
     it.group.watch === 'destroying' ? [] : it.revision,
   );
-  const together = planned.filter((it) => it !== revision && foundingPath(runtime, it) === path);
+  const together = planned.filter((it) => it !== revision && foundedClusterPath(runtime, it) === path);
   for (const other of [...stored, ...together]) {
     const why = whyApart(runtime, revision, other);
     if (why !== undefined)
@@ -58,7 +58,7 @@ const warningOf = async (
 const whyApart = (runtime: Runtime, own: Revision, other: Revision): string | undefined => {
   if (!runSameSoftware(runtime, own, other))
     return 'it runs other software. Give one of the two clusters another name';
-  const hasJoin = [own, other].some(({ spec }) => oldMembers(runtime, spec).length > 0);
+  const hasJoin = [own, other].some(({ spec }) => joinAddresses(runtime, spec).length > 0);
   const { plugin, properties } = own.spec.flavor;
   return runtime.flavors.find(plugin)?.sharing?.(properties)?.needsJoin && !hasJoin
     ? 'they know only their own addresses. Name another Cluster, or list its members in Join'

@@ -1,30 +1,30 @@
-import { nearest } from '../../core/text/nearest.js';
-import { clusterPlace, foundingPath } from '../health/ended-cluster.js';
+import { nearestSpelling } from '../../core/text/nearest.js';
+import { clusterPlaceOf, foundedClusterPath } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
-import { othersThan, unreconciled } from './check/check-cluster-size.js';
-import type { Proposal } from './propose-commit.js';
+import { otherWatchedRevisions, unreconciledRevisions } from './check/check-cluster-size.js';
+import type { CommitProposal } from './propose-commit.js';
 
 /** Adds a warning to each proposal that joins a cluster which no group founds: its nodes would wait forever. */
-export const warnUnmanaged = async (
+export const withNoFounderWarnings = async (
   runtime: Runtime,
-  proposals: readonly Proposal[],
-): Promise<readonly Proposal[]> => {
-  const joins = ({ changed, revision }: Proposal) => {
-    const place = changed ? clusterPlace(runtime, revision) : undefined;
+  proposals: readonly CommitProposal[],
+): Promise<readonly CommitProposal[]> => {
+  const joins = ({ changed, revision }: CommitProposal) => {
+    const place = changed ? clusterPlaceOf(runtime, revision) : undefined;
     return place === undefined || place.founds ? undefined : place.path;
   };
   if (!proposals.some((proposal) => joins(proposal) !== undefined)) return proposals;
   const planned = proposals.map(({ revision }) => revision);
   const there = [
     ...planned,
-    ...(await othersThan(runtime, proposals)),
-    ...(await unreconciled(runtime, proposals)),
+    ...(await otherWatchedRevisions(runtime, proposals)),
+    ...(await unreconciledRevisions(runtime, proposals)),
   ];
-  const founded = new Set(there.flatMap((revision) => foundingPath(runtime, revision) ?? []));
+  const founded = new Set(there.flatMap((revision) => foundedClusterPath(runtime, revision) ?? []));
   return proposals.map((proposal) => {
     const path = joins(proposal);
     if (path === undefined || founded.has(path)) return proposal;
-    const meant = nearest(nameOf(path), [...founded].map(nameOf));
+    const meant = nearestSpelling(nameOf(path), [...founded].map(nameOf));
     const hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
     const warning = `no group manages the cluster "${nameOf(path)}", so its nodes wait to join it${hint}`;
     return {

@@ -1,39 +1,39 @@
 import { HoldfastError, InvalidInputError } from '../../core/base/errors.js';
 import type { GroupId, SpecHash } from '../../core/base/ids.js';
-import { chunks, mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently, splitIntoChunks } from '../../core/base/in-flight.js';
 import type { GroupEvent } from '../../core/group/group-event.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 import type { OpenCommit } from '../../ports/group-store.js';
-import type { Wake } from '../../ports/outbox.js';
-import type { Committed } from '../api-types.js';
+import type { WakeRequest } from '../../ports/outbox.js';
+import type { GroupCommitResult } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { WRITES_AT_ONCE } from './open-commit.js';
-import type { Proposal } from './propose-commit.js';
+import { COMMIT_WRITES_AT_ONCE } from './open-commit.js';
+import type { CommitProposal } from './propose-commit.js';
 
 /** The number of groups whose events are published in one batch. */
 const EVENT_BATCH_SIZE = 100;
 
-type Outcome = Committed | { readonly id: GroupId; readonly error: HoldfastError };
+type GroupWriteOutcome = GroupCommitResult | { readonly id: GroupId; readonly error: HoldfastError };
 
 /**
  * Writes every group of a commit concurrently. If one is refused because it changed meanwhile, the others are still written, and
  * the error says how many. `open` is the commit's record: it is kept when `finishCommit` must retry some groups.
  */
-export const writeAll = async (
+export const writeAllProposals = async (
   runtime: Runtime,
-  proposals: readonly Proposal[],
-  write: (runtime: Runtime, proposal: Proposal) => Promise<Committed>,
+  proposals: readonly CommitProposal[],
+  write: (runtime: Runtime, proposal: CommitProposal) => Promise<GroupCommitResult>,
   open?: OpenCommit,
-): Promise<readonly Committed[]> => {
+): Promise<readonly GroupCommitResult[]> => {
   const [only] = proposals;
   if (only !== undefined && proposals.length === 1) return [await write(runtime, only)];
-  const outcomes: Outcome[] = [];
+  const outcomes: GroupWriteOutcome[] = [];
   const outbox = batchingOutbox(runtime, open);
-  for (const some of chunks(proposals, EVENT_BATCH_SIZE)) {
+  for (const some of splitIntoChunks(proposals, EVENT_BATCH_SIZE)) {
     outcomes.push(
-      ...(await mapInFlight(WRITES_AT_ONCE, some, async (proposal): Promise<Outcome> => {
+      ...(await mapConcurrently(COMMIT_WRITES_AT_ONCE, some, async (proposal): Promise<GroupWriteOutcome> => {
         try {
           return await write(outbox.runtime, proposal);
         } catch (error) {
@@ -46,8 +46,8 @@ export const writeAll = async (
   }
   await outbox.wake();
   const done = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome]));
-  const failure = done.length < outcomes.length ? partlyDone(done.length, outcomes, open) : undefined;
-  if (open !== undefined && !(failure && isUnfinished(failure))) {
+  const failure = done.length < outcomes.length ? partialCommitError(done.length, outcomes, open) : undefined;
+  if (open !== undefined && !(failure && isTransientWriteError(failure))) {
     await runtime.store.putOpenCommit(open.id, undefined);
   }
   if (failure) throw failure;
@@ -55,7 +55,7 @@ export const writeAll = async (
 };
 
 /** Whether a write failed for a transient reason, rather than being refused. */
-export const isUnfinished = ({ name }: HoldfastError): boolean =>
+export const isTransientWriteError = ({ name }: HoldfastError): boolean =>
   name === 'Throttled' || name === 'Unanswered';
 
 /**
@@ -65,7 +65,7 @@ export const isUnfinished = ({ name }: HoldfastError): boolean =>
 const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
   const stored = new Set<string>(open?.groups.map(({ specHash }) => specHash));
   let events: readonly GroupEvent[] = [];
-  const wakes: Wake[] = [];
+  const wakes: WakeRequest[] = [];
   let fleet: ReturnType<Runtime['store']['fleet']> | undefined;
   return {
     runtime: {
@@ -89,7 +89,7 @@ const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
         },
       },
       bus: { publish: async () => [] },
-      wakes: { ...runtime.wakes, send: async (wake: Wake) => void wakes.push(wake) },
+      wakes: { ...runtime.wakes, send: async (wake: WakeRequest) => void wakes.push(wake) },
     },
     flushEvents: async () => {
       const batch = events;
@@ -100,15 +100,15 @@ const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
   };
 };
 
-const partlyDone = (
+const partialCommitError = (
   done: number,
-  outcomes: readonly Outcome[],
+  outcomes: readonly GroupWriteOutcome[],
   open: OpenCommit | undefined,
 ): HoldfastError => {
   const failed = outcomes.flatMap((outcome) => ('error' in outcome ? [outcome] : []));
   const progress = `${done} of ${outcomes.length} groups are committed`;
   const refused = failed.some(({ error }) => error instanceof InvalidInputError);
-  const later = failed.find(({ error }) => isUnfinished(error));
+  const later = failed.find(({ error }) => isTransientWriteError(error));
   if (refused && later === undefined) {
     const issues = failed.flatMap(({ id, error }) =>
       error instanceof InvalidInputError ? error.issues : [{ path: `groups.${id}`, message: error.message }],
@@ -118,7 +118,7 @@ const partlyDone = (
   const names = failed.map(({ id, error }) => `"${id}" (${error.message})`);
   const follows = later && open ? '; those that were only delayed will be committed automatically' : '';
   const { name } = (later ?? failed[0])?.error ?? { name: 'Conflict' };
-  return new HoldfastError(name, `${progress}; not ${firstOf(names, MAX_LISTED)}${follows}`);
+  return new HoldfastError(name, `${progress}; not ${truncatedListText(names, MAX_LISTED)}${follows}`);
 };
 
 const MAX_LISTED = 10;

@@ -1,17 +1,21 @@
-import { beforeDeadline } from '../../core/base/before-deadline.js';
+import { raceAgainstDeadline } from '../../core/base/before-deadline.js';
 import type { Instant } from '../../core/base/ids.js';
-import { failureSteps, readLog } from '../../core/state/advice/failure-advice.js';
-import { affectedGroups, type FailureRecord, isLasting } from '../../core/state/failure.js';
+import { controlPlaneFailureSteps, readLogStep } from '../../core/state/advice/failure-advice.js';
+import {
+  affectedGroups,
+  type ControlPlaneFailureSeries,
+  isLastingFailure,
+} from '../../core/state/failure.js';
 import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
-import { iso } from '../api/iso.js';
+import { isoTimestamp } from '../api/iso.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
 import { stepView } from '../views/problem-views.js';
 
 /** One problem for each lasting failure, and one for each function whose alarm no such failure explains. */
-export const failureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {
+export const functionFailureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {
   const now = runtime.clock.now();
-  const lasting = (await runtime.store.failures()).filter((it) => isLasting(it, now));
+  const lasting = (await runtime.store.failures()).filter((it) => isLastingFailure(it, now));
   const unexplained = (await raisedAlarms(runtime)).filter(
     ({ name }) => !lasting.some((it) => it.function === name),
   );
@@ -23,7 +27,7 @@ export const failureProblems = async (runtime: Runtime): Promise<readonly FleetP
   ];
 };
 
-const failureView = (record: FailureRecord, now: Instant): FleetProblemView => {
+const failureView = (record: ControlPlaneFailureSeries, now: Instant): FleetProblemView => {
   const { function: name, action, kind, message, since, isFatal } = record;
   const Groups = affectedGroups(record, now);
   const isCall = kind !== 'error';
@@ -38,10 +42,10 @@ const failureView = (record: FailureRecord, now: Instant): FleetProblemView => {
     Diagnosis: {
       Kind: isCall ? `call-${kind}` : 'function-error',
       Resource: `${name} ${action}`,
-      Since: iso(since),
+      Since: isoTimestamp(since),
     },
     Next: [],
-    Steps: failureSteps(record).map(stepView),
+    Steps: controlPlaneFailureSteps(record).map(stepView),
   };
 };
 
@@ -49,9 +53,13 @@ const alarmView = ({ name, since }: FailingFunction): FleetProblemView => ({
   Level: 'warning',
   Name: 'function failing',
   Cause: `the alarm of the function ${name} is raised and no cause is stored: it cannot write the table, is killed, or has only just recovered`,
-  Diagnosis: { Kind: 'function-error', Resource: name, ...(since !== undefined && { Since: iso(since) }) },
+  Diagnosis: {
+    Kind: 'function-error',
+    Resource: name,
+    ...(since !== undefined && { Since: isoTimestamp(since) }),
+  },
   Next: [],
-  Steps: [stepView(readLog(name))],
+  Steps: [stepView(readLogStep(name))],
 });
 
 /** The console lists groups every few seconds, and CloudWatch bills each read. */
@@ -67,7 +75,7 @@ const raisedAlarms = async ({ functionAlarms, clock, log }: Runtime): Promise<re
   const at = clock.now();
   const known = lastRead.get(functionAlarms);
   if (known !== undefined && at - known.at < FRESH_MS) return known.raised;
-  const raised = await beforeDeadline(clock, at + READ_MS, functionAlarms.raised(), 'CloudWatch').catch(
+  const raised = await raceAgainstDeadline(clock, at + READ_MS, functionAlarms.raised(), 'CloudWatch').catch(
     (error: unknown) => {
       log.warn("the functions' alarms were not read", { error: String(error) });
       return [];

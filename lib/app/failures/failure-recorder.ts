@@ -1,24 +1,24 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { FunctionName } from '../../core/deployment.js';
 import {
-  FAILURE_LAPSES_MS,
-  type FailureKind,
-  type FailureRecord,
-  isLasting,
-  isTableAction,
-  withFailure,
-  withSuccess,
+  addFailureToSeries,
+  type CallFailureKind,
+  type ControlPlaneFailureSeries,
+  FAILURE_SERIES_TTL_MS,
+  failureSeriesAfterSuccess,
+  isDynamoDbAction,
+  isLastingFailure,
 } from '../../core/state/failure.js';
-import type { Outcomes } from '../../ports/failure-watch.js';
+import type { AwsCallOutcomes } from '../../ports/failure-watch.js';
 import type { FailureStore } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 
-export interface RecordingRuntime extends Pick<Runtime, 'clock' | 'failures'> {
+export interface FailureRecorderRuntime extends Pick<Runtime, 'clock' | 'failures'> {
   readonly store: FailureStore;
 }
 
 /** Keeps one write within DynamoDB's 4 KB for an expression. */
-const MOST_PRUNED = 20;
+const MAX_PRUNED_FAILURES = 20;
 
 /**
  * Creates the wrapper of a function's invocations, which stores their failures for `status`. An invocation without a failure makes no
@@ -26,14 +26,14 @@ const MOST_PRUNED = 20;
  * An invocation fails if the table cannot store its failures or keeps failing itself, so that the function's alarm fires.
  */
 export const failureRecorder = (
-  { clock, failures: watch, store }: RecordingRuntime,
+  { clock, failures: watch, store }: FailureRecorderRuntime,
   name: FunctionName,
   everyMs = 0,
 ) => {
   /** The actions that have failed in this process, by group. */
-  const open = new Map<string | undefined, ReadonlyMap<string, FailureKind>>();
+  const open = new Map<string | undefined, ReadonlyMap<string, CallFailureKind>>();
 
-  const record = async ({ group, failures, answered }: Outcomes): Promise<void> => {
+  const record = async ({ group, failures, answered }: AwsCallOutcomes): Promise<void> => {
     const before = [...(open.get(group) ?? [])].filter(
       ([action]) => !failures.some((it) => it.action === action),
     );
@@ -48,10 +48,10 @@ export const failureRecorder = (
     );
     const stored = await store.failures();
     const at = clock.now();
-    const until = at + Math.max(FAILURE_LAPSES_MS, 2 * everyMs);
+    const until = at + Math.max(FAILURE_SERIES_TTL_MS, 2 * everyMs);
     const known = (action: string) => stored.find((it) => it.function === name && it.action === action);
     const failing = failures.map((it) =>
-      withFailure(known(it.action), {
+      addFailureToSeries(known(it.action), {
         ...it,
         ...(group !== undefined && { groups: [group] }),
         function: name,
@@ -59,15 +59,15 @@ export const failureRecorder = (
         until,
       }),
     );
-    const next: FailureRecord[] = [...failing];
-    const ended = stored.filter((it) => it.until <= at).slice(0, MOST_PRUNED);
+    const next: ControlPlaneFailureSeries[] = [...failing];
+    const ended = stored.filter((it) => it.until <= at).slice(0, MAX_PRUNED_FAILURES);
     for (const series of recovered.flatMap(([action]) => known(action) ?? [])) {
-      const rest = withSuccess(series, group);
+      const rest = failureSeriesAfterSuccess(series, group);
       (rest ? next : ended).push(rest ?? series);
     }
     const changed = next.filter((it) => !stored.includes(it));
     if (changed.length + ended.length > 0) await store.putFailures(changed, ended);
-    const table = failing.find((it) => isTableAction(it.action) && isLasting(it, at));
+    const table = failing.find((it) => isDynamoDbAction(it.action) && isLastingFailure(it, at));
     if (table) throw new Error(`${table.action} keeps failing: ${table.message}`);
   };
 

@@ -2,7 +2,7 @@
 
 import type { AttentionItem } from '../views/attention.js';
 
-type Items = readonly [AttentionItem, ...AttentionItem[]];
+type NonEmptyAttentionItems = readonly [AttentionItem, ...AttentionItem[]];
 
 /** Whether the item follows from the call, or is the same failure in another function. */
 const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: AttentionItem): boolean => {
@@ -14,7 +14,9 @@ const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: Att
 };
 
 /** Joins the entries that one call has caused, in the place of the first. */
-export const joinedByCalls = (entries: readonly Items[]): readonly Items[] =>
+export const mergeEntriesOfSameCall = (
+  entries: readonly NonEmptyAttentionItems[],
+): readonly NonEmptyAttentionItems[] =>
   entries
     .flat()
     .filter((item) => item.Call !== undefined)
@@ -22,11 +24,11 @@ export const joinedByCalls = (entries: readonly Items[]): readonly Items[] =>
       const [first, ...others] = all.filter((items) => items.some((item) => isCausedBy(call, item)));
       return all
         .filter((it) => !others.includes(it))
-        .map((it): Items => (it === first ? [...it, ...others.flat()] : it));
+        .map((it): NonEmptyAttentionItems => (it === first ? [...it, ...others.flat()] : it));
     }, entries);
 
 /** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. An entry without a cause gets their steps. */
-export const withCalls = (root: AttentionItem, items: Items): AttentionItem => {
+export const withFailingCalls = (root: AttentionItem, items: NonEmptyAttentionItems): AttentionItem => {
   const calls = items.filter((it) => it !== root && it.Call !== undefined);
   if (calls.length === 0) return root;
   const denials = calls.filter(({ Diagnosis }) => Diagnosis?.Kind === 'call-denied');

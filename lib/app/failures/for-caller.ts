@@ -2,7 +2,7 @@ import { HoldfastError } from '../../core/base/errors.js';
 import type { Runtime } from '../runtime.js';
 
 /** The error of a command as its caller gets it. If a call to AWS has failed, the message names the action and has AWS's words. */
-export const forCaller = ({ failures }: Pick<Runtime, 'failures'>, error: unknown): unknown => {
+export const errorForCaller = ({ failures }: Pick<Runtime, 'failures'>, error: unknown): unknown => {
   const call = failures.callOf(error);
   if (call === undefined) return error;
   if (!(error instanceof HoldfastError))

@@ -3,13 +3,18 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
-import { awaitsBoot, bootReport, type FirstBoot, parseFirstBoot } from '../../core/rollout/boot-watch.js';
+import {
+  awaitsBootScript,
+  bootScriptHealthReport,
+  type FirstBootResult,
+  parseFirstBoot,
+} from '../../core/rollout/boot-watch.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
-import { type Probing, runProbe } from './run-probe.js';
+import { type ProbeRuntime, runProbe } from './run-probe.js';
 
-type Asking = Probing & Pick<Runtime, 'flavors'>;
+type BootScriptRuntime = ProbeRuntime & Pick<Runtime, 'flavors'>;
 
 /** Returns the command that asks for the boot script's result, if EC2's status checks alone judge the revision's members. */
 export const firstBootCommand = (
@@ -21,39 +26,42 @@ export const firstBootCommand = (
     : flavors.find(spec.flavor.plugin)?.firstBoot?.(spec.flavor.properties);
 
 /** Returns the answers of the nodes that know. A failed call counts as no answer. */
-export const askFirstBoots = async (
-  runtime: Probing,
+export const readBootScriptResults = async (
+  runtime: ProbeRuntime,
   command: NodeCommand,
   members: readonly InstanceRecord[],
-): Promise<{ readonly boots: ReadonlyMap<InstanceId, FirstBoot>; readonly isThrottled: boolean }> => {
-  const boots = new Map<InstanceId, FirstBoot>();
+): Promise<{ readonly boots: ReadonlyMap<InstanceId, FirstBootResult>; readonly isThrottled: boolean }> => {
+  const boots = new Map<InstanceId, FirstBootResult>();
   if (members.length === 0) return { boots, isThrottled: false };
   const ids = members.map(({ id }) => id);
-  const { answer, unasked } = await runProbe(runtime, { kind: 'each', command }, ids);
+  const { answer, failedCalls } = await runProbe(runtime, { kind: 'each', command }, ids);
   for (const [id, { exitCode, stdout }] of answer.kind === 'output' ? answer.byInstance : []) {
     const boot = exitCode === 0 ? parseFirstBoot(stdout) : undefined;
     if (boot !== undefined) boots.set(id, boot);
   }
-  return { boots, isThrottled: [...unasked.values()].some(({ throttled }) => throttled) };
+  return { boots, isThrottled: [...failedCalls.values()].some(({ throttled }) => throttled) };
 };
 
 /** Holds back the healthy reports of the members whose boot script a rollout waits for. */
-export const withBootScripts = async (
-  runtime: Asking,
+export const withBootScriptResults = async (
+  runtime: BootScriptRuntime,
   revision: Revision,
   records: readonly InstanceRecord[],
-  said: ReadonlyMap<InstanceId, HealthReport>,
+  given: ReadonlyMap<InstanceId, HealthReport>,
   { group = {}, now }: { readonly group?: Pick<GroupRecord, 'rollout' | 'steady'>; readonly now: Instant },
 ): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
-  const awaited = records.filter((it) => awaitsBoot(group, it) && said.get(it.id)?.health === 'healthy');
+  const awaited = records.filter(
+    (it) => awaitsBootScript(group, it) && given.get(it.id)?.health === 'healthy',
+  );
   const command = awaited.length === 0 ? undefined : firstBootCommand(runtime, revision);
-  if (command === undefined) return said;
-  const { boots } = await askFirstBoots(runtime, command, awaited);
+  if (command === undefined) return given;
+  const { boots } = await readBootScriptResults(runtime, command, awaited);
   const circumstances = { rollout: group.rollout, updating: revision.spec.updating, now };
-  const reports = new Map(said);
+  const reports = new Map(given);
   for (const member of awaited) {
-    const status = said.get(member.id);
-    if (status) reports.set(member.id, bootReport(status, boots.get(member.id), member, circumstances));
+    const status = given.get(member.id);
+    if (status)
+      reports.set(member.id, bootScriptHealthReport(status, boots.get(member.id), member, circumstances));
   }
   return reports;
 };

@@ -2,7 +2,7 @@ import { ThrottledError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
 
-export interface Pace {
+export interface CallPace {
   /** The pause after a throttled call. It doubles until a call succeeds. A caller with a longer pause gives way to the others. */
   readonly pauseMs: number;
   /** No pause lasts beyond this time. */
@@ -12,11 +12,11 @@ export interface Pace {
 }
 
 /** Makes one call in its turn. @throws {ThrottledError} if the call was not accepted in time. */
-export type Pacer = <Result>(call: () => Promise<Result>) => Promise<Result>;
+export type CallPacer = <Result>(call: () => Promise<Result>) => Promise<Result>;
 
-const MOST_AT_ONCE = 10;
+const MAX_CALLS_AT_ONCE = 10;
 /** After this many pauses without a success, the remaining calls are left to a later invocation. */
-const MOST_PAUSES = 4;
+const MAX_THROTTLE_PAUSES = 4;
 
 /**
  * Paces one invocation's calls to one operation with an unknown rate limit, in the order of their arrival. Nothing waits until a call
@@ -24,11 +24,11 @@ const MOST_PAUSES = 4;
  */
 export const callPacer = (
   clock: Pick<Clock, 'now' | 'sleep'>,
-  { pauseMs, retryUntil, until = Number.POSITIVE_INFINITY }: Pace,
-): Pacer => {
+  { pauseMs, retryUntil, until = Number.POSITIVE_INFINITY }: CallPace,
+): CallPacer => {
   const retries: (() => void)[] = [];
   const arrivals: (() => void)[] = [];
-  let atOnce = MOST_AT_ONCE;
+  let atOnce = MAX_CALLS_AT_ONCE;
   let running = 0;
   let pauses = 0;
   let resumeAt = 0;
@@ -42,7 +42,7 @@ export const callPacer = (
       next();
     }
   };
-  const isOver = (): boolean => clock.now() >= until || resumeAt > retryUntil || pauses > MOST_PAUSES;
+  const isOver = (): boolean => clock.now() >= until || resumeAt > retryUntil || pauses > MAX_THROTTLE_PAUSES;
   return async (call) => {
     let turn = new Promise<void>((resolve) => arrivals.push(resolve));
     admit();
@@ -57,7 +57,7 @@ export const callPacer = (
         } while (sentAfter !== resumeAt);
         try {
           const result = await call();
-          if (sentAfter === resumeAt) atOnce = Math.min(MOST_AT_ONCE, atOnce + 1 / atOnce);
+          if (sentAfter === resumeAt) atOnce = Math.min(MAX_CALLS_AT_ONCE, atOnce + 1 / atOnce);
           pauses = 0;
           return result;
         } catch (error) {

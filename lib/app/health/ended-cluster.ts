@@ -1,48 +1,53 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
-import { viewWithoutServers } from '../../core/cluster/stopped-leader.js';
+import { clusterViewWithoutServers } from '../../core/cluster/stopped-leader.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type InstanceRecord, isLive, isPresent } from '../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember, isLiveState } from '../../core/member/instance.js';
 import type { GroupSpec, Revision } from '../../core/spec/group-spec.js';
-import { placesWithData } from '../../core/volumes/returning.js';
-import type { ClusterPlace } from '../../ports/flavor.js';
+import { petsWithData } from '../../core/volumes/returning.js';
+import type { ClusterLocation } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
 import { flavorContext } from './ask-flavor.js';
 import { memberDataIn, type NodeNotes } from './node-notes.js';
 
-type Asking = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 'stack' | 'store'>;
+type EndedClusterRuntime = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 'stack' | 'store'>;
 
-type Knowing = Pick<Runtime, 'flavors' | 'stack'>;
+type ClusterPathRuntime = Pick<Runtime, 'flavors' | 'stack'>;
 
 /** The parameter path under which a group's nodes share their cluster's details; `undefined` when they form no cluster. */
-export const clusterPlace = (runtime: Knowing, revision: Revision): ClusterPlace | undefined => {
+export const clusterPlaceOf = (
+  runtime: ClusterPathRuntime,
+  revision: Revision,
+): ClusterLocation | undefined => {
   const { plugin, properties } = revision.spec.flavor;
   return runtime.flavors.find(plugin)?.cluster?.(properties, flavorContext(runtime, revision));
 };
 
 /** The cluster's parameter path if this group may found the cluster; else `undefined`. */
-export const foundingPath = (runtime: Knowing, revision: Revision): string | undefined => {
-  const place = clusterPlace(runtime, revision);
+export const foundedClusterPath = (runtime: ClusterPathRuntime, revision: Revision): string | undefined => {
+  const place = clusterPlaceOf(runtime, revision);
   return place?.founds ? place.path : undefined;
 };
 
 /** Addresses of the members that its cluster had before the group joined it. */
-export const oldMembers = ({ flavors }: Pick<Runtime, 'flavors'>, { flavor }: GroupSpec): readonly string[] =>
-  flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
+export const joinAddresses = (
+  { flavors }: Pick<Runtime, 'flavors'>,
+  { flavor }: GroupSpec,
+): readonly string[] => flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
 
 /**
  * Whether any of the instances is alive. A read may predate the launch of another group's member, so for one that EC2 omits the
  * record decides.
  */
-export const isAnyAlive = async (
+export const isAnyInstanceAlive = async (
   { instances, store }: Pick<Runtime, 'instances' | 'store'>,
   ids: readonly InstanceId[],
 ): Promise<boolean> => {
   const shown = ids.length === 0 ? [] : await instances.byIds(ids);
-  if (shown.some(({ state }) => isLive(state))) return true;
-  for (const id of ids.filter((asked) => !shown.some((it) => it.id === asked))) {
+  if (shown.some(({ state }) => isLiveState(state))) return true;
+  for (const id of ids.filter((wanted) => !shown.some((it) => it.id === wanted))) {
     const found = await store.findInstance(id);
-    if (found !== undefined && isPresent(found.record)) return true;
+    if (found !== undefined && isLiveMember(found.record)) return true;
   }
   return false;
 };
@@ -60,8 +65,8 @@ const mayHaveJoined = (notes: NodeNotes = new Map()) => {
  * the group's members have never joined it, so they would wait forever. Otherwise returns `view`, also when volumes
  * hold the cluster's data, since the instance that gets them restores the cluster.
  */
-export const viewWhenAllEnded = async (
-  runtime: Asking,
+export const viewIfOriginalsTerminated = async (
+  runtime: EndedClusterRuntime,
   revision: Revision,
   records: readonly InstanceRecord[],
   {
@@ -70,22 +75,22 @@ export const viewWhenAllEnded = async (
   }: { readonly cluster?: ClusterView | undefined; readonly notes?: NodeNotes | undefined },
   group: Pick<GroupRecord, 'watch' | 'volumes'>,
 ): Promise<ClusterView | undefined> => {
-  const present = records.filter(isPresent);
-  const stopped = revision.quorum?.leader && viewWithoutServers(view, present);
+  const present = records.filter(isLiveMember);
+  const stopped = revision.quorum?.leader && clusterViewWithoutServers(view, present);
   if (stopped) return stopped;
   const isSilent = view === undefined || (view.kind === 'unreadable' && !view.hasMembers);
   const running = present.some(({ state }) => state === 'running');
   if (revision.quorum === undefined || !isSilent || !running || present.some(mayHaveJoined(notes)))
     return view;
-  const path = foundingPath(runtime, revision);
-  if (path === undefined || placesWithData(group, revision).size > 0) return view;
-  if (oldMembers(runtime, revision.spec).length > 0) return view;
+  const path = foundedClusterPath(runtime, revision);
+  if (path === undefined || petsWithData(group, revision).size > 0) return view;
+  if (joinAddresses(runtime, revision.spec).length > 0) return view;
   const { founder, id: founded } = await runtime.clusters.claim(path);
   if (founded === undefined) return view;
   // Parameters that were written again by hand may lack the founder.
   const known = [...new Set([...(founder ? [founder] : []), ...(await runtime.clusters.speakers(path))])];
   if (known.length === 0 || present.some(({ id }) => known.includes(id))) return view;
-  if (await isAnyAlive(runtime, known)) return view;
+  if (await isAnyInstanceAlive(runtime, known)) return view;
   return {
     kind: 'lost',
     reason: 'all members that formed the cluster are terminated, and new members wait to join it',

@@ -1,5 +1,5 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import type { CertificateNews } from '../../core/cluster/certificate.js';
+import type { CertificateReports } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { NodeNotes } from './node-notes.js';
 
@@ -8,7 +8,7 @@ export interface HealthFindings {
   readonly undecided: ReadonlySet<InstanceId>;
   /** The cluster as its members have reported it. */
   readonly cluster: ClusterView | undefined;
-  readonly certificates: CertificateNews;
+  readonly certificates: CertificateReports;
   readonly notes: NodeNotes | undefined;
   /** Members whose registration a target group has refused. */
   readonly unregistered: ReadonlySet<InstanceId> | undefined;

@@ -1,31 +1,36 @@
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
-import { inFlight, mapInFlight } from '../../core/base/in-flight.js';
+import { forEachConcurrently, mapConcurrently } from '../../core/base/in-flight.js';
 import { freezeInForce } from '../../core/group/freeze.js';
 import { type GroupEvent, groupEvent } from '../../core/group/group-event.js';
 import {
-  answerTo,
-  type BegunWait,
+  answerToHookWait,
+  type BegunHookWait,
   hasHookWaitBegun,
-  hookEnd,
-  isWaiting,
+  hookTimesOutAt,
+  isHookWaitOpen,
+  serviceHookHealthReport,
   serviceHookState,
-  serviceReport,
 } from '../../core/member/hooks.js';
 import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
 import { terminatingInstances } from '../../core/order.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { type AskingRuntime, askHooks, isAskedAlike, isUnasked } from '../ask-hook.js';
+import {
+  deliverHookEvents,
+  type HookDeliveryRuntime,
+  isHookDeliveryUnchanged,
+  needsHookDelivery,
+} from '../ask-hook.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { isKeptOut } from './kept-out.js';
-import type { TargetGroupSights } from './read-target-groups.js';
+import { isPetBlockedByFreeze } from './kept-out.js';
+import type { TargetGroupReadings } from './read-target-groups.js';
 
-type HookRuntime = AskingRuntime & Pick<Runtime, 'random'>;
+type HookRuntime = HookDeliveryRuntime & Pick<Runtime, 'random'>;
 
 /** Writes under way at once. */
-const AT_ONCE = 25;
+const HOOK_WRITES_AT_ONCE = 25;
 
-const FROZEN: HealthReport = {
+const HOOK_FROZEN_REPORT: HealthReport = {
   health: 'unknown',
   reason: 'its hook BeforeService starts after the thaw',
   unanswered: true,
@@ -36,41 +41,41 @@ const FROZEN: HealthReport = {
  * member healthy, and the member is unknown until it answers. Both passes and rollout health checks call this: the wait is stored
  * conditionally before the hook is invoked, so only one of them begins it. No wait begins for a pet that a freeze keeps out of service.
  */
-export const holdForHook = async (
+export const applyBeforeServiceHook = async (
   runtime: HookRuntime,
   revision: Revision,
   records: readonly InstanceRecord[],
-  said: ReadonlyMap<InstanceId, HealthReport>,
-  sights: TargetGroupSights,
+  given: ReadonlyMap<InstanceId, HealthReport>,
+  readings: TargetGroupReadings,
   now: Instant,
 ): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
   const hook = revision.spec.hooks?.beforeService;
-  const healthy = records.filter(({ id }) => said.get(id)?.health === 'healthy');
-  if (hook === undefined || healthy.length === 0) return said;
+  const healthy = records.filter(({ id }) => given.get(id)?.health === 'healthy');
+  if (hook === undefined || healthy.length === 0) return given;
   const group = revision.spec.id;
   const stands = healthy.map((record) => ({ record, stand: serviceHookState(hook, record, now) }));
-  const unasked = stands.filter(
+  const undelivered = stands.filter(
     ({ record, stand }) =>
       stand.kind === 'unasked' || (stand.kind === 'waiting' && needsInvoking(record, hook.function)),
   );
   const frozen = new Set<InstanceId>();
-  if (unasked.length > 0) {
+  if (undelivered.length > 0) {
     const stored = await runtime.store.read(group);
     // No member enters service while the group is not watched.
     const ending = stored?.watch === 'watched' ? terminatingInstances(stored.orders) : undefined;
     if (stored !== undefined && freezeInForce(stored, now) !== undefined)
-      for (const { record, stand } of unasked)
+      for (const { record, stand } of undelivered)
         if (
           stand.kind === 'unasked' &&
           record.logicalId !== undefined &&
-          isKeptOut(stored, revision, record, sights)
+          isPetBlockedByFreeze(stored, revision, record, readings)
         )
           frozen.add(record.id);
     const { timeoutSeconds } = hook;
-    const begun = await mapInFlight(AT_ONCE, unasked, async ({ record }) => {
+    const begun = await mapConcurrently(HOOK_WRITES_AT_ONCE, undelivered, async ({ record }) => {
       if (ending === undefined || ending.has(record.id) || frozen.has(record.id)) return [];
       if (hasHookWaitBegun(record.serviceWait)) return [{ record, wait: record.serviceWait }];
-      const wait: BegunWait = { token: runtime.random.id(), timeoutSeconds, at: now };
+      const wait: BegunHookWait = { token: runtime.random.id(), timeoutSeconds, at: now };
       return (await runtime.store.putHook(group, record.id, 'serviceWait', wait, undefined))
         ? [{ record, wait }]
         : [];
@@ -78,34 +83,34 @@ export const holdForHook = async (
     await invokeHooks(runtime, group, begun.flat(), hook.function);
   }
   const over = stands.flatMap(({ record, stand }) =>
-    isWaiting(record.serviceWait) && (stand.kind === 'open' || stand.kind === 'failed') ? [record] : [],
+    isHookWaitOpen(record.serviceWait) && (stand.kind === 'open' || stand.kind === 'failed') ? [record] : [],
   );
   await endWaits(runtime, group, over, now);
-  const heard = new Map(said);
+  const reports = new Map(given);
   for (const { record, stand } of stands) {
-    const against = frozen.has(record.id) ? FROZEN : serviceReport(stand);
-    if (against !== undefined) heard.set(record.id, { ...said.get(record.id), ...against });
+    const against = frozen.has(record.id) ? HOOK_FROZEN_REPORT : serviceHookHealthReport(stand);
+    if (against !== undefined) reports.set(record.id, { ...given.get(record.id), ...against });
   }
-  return heard;
+  return reports;
 };
 
 /** The wait is stored but the hook was not invoked: a process crashed in between, or the function call failed. */
 const needsInvoking = ({ serviceWait }: InstanceRecord, named: string | undefined): boolean =>
-  isWaiting(serviceWait) && isUnasked(serviceWait, named);
+  isHookWaitOpen(serviceWait) && needsHookDelivery(serviceWait, named);
 
-interface Begun {
+interface MemberHookWait {
   readonly record: InstanceRecord;
-  readonly wait: BegunWait;
+  readonly wait: BegunHookWait;
 }
 
 const invokeHooks = async (
   runtime: HookRuntime,
   group: GroupId,
-  begun: readonly Begun[],
+  begun: readonly MemberHookWait[],
   named: string | undefined,
 ): Promise<void> => {
-  const questions = begun.map(({ record, wait }) => {
-    const until = hookEnd(wait, record.serviceAnswer);
+  const deliveries = begun.map(({ record, wait }) => {
+    const until = hookTimesOutAt(wait, record.serviceAnswer);
     const reason = `BeforeService waits for an answer until ${new Date(until).toISOString()}`;
     const event: GroupEvent = {
       ...groupEvent(wait.at, 'instance.waiting', group, reason, { instance: record.id }),
@@ -113,10 +118,10 @@ const invokeHooks = async (
     };
     return { event, wait, function: named };
   });
-  const asked = await askHooks(runtime, questions);
-  await inFlight(AT_ONCE, [...begun.entries()], async ([index, { record, wait }]) => {
-    const next = asked[index];
-    if (next !== undefined && !isAskedAlike(wait, next))
+  const delivered = await deliverHookEvents(runtime, deliveries);
+  await forEachConcurrently(HOOK_WRITES_AT_ONCE, [...begun.entries()], async ([index, { record, wait }]) => {
+    const next = delivered[index];
+    if (next !== undefined && !isHookDeliveryUnchanged(wait, next))
       await runtime.store.putHook(group, record.id, 'serviceWait', next, wait);
   });
 };
@@ -131,7 +136,7 @@ const endWaits = async (
   const ended = over.flatMap((record) => {
     const { serviceWait: wait, serviceAnswer } = record;
     if (wait === undefined) return [];
-    const answer = answerTo(wait, serviceAnswer);
+    const answer = answerToHookWait(wait, serviceAnswer);
     const words = answer?.reason === undefined ? '' : `: ${answer.reason}`;
     const how =
       answer === undefined || answer.result === 'more'
@@ -146,7 +151,7 @@ const endWaits = async (
       ...(by === undefined ? {} : { by }),
     })),
   );
-  await mapInFlight(AT_ONCE, ended, ({ record, wait, how }) =>
+  await mapConcurrently(HOOK_WRITES_AT_ONCE, ended, ({ record, wait, how }) =>
     runtime.store.putHook(group, record.id, 'serviceWait', { ...wait, over: how }, wait),
   );
 };

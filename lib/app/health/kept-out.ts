@@ -1,21 +1,21 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { runsConverged } from '../../core/revision/runs-converged.js';
+import { runsConvergedRelease } from '../../core/revision/runs-converged.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { hasHealthyTarget, type TargetGroupSights } from './read-target-groups.js';
+import { hasHealthyTarget, type TargetGroupReadings } from './read-target-groups.js';
 
 /**
  * Whether a freeze keeps this new pet out of service. A user may have frozen the group to keep a release from traffic, so its pets stay
  * out while others serve: the targets of each target group, or without any, another member.
  */
-export const isKeptOut = (
+export const isPetBlockedByFreeze = (
   group: GroupRecord,
   { quorum }: Revision,
   pet: InstanceRecord,
-  sights: TargetGroupSights,
+  readings: TargetGroupReadings,
 ): boolean => {
   // Only a leader is a healthy target, and any member may become the leader.
-  if (quorum?.leader !== undefined || runsConverged(group, pet)) return false;
-  if (sights.size === 0) return group.status.healthy > 0;
-  return [...sights.values()].every((it) => it.kind !== 'read' || hasHealthyTarget(it));
+  if (quorum?.leader !== undefined || runsConvergedRelease(group, pet)) return false;
+  if (readings.size === 0) return group.status.healthy > 0;
+  return [...readings.values()].every((it) => it.kind !== 'read' || hasHealthyTarget(it));
 };

@@ -2,27 +2,27 @@
 
 import { contentHash } from '../../core/base/content-hash.js';
 import type { InstanceId, Instant } from '../../core/base/ids.js';
-import type { LateCommand } from '../../core/group/check-log.js';
-import { lastChangeAt } from '../../core/member/apply-health.js';
+import type { LateCheckCommand } from '../../core/group/check-log.js';
+import { lastMemberChangeAt } from '../../core/member/apply-health.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import { isAborted, readAnswers, type Started } from './start-command.js';
+import { isCommandAborted, readNodeAnswers, type StartedCommand } from './start-command.js';
 
 /** With the waits of both checks, this pause covers the 30 s for which a check's document may run. */
-export const READ_AGAIN_SECONDS = 20;
+export const LATE_ANSWER_PAUSE_SECONDS = 20;
 /** A node that has not finished a command of this age is silent. */
-export const OVERDUE_MS = 35_000;
+export const COMMAND_OVERDUE_MS = 35_000;
 const VALID_MS = 120_000;
 const VALID_IN_QUORUM_MS = 60_000;
 /** This outlasts the time between two checks of a silent member. */
-const KEPT_MS = 300_000;
+const LATE_COMMAND_RETENTION_MS = 300_000;
 /** At 50 nodes each, the item stays below 150 KB. */
-const MOST_COMMANDS = 100;
+const MAX_LATE_COMMANDS = 100;
 
-export interface Late {
+export interface LateCheckResults {
   readonly answers: ReadonlyMap<InstanceId, NodeAnswer>;
   /** The nodes without an answer that may still give one in time. */
   readonly running: readonly InstanceId[];
@@ -31,30 +31,34 @@ export interface Late {
 }
 
 /** Stores the `unfinished` commands of a check, and reads the earlier ones of their nodes. */
-export type LateAnswers = (
+export type LateAnswerReader = (
   shell: NodeShell,
   command: NodeCommand,
-  unfinished: readonly Started[],
+  unfinished: readonly StartedCommand[],
   sentAt: Instant,
-) => Promise<Late>;
+) => Promise<LateCheckResults>;
 
 /** A check with an `occasion` uses only the commands of checks with the same one. */
-export const lateAnswers =
+export const lateAnswerReader =
   (
     { store, clock }: Pick<Runtime, 'store' | 'clock'>,
     { spec, quorum }: Pick<Revision, 'spec' | 'quorum'>,
     records: readonly InstanceRecord[],
     occasion = '',
-  ): LateAnswers =>
+  ): LateAnswerReader =>
   async (shell, { document, parameters }, unfinished, sentAt) => {
     const now = clock.now();
     const key = contentHash([document, parameters, occasion]).slice(0, 12);
-    const earlier = (await store.lateCommands(spec.id)).filter((it) => now < it.sentAt + KEPT_MS);
-    const added = unfinished.slice(0, Math.max(0, MOST_COMMANDS - earlier.length));
+    const earlier = (await store.lateCommands(spec.id)).filter(
+      (it) => now < it.sentAt + LATE_COMMAND_RETENTION_MS,
+    );
+    const added = unfinished.slice(0, Math.max(0, MAX_LATE_COMMANDS - earlier.length));
     await store.putLateCommands(spec.id, [...earlier, ...added.map((it) => ({ ...it, sentAt, key }))]);
     const changes = new Map(records.map((record) => [record.id, changedAt(record)]));
     // In a quorum, each answer also describes the other members.
-    const oldest = quorum ? Math.max(now - VALID_IN_QUORUM_MS, ...records.map(lastChangeAt)) : now - VALID_MS;
+    const oldest = quorum
+      ? Math.max(now - VALID_IN_QUORUM_MS, ...records.map(lastMemberChangeAt))
+      : now - VALID_MS;
     const { newest, aborted } = await newestOutcomes(
       shell,
       earlier.filter((it) => it.key === key),
@@ -68,7 +72,7 @@ export const lateAnswers =
     return { answers, running: nodesOf(added).filter((id) => !answers.has(id) && !isSilent(id)), aborted };
   };
 
-const nodesOf = (commands: readonly Started[]) => commands.flatMap(({ targets }) => targets);
+const nodesOf = (commands: readonly StartedCommand[]) => commands.flatMap(({ targets }) => targets);
 
 /** An answer to an earlier command would undo newer knowledge, or count twice among a rollout's checks. */
 const changedAt = ({ healthSince, checks }: InstanceRecord): Instant =>
@@ -77,7 +81,7 @@ const changedAt = ({ healthSince, checks }: InstanceRecord): Instant =>
 /** Each node's newest result and when its command was sent. A node that has only overdue commands gets an entry without an answer. */
 const newestOutcomes = async (
   shell: NodeShell,
-  commands: readonly LateCommand[],
+  commands: readonly LateCheckCommand[],
   nodes: readonly InstanceId[],
   now: Instant,
 ) => {
@@ -87,14 +91,14 @@ const newestOutcomes = async (
   for (const { command, targets, sentAt: at } of commands.toReversed()) {
     const wanted = targets.filter((id) => open.has(id) && (at >= now - VALID_MS || !outcomes.has(id)));
     if (wanted.length === 0) continue;
-    const answers = await readAnswers(shell, command, wanted);
+    const answers = await readNodeAnswers(shell, command, wanted);
     for (const id of wanted) {
       const answer = answers.get(id);
-      if (isAborted(answer)) aborted.add(id);
+      if (isCommandAborted(answer)) aborted.add(id);
       if (answer?.kind === 'done' || (answer?.kind === 'failed' && answer.unstarted)) {
         outcomes.set(id, { answer, at });
         open.delete(id);
-      } else if (now >= at + OVERDUE_MS) outcomes.set(id, { at });
+      } else if (now >= at + COMMAND_OVERDUE_MS) outcomes.set(id, { at });
     }
   }
   return { newest: outcomes, aborted };

@@ -2,24 +2,24 @@ import type { GroupId } from '../../core/base/ids.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { unlessDamaged } from '../unless-damaged.js';
-import { clusterPlace, foundingPath } from './ended-cluster.js';
+import { unlessGroupDamaged } from '../unless-damaged.js';
+import { clusterPlaceOf, foundedClusterPath } from './ended-cluster.js';
 
 /** Other groups with nodes in the same cluster, such as its workers. */
-export const neighboursOf = async (
+export const otherGroupsInCluster = async (
   runtime: Runtime,
   id: GroupId,
   revision: Revision,
 ): Promise<readonly GroupId[]> => {
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   if (path === undefined) return [];
   const found: GroupId[] = [];
   for (const { id: other, watch, status, revision: number } of await runtime.store.list()) {
     if (watch !== 'watched' || status.asksNodes === undefined || other === id) continue;
-    const theirs = await unlessDamaged(
+    const theirs = await unlessGroupDamaged(
       loadRevision(runtime, { id: other, specHash: status.asksNodes, revision: number }),
     );
-    if (theirs && clusterPlace(runtime, theirs)?.path === path) found.push(other);
+    if (theirs && clusterPlaceOf(runtime, theirs)?.path === path) found.push(other);
   }
   return found;
 };

@@ -1,18 +1,18 @@
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import { callPacer, type Pace } from './call-pacer.js';
-import { MOST_TARGETS } from './start-command.js';
+import { type CallPace, callPacer } from './call-pacer.js';
+import { MAX_COMMAND_TARGETS } from './start-command.js';
 
 /** A shell that retries throttled calls. Each operation has its own pace, so reads and commands run side by side. */
-export const pacedShell = ({ shell, clock }: Pick<Runtime, 'shell' | 'clock'>, pace: Pace): NodeShell => {
+export const pacedShell = ({ shell, clock }: Pick<Runtime, 'shell' | 'clock'>, pace: CallPace): NodeShell => {
   const pacer = () => callPacer(clock, pace);
   const [describe, send, get, list] = [pacer(), pacer(), pacer(), pacer()];
   const read: NodeShell['read'] = (command, id) => get(() => shell.read(command, id));
   return {
     online: async (ids) => {
       const online = [];
-      for (const some of chunks(ids, MOST_TARGETS))
+      for (const some of splitIntoChunks(ids, MAX_COMMAND_TARGETS))
         online.push(...(await describe(() => shell.online(some))));
       return new Set(online);
     },
@@ -21,12 +21,12 @@ export const pacedShell = ({ shell, clock }: Pick<Runtime, 'shell' | 'clock'>, p
     readAll: async (command, nodes) => {
       // A failed read of truncated output must not slow the list calls of other commands.
       const failures: unknown[] = [];
-      const readWhole: NodeShell['read'] = (_, id) =>
+      const readFullOutput: NodeShell['read'] = (_, id) =>
         read(command, id).catch((error: unknown) => {
           failures.push(error);
           return { kind: 'running' };
         });
-      const answers = await list(() => shell.readAll(command, nodes, readWhole));
+      const answers = await list(() => shell.readAll(command, nodes, readFullOutput));
       if (failures.length > 0) throw failures[0];
       return answers;
     },

@@ -1,12 +1,12 @@
-import { isTransient, NodesRefusedError, NotFoundError, RefusedError } from '../../core/base/errors.js';
+import { isTransientError, NodesRefusedError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 
 /** SendCommand's limit. */
-export const MOST_TARGETS = 50;
+export const MAX_COMMAND_TARGETS = 50;
 
-export interface Started {
+export interface StartedCommand {
   readonly command: string;
   readonly targets: readonly InstanceId[];
 }
@@ -15,12 +15,12 @@ export interface Started {
  * Starts a command on the nodes that accept it, since one refusal fails the call for all. `undefined` when none accepts it.
  * Adds to `denied` the nodes that a policy excludes.
  */
-export const startCommand = async (
+export const startNodeCommand = async (
   shell: NodeShell,
   nodes: readonly InstanceId[],
   command: NodeCommand,
   denied: Map<InstanceId, Error>,
-): Promise<Started | undefined> => {
+): Promise<StartedCommand | undefined> => {
   for (let targets = nodes; targets.length > 0; ) {
     try {
       return { command: await shell.start(targets, command), targets };
@@ -36,7 +36,7 @@ export const startCommand = async (
 };
 
 /** Reads the nodes' answers so far with one call, unless an output is truncated. A node that is missing has not begun. */
-export const readAnswers = async (
+export const readNodeAnswers = async (
   shell: NodeShell,
   command: string,
   nodes: readonly InstanceId[],
@@ -51,9 +51,9 @@ export const readAnswers = async (
  * Whether a command has ended without a result, but not because its node is silent. For example, only a living agent reports
  * `ExecutionTimedOut` (Systems Manager User Guide, "Understanding command timeout values").
  */
-export const isAborted = (answer: NodeAnswer | undefined): boolean =>
+export const isCommandAborted = (answer: NodeAnswer | undefined): boolean =>
   answer?.kind === 'failed' && !answer.undelivered;
 
 /** Whether an error says nothing about the nodes, so that a later attempt may get an answer. */
-export const isNoAnswer = (error: unknown): boolean =>
-  isTransient(error) || error instanceof RefusedError || error instanceof NotFoundError;
+export const isInconclusiveError = (error: unknown): boolean =>
+  isTransientError(error) || error instanceof RefusedError || error instanceof NotFoundError;

@@ -1,7 +1,7 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
-import { isUndecided, type StatusChecks } from '../../ports/instance-provider.js';
+import { areStatusChecksUndecided, type StatusChecks } from '../../ports/instance-provider.js';
 
 const instancesWith = (
   answer: ProbeAnswer,
@@ -14,10 +14,11 @@ const instancesWith = (
 };
 
 /** The instances on which EC2's status checks have no verdict. */
-export const undecidedIn = (answer: ProbeAnswer): readonly InstanceId[] => instancesWith(answer, isUndecided);
+export const undecidedByStatusChecks = (answer: ProbeAnswer): readonly InstanceId[] =>
+  instancesWith(answer, areStatusChecksUndecided);
 
 /** The instances that fail a status check of EC2. */
-export const failedStatusIn = (answer: ProbeAnswer): readonly InstanceId[] =>
+export const failingStatusChecksIn = (answer: ProbeAnswer): readonly InstanceId[] =>
   instancesWith(answer, ({ instance, system }) => instance === 'impaired' || system === 'impaired');
 
 /** A pass stores this, and the sweep compares it. */

@@ -1,23 +1,24 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { diskReport, hasLateVolumes, withVolumeWait } from '../../core/volumes/disks.js';
+import { hasLateVolumes, volumeHealthReport, withVolumeWait } from '../../core/volumes/disks.js';
 import type { Runtime } from '../runtime.js';
 
 /** Combines the flavor's reports with the members' volumes. A member is not healthy without them, and a new one does not fail for them. */
-export const withVolumes = async (
+export const withVolumeHealth = async (
   runtime: Pick<Runtime, 'instances'>,
   revision: Revision,
   records: readonly InstanceRecord[],
-  said: ReadonlyMap<InstanceId, HealthReport>,
+  given: ReadonlyMap<InstanceId, HealthReport>,
   now: Instant,
 ): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
-  const late = records.filter((it) => said.get(it.id)?.health !== 'healthy' && hasLateVolumes(it, now));
+  const late = records.filter((it) => given.get(it.id)?.health !== 'healthy' && hasLateVolumes(it, now));
   const impaired = await impairedOf(runtime, late);
   const reports = new Map<InstanceId, HealthReport>();
   for (const record of records) {
-    const report = said.get(record.id);
-    if (report?.health === 'healthy') reports.set(record.id, diskReport(revision, record, now) ?? report);
+    const report = given.get(record.id);
+    if (report?.health === 'healthy')
+      reports.set(record.id, volumeHealthReport(revision, record, now) ?? report);
     else if (report !== undefined)
       reports.set(record.id, withVolumeWait(report, revision, record, now, impaired.has(record.id)));
   }

@@ -1,11 +1,11 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import { bootNoteIn } from '../../core/member/boot-note.js';
-import { type HealthReport, type InstanceRecord, wasHealthy } from '../../core/member/instance.js';
+import { type HealthReport, type InstanceRecord, wasEverHealthy } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import type { NodeCommand, Probe } from '../../ports/flavor.js';
+import type { HealthProbe, NodeCommand } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
-import { type Asking, flavorContext } from './ask-flavor.js';
-import { MOST_QUERIED_NODES, runProbe } from './run-probe.js';
+import { type FlavorCheckRuntime, flavorContext } from './ask-flavor.js';
+import { MAX_QUERIED_NODES, runProbe } from './run-probe.js';
 
 /** A worker that joins within this time costs no command of its own. */
 const USUAL_BOOT_MS = 120_000;
@@ -16,18 +16,18 @@ const WAIT_MS = 5_000;
  * Adds what the boot scripts of the oldest missing workers wait for. Managers report a worker's health, and know nothing about one that
  * has not joined. Their check prints the boot's note on any node. Only that note is read, so a worker decides no member's health.
  */
-export const withWorkerNotes = async (
-  runtime: Asking & Pick<Runtime, 'flavors'>,
+export const withWorkerBootNotes = async (
+  runtime: FlavorCheckRuntime & Pick<Runtime, 'flavors'>,
   revision: Revision,
   records: readonly InstanceRecord[],
   reports: ReadonlyMap<InstanceId, HealthReport>,
   now: Instant,
 ): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
   const late = records
-    .filter((it) => reports.get(it.id)?.health === 'unhealthy' && !wasHealthy(it))
+    .filter((it) => reports.get(it.id)?.health === 'unhealthy' && !wasEverHealthy(it))
     .filter(({ launchedAt }) => now >= launchedAt + USUAL_BOOT_MS)
     .sort((a, b) => a.launchedAt - b.launchedAt || (a.id < b.id ? -1 : 1))
-    .slice(0, MOST_QUERIED_NODES)
+    .slice(0, MAX_QUERIED_NODES)
     .map(({ id }) => id);
   if (late.length === 0) return reports;
   const { plugin, properties } = revision.spec.flavor;
@@ -45,7 +45,7 @@ export const withWorkerNotes = async (
   );
 };
 
-const managerChecks = (probe: Probe | undefined): readonly NodeCommand[] => {
+const managerChecks = (probe: HealthProbe | undefined): readonly NodeCommand[] => {
   if (probe?.kind === 'several') return probe.probes.flatMap(managerChecks);
   return probe?.kind === 'speakers' ? [probe.command] : [];
 };

@@ -1,6 +1,6 @@
 import {
   InsufficientCapacityError,
-  isTransient,
+  isTransientError,
   LaunchRefusedError,
   PluginError,
   RefusedError,
@@ -8,10 +8,20 @@ import {
   UnansweredError,
 } from '../../core/base/errors.js';
 import type { InstanceId, Instant } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import { isJsonObject } from '../../core/base/json.js';
-import { type InstanceDescription, type InstanceRecord, isLive, isUp } from '../../core/member/instance.js';
-import { isOrdered, isPluginId, memberIdOf, type PluginInstance } from '../../core/member/plugin-listing.js';
+import {
+  type InstanceDescription,
+  type InstanceRecord,
+  isLiveState,
+  isPendingOrRunning,
+} from '../../core/member/instance.js';
+import {
+  isInstanceOfItsOrder,
+  isPluginId,
+  memberIdOfOrderToken,
+  type PluginInstance,
+} from '../../core/member/plugin-listing.js';
 import { ABSENT_TO_GONE_MS } from '../../core/member/stale-reads.js';
 import {
   CONFIG_HASH_TAG,
@@ -21,7 +31,7 @@ import {
   ORDERED_AT_TAG,
   STACK_TAG,
 } from '../../core/member/tags.js';
-import { bootText } from '../../core/spec/boot-text.js';
+import { runnableScriptText } from '../../core/spec/boot-text.js';
 import type { DestroyParams, ProvisionParams } from '../../core/spec/instance-rpc.js';
 import type {
   InstanceProvider,
@@ -30,7 +40,7 @@ import type {
   StatusChecks,
   TerminateOutcome,
 } from '../../ports/instance-provider.js';
-import { isNoAnswer } from '../health/start-command.js';
+import { isInconclusiveError } from '../health/start-command.js';
 import type { Runtime } from '../runtime.js';
 import type { PluginListing, PluginSession } from './plugin-session.js';
 
@@ -42,43 +52,45 @@ const DESTROYING_MS = 4_000;
  * An instance plugin as an `InstanceProvider`. It keeps less of the port's promises than EC2: a token may launch twice, and an instance
  * that `byIds` omits may be running. `Pins.capabilities` tells a pass what to rely on.
  */
-export const pluginInstances = (
+export const pluginInstanceProvider = (
   { clock, stack }: Pick<Runtime, 'clock' | 'stack'>,
   session: PluginSession,
 ): InstanceProvider => {
   const unsupported = async (): Promise<never> => {
     throw new RefusedError(`${session.plugin} can only launch, list and destroy instances`);
   };
-  const byIds = async (ids: readonly InstanceId[]) => lookUp(session, new Set(ids), clock.now());
+  const byIds = async (ids: readonly InstanceId[]) =>
+    describePluginInstances(session, new Set(ids), clock.now());
   return {
-    members: async (group) => live(await session.list()).filter(({ tags }) => tags[GROUP_TAG] === group),
+    members: async (group) =>
+      liveInstancesOf(await session.list()).filter(({ tags }) => tags[GROUP_TAG] === group),
     byIds,
     byTokens: async (tokens) =>
       (await session.list()).instances.filter(
-        (one) => isOrdered(one) && tokens.some((it) => it === one.token),
+        (one) => isInstanceOfItsOrder(one) && tokens.some((it) => it === one.token),
       ),
     byAddresses: async (addresses) =>
-      live(await session.recent()).filter(({ privateIp = '' }) => addresses.includes(privateIp)),
+      liveInstancesOf(await session.recent()).filter(({ privateIp = '' }) => addresses.includes(privateIp)),
     candidates: async (groups) =>
-      live(await session.recent()).filter(
-        (one) => isOrdered(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
+      liveInstancesOf(await session.recent()).filter(
+        (one) => isInstanceOfItsOrder(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
       ),
-    fleet: async () => live(await session.recent()),
+    fleet: async () => liveInstancesOf(await session.recent()),
     // Candidates have our tags already.
     adopt: byIds,
-    launch: async (call) => [{ ...(await provision(session, call)), launchedAt: clock.now() }],
+    launch: async (call) => [{ ...(await provisionByPlugin(session, call)), launchedAt: clock.now() }],
     terminate: async (ids, context = 'terminate') => {
       // An ID can pass to another user's instance while the pass waits for a drain.
-      const sight = await session.list();
+      const listing = await session.list();
       const until = clock.now() + DESTROYING_MS;
-      return mapInFlight(DESTROYS_AT_ONCE, ids, async (id): Promise<TerminateOutcome> => {
+      return mapConcurrently(DESTROYS_AT_ONCE, ids, async (id): Promise<TerminateOutcome> => {
         if (clock.now() > until) return { id, kind: 'later', reason: 'the pass has no time left' };
-        return destroy(session, sight, id, context);
+        return destroyListedInstance(session, listing, id, context);
       });
     },
     statusChecks: async (ids) => {
       const up = (await session.recent()).instances.filter(
-        ({ id, state }) => isUp(state) && ids.includes(id),
+        ({ id, state }) => isPendingOrRunning(state) && ids.includes(id),
       );
       return new Map(up.map((one) => [one.id, checksOf(one)]));
     },
@@ -96,8 +108,8 @@ export const pluginInstances = (
   };
 };
 
-const live = ({ instances }: PluginListing): readonly PluginInstance[] =>
-  instances.filter(({ state }) => isLive(state));
+const liveInstancesOf = ({ instances }: PluginListing): readonly PluginInstance[] =>
+  instances.filter(({ state }) => isLiveState(state));
 
 const checksOf = ({ state, said }: PluginInstance): StatusChecks => {
   const checked = said.Impaired ? 'impaired' : 'ok';
@@ -109,7 +121,7 @@ const isJustLaunched = ({ unlisted, absentSince }: InstanceRecord, now: Instant)
   unlisted === true && now < (absentSince ?? now) + ABSENT_TO_GONE_MS;
 
 /** The listed ones, and as `terminated` the members that the plugin's direct look-up denies. */
-const lookUp = async (
+const describePluginInstances = async (
   session: PluginSession,
   ids: ReadonlySet<InstanceId>,
   now: Instant,
@@ -143,20 +155,20 @@ const specOf = (launch: LaunchDescription, stack: string): ProvisionParams['Spec
       [CONFIG_HASH_TAG]: launch.configHash,
       ...(slot === undefined ? {} : { [LOGICAL_ID_TAG]: slot }),
     },
-    Init: bootText(launch.init),
+    Init: runnableScriptText(launch.init),
     ...(slot === undefined ? {} : { LogicalID: slot }),
   };
 };
 
 /** @throws {PluginError} for an error without a kind, after which the instance may exist. */
-const provision = async (
+const provisionByPlugin = async (
   session: PluginSession,
   { token, request, orderedAt = 0 }: LaunchCall,
 ): Promise<Omit<InstanceDescription, 'launchedAt'>> => {
   const { plugin } = session;
   const spec = request as ProvisionParams['Spec'];
   const tags = { ...spec.Tags, [ORDER_TAG]: token, [ORDERED_AT_TAG]: new Date(orderedAt).toISOString() };
-  const id = memberIdOf(token);
+  const id = memberIdOfOrderToken(token);
   const { ID } = await session
     .call('Instance.Provision', { Spec: { ...spec, Tags: tags }, Token: token, Member: id })
     .catch((error: Error) => {
@@ -172,7 +184,7 @@ const launchError = (plugin: string, error: Error): Error => {
   const [message, options] = [`${plugin}: ${error.message}`, { cause: error }];
   // The function did not run if it is missing or may not be called.
   if (!(error instanceof PluginError))
-    return isNoAnswer(error) && !isTransient(error)
+    return isInconclusiveError(error) && !isTransientError(error)
       ? new LaunchRefusedError('refused', message, options)
       : error;
   if (error.kind === undefined) return new PluginError(message);
@@ -185,7 +197,7 @@ const launchError = (plugin: string, error: Error): Error => {
  * Destroys only an instance that the list shows with our tags, since a provider may give the ID of a deleted instance to another. The
  * exception is one that `Provision` has named and no list has shown.
  */
-const destroy = async (
+const destroyListedInstance = async (
   session: PluginSession,
   { instances, records }: PluginListing,
   id: InstanceId,
@@ -203,8 +215,8 @@ const destroy = async (
       ? { id, kind: 'accepted' }
       : { id, kind: 'blocked', reason: `${session.plugin} refuses` };
   } catch (error) {
-    if (!isNoAnswer(error) || !(error instanceof Error)) throw error;
-    const isLater = (error instanceof PluginError && error.kind === 'throttled') || isTransient(error);
+    if (!isInconclusiveError(error) || !(error instanceof Error)) throw error;
+    const isLater = (error instanceof PluginError && error.kind === 'throttled') || isTransientError(error);
     return { id, kind: isLater ? 'later' : 'blocked', reason: `${session.plugin}: ${error.message}` };
   }
 };

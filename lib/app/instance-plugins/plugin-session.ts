@@ -2,10 +2,14 @@ import { NotObservedError, UnansweredError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
 import type { JsonObject } from '../../core/base/json.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { ownInstances, type PluginInstance, parseListing } from '../../core/member/plugin-listing.js';
+import {
+  ownPluginInstances,
+  type PluginInstance,
+  parsePluginListing,
+} from '../../core/member/plugin-listing.js';
 import { STACK_TAG } from '../../core/member/tags.js';
 import type { InstanceMethod, InstanceRpc } from '../../core/spec/instance-rpc.js';
-import { isNoAnswer } from '../health/start-command.js';
+import { isInconclusiveError } from '../health/start-command.js';
 import type { Runtime } from '../runtime.js';
 
 /** One answer of a plugin about all instances of this control plane. */
@@ -34,7 +38,7 @@ export interface PluginSession {
   last(): PluginListing | undefined;
 }
 
-export interface SessionOptions {
+export interface PluginSessionOptions {
   /** The group whose records tell members from twins, and name the scope that a list must have. */
   readonly group?: GroupId;
   /** No call starts after this time. */
@@ -46,7 +50,7 @@ const RECENT_MS = 2_000;
 export const pluginSession = (
   { instancePlugins, store, clock, stack }: Pick<Runtime, 'instancePlugins' | 'store' | 'clock' | 'stack'>,
   plugin: string,
-  { group, until = Number.POSITIVE_INFINITY }: SessionOptions,
+  { group, until = Number.POSITIVE_INFINITY }: PluginSessionOptions,
 ): PluginSession => {
   let last: PluginListing | undefined;
   let changedAt = Number.NEGATIVE_INFINITY;
@@ -60,14 +64,14 @@ export const pluginSession = (
     const params = { Tags: { [STACK_TAG]: stack }, ...(missing.length === 0 ? {} : { Missing: missing }) };
     const answer = await call('Instance.DescribeInstances', { ...params, Properties: false }).catch(
       (error: Error) => {
-        if (!isNoAnswer(error)) throw error;
+        if (!isInconclusiveError(error)) throw error;
         throw new NotObservedError(`${plugin} cannot list its instances: ${error.message}`, { cause: error });
       },
     );
-    const listing = parseListing(answer);
+    const listing = parsePluginListing(answer);
     if (typeof listing === 'string') throw new NotObservedError(`${plugin} answered with ${listing}`);
     requireScope(plugin, listing.scope, records);
-    const instances = ownInstances(listing, { plugin, stack }, providerIds(records));
+    const instances = ownPluginInstances(listing, { plugin, stack }, pluginIdsByInstance(records));
     last = { at: clock.now(), instances, gone: listing.gone, scope: listing.scope, records };
     return last;
   };
@@ -82,7 +86,7 @@ export const pluginSession = (
 };
 
 /** The plugin's IDs of these instances. */
-export const providerIds = (
+export const pluginIdsByInstance = (
   instances: readonly Pick<InstanceRecord, 'id' | 'provider'>[],
 ): ReadonlyMap<InstanceId, string> =>
   new Map(instances.flatMap(({ id, provider }) => (provider === undefined ? [] : [[id, provider.id]])));
@@ -96,6 +100,6 @@ const requireScope = (
   const scopes = records.flatMap(({ goneAt, provider }) => (goneAt === undefined && provider?.scope) || []);
   const other = scopes.find((known) => known !== scope);
   if (other === undefined) return;
-  const looked = scope === undefined ? 'names no scope' : `looks at "${scope}"`;
-  throw new NotObservedError(`${plugin} ${looked}, but the members were launched in "${other}"`);
+  const scopeText = scope === undefined ? 'names no scope' : `looks at "${scope}"`;
+  throw new NotObservedError(`${plugin} ${scopeText}, but the members were launched in "${other}"`);
 };

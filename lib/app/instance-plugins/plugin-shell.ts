@@ -1,11 +1,11 @@
 import { NodesRefusedError, RefusedError } from '../../core/base/errors.js';
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { expiryOf } from '../../core/command-deadline.js';
-import { plainText } from '../../core/text/plain-text.js';
+import { commandExpiryOf } from '../../core/command-deadline.js';
+import { sanitizedLine } from '../../core/text/plain-text.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import { type PluginSession, providerIds } from './plugin-session.js';
+import { type PluginSession, pluginIdsByInstance } from './plugin-session.js';
 
 /** As Systems Manager cuts an output, which is what flavors are written for. */
 const MAX_OUTPUT = 24_000;
@@ -18,7 +18,7 @@ export const pluginShell = (
   /** The plugin's IDs of those that it has listed or that are on record. An ID never changes, so any earlier list will do. */
   const known = async (ids: readonly InstanceId[]): Promise<ReadonlyMap<InstanceId, string>> => {
     const { records, instances } = session.last() ?? (await session.list());
-    return providerIds([...records, ...instances].filter(({ id }) => ids.includes(id)));
+    return pluginIdsByInstance([...records, ...instances].filter(({ id }) => ids.includes(id)));
   };
   const readAll: NodeShell['readAll'] = async (Command, ids = []) => {
     const nodes = await known(ids);
@@ -50,25 +50,27 @@ export const pluginShell = (
       if (OK !== true) throw new RefusedError(`${session.plugin} refuses to run ${document}`);
       return Command;
     },
-    read: async (command, id) => (await readAll(command, [id])).get(id) ?? RUNNING,
+    read: async (command, id) => (await readAll(command, [id])).get(id) ?? RUNNING_ANSWER,
     readAll,
   };
 };
 
-const RUNNING: NodeAnswer = { kind: 'running' };
+const RUNNING_ANSWER: NodeAnswer = { kind: 'running' };
 
 /** An answer that is missing or malformed counts as still running: the caller's deadline ends the wait. */
-const answerOf = (said: Json | undefined, now: Instant): NodeAnswer => {
-  const { State, ExitCode, Stdout, Stderr, Reason, Undelivered }: JsonObject = isJsonObject(said) ? said : {};
+const answerOf = (reply: Json | undefined, now: Instant): NodeAnswer => {
+  const { State, ExitCode, Stdout, Stderr, Reason, Undelivered }: JsonObject = isJsonObject(reply)
+    ? reply
+    : {};
   if (State === 'done' && typeof ExitCode === 'number') {
-    const result = { exitCode: ExitCode, stdout: output(Stdout), stderr: output(Stderr) };
-    const expiry = expiryOf(result, now);
+    const result = { exitCode: ExitCode, stdout: truncatedOutput(Stdout), stderr: truncatedOutput(Stderr) };
+    const expiry = commandExpiryOf(result, now);
     return expiry === undefined ? { kind: 'done', output: result } : { kind: 'failed', ...expiry };
   }
-  if (State !== 'failed') return RUNNING;
-  const reason = plainText(output(Reason)) || 'the command failed';
+  if (State !== 'failed') return RUNNING_ANSWER;
+  const reason = sanitizedLine(truncatedOutput(Reason)) || 'the command failed';
   return { kind: 'failed', reason, ...(Undelivered === true ? { undelivered: true } : {}) };
 };
 
-const output = (text: Json | undefined): string =>
+const truncatedOutput = (text: Json | undefined): string =>
   typeof text === 'string' ? text.slice(0, MAX_OUTPUT) : '';

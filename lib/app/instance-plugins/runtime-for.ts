@@ -2,21 +2,25 @@ import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import type { PinResolver } from '../../ports/instance-provider.js';
 import type { Runtime } from '../runtime.js';
-import { pluginInstances } from './plugin-instances.js';
-import { pluginSession, type SessionOptions } from './plugin-session.js';
+import { pluginInstanceProvider } from './plugin-instances.js';
+import { type PluginSessionOptions, pluginSession } from './plugin-session.js';
 import { pluginShell } from './plugin-shell.js';
 
 /** The runtime for one pass or request about a group: its instances and commands go to the group's plugin. For EC2, `runtime` itself. */
-export const runtimeFor = (runtime: Runtime, spec: Pick<GroupSpec, 'id' | 'instance'>): Runtime => {
+export const runtimeForGroup = (runtime: Runtime, spec: Pick<GroupSpec, 'id' | 'instance'>): Runtime => {
   const plugin = instancePluginOf(spec);
-  return plugin === undefined ? runtime : pluginRuntime(runtime, plugin, { group: spec.id });
+  return plugin === undefined ? runtime : runtimeForPlugin(runtime, plugin, { group: spec.id });
 };
 
-export const pluginRuntime = (runtime: Runtime, plugin: string, options: SessionOptions): Runtime => {
+export const runtimeForPlugin = (
+  runtime: Runtime,
+  plugin: string,
+  options: PluginSessionOptions,
+): Runtime => {
   const session = pluginSession(runtime, plugin, options);
   return {
     ...runtime,
-    instances: pluginInstances(runtime, session),
+    instances: pluginInstanceProvider(runtime, session),
     shell: pluginShell(runtime, session),
     pins: NO_PINS,
   };

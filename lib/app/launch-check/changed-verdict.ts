@@ -1,34 +1,34 @@
 import type { GroupId, Instant } from '../../core/base/ids.js';
-import type { LaunchVerdict } from '../../core/group/launch-check.js';
-import { launchCheckAfter } from '../../core/group/launch-check.js';
+import type { LaunchCheckVerdict } from '../../core/group/launch-check.js';
+import { launchCheckAfterVerdict } from '../../core/group/launch-check.js';
 import { revisionToCheck } from '../../core/revision/checked-revision.js';
 import { loadRevision } from '../load-revision.js';
-import { steadyRevision } from '../pass/look/observation-of.js';
+import { loadSteadyRevision } from '../pass/look/observation-of.js';
 import type { Runtime } from '../runtime.js';
-import { checksLaunches } from './check-launch.js';
-import { checkPlaces } from './check-places.js';
+import { canCheckLaunches } from './check-launch.js';
+import { checkLaunchesForPlaces } from './check-places.js';
 
 /** The time that the pass after a check needs. */
 const PASS_MS = 25_000;
 
 /** Runs a periodic check without the lease, so that it delays no repair. @returns the verdict if a pass has to store it. */
-export const changedVerdict = async (
+export const runPeriodicLaunchCheck = async (
   runtime: Runtime,
   id: GroupId,
   deadline: Instant,
-): Promise<LaunchVerdict | undefined> => {
+): Promise<LaunchCheckVerdict | undefined> => {
   const group = await runtime.store.read(id);
   if (group?.watch !== 'watched') return undefined;
   const revision = await loadRevision(runtime, group);
-  if (!checksLaunches(runtime, revision)) return undefined;
-  const steady = await steadyRevision({ runtime, group, revision });
-  const verdict = await checkPlaces(
+  if (!canCheckLaunches(runtime, revision)) return undefined;
+  const steady = await loadSteadyRevision({ runtime, group, revision });
+  const verdict = await checkLaunchesForPlaces(
     { runtime, group, revision },
     revisionToCheck(group, revision, steady),
     deadline - PASS_MS,
     group.launchCheck?.refusal?.slot,
   );
-  return launchCheckAfter(group.launchCheck, verdict, false, runtime.clock.now()) === group.launchCheck
+  return launchCheckAfterVerdict(group.launchCheck, verdict, false, runtime.clock.now()) === group.launchCheck
     ? undefined
     : verdict;
 };

@@ -1,6 +1,6 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { Wake } from '../../ports/outbox.js';
+import type { WakeRequest } from '../../ports/outbox.js';
 import type { Runtime } from '../runtime.js';
 
 const MINUTE_MS = 60_000;
@@ -15,7 +15,7 @@ export const dueLaunchChecks = (
   { dryRunIntervalMs, observes }: Pick<Runtime, 'dryRunIntervalMs' | 'observes'>,
   groups: readonly GroupSummary[],
   now: Instant,
-): readonly Wake[] => {
+): readonly WakeRequest[] => {
   if (dryRunIntervalMs === undefined || observes) return [];
   const perMinute = MINUTE_MS / dryRunIntervalMs / 3;
   const minute = Math.floor(now / MINUTE_MS);

@@ -1,6 +1,6 @@
 import type { LogicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import type { LaunchRefusal } from '../../core/group/launch-check.js';
+import type { LaunchCheckRefusal } from '../../core/group/launch-check.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { MAX_USER_DATA_BYTES, userDataOf } from '../../core/spec/user-data.js';
@@ -12,19 +12,19 @@ import type { Runtime } from '../runtime.js';
 const PET_BYTES = 512;
 
 /** Packing a script costs more than a plan. A revision's script changes its size only when its pets get volumes. */
-const measured = new WeakMap<Revision['spec'], { readonly volumes: number; readonly bytes: number }>();
+const bootScriptSizes = new WeakMap<Revision['spec'], { readonly volumes: number; readonly bytes: number }>();
 
 /** Why EC2 would refuse a revision's boot script. A flavor's part of it may have grown since the commit. */
-export const scriptRefusal = (
+export const bootScriptRefusal = (
   runtime: Runtime,
   revision: Revision,
   { volumes = [] }: Pick<GroupRecord, 'volumes'>,
-): LaunchRefusal | undefined => {
+): LaunchCheckRefusal | undefined => {
   const { spec } = revision;
   if (instancePluginOf(spec) !== undefined) return undefined;
-  const known = measured.get(spec);
+  const known = bootScriptSizes.get(spec);
   const bytes = known?.volumes === volumes.length ? known.bytes : longestScript(runtime, revision, volumes);
-  measured.set(spec, { volumes: volumes.length, bytes });
+  bootScriptSizes.set(spec, { volumes: volumes.length, bytes });
   if (bytes <= MAX_USER_DATA_BYTES) return undefined;
   const isUserData = userDataOf(spec.instance.properties) !== '';
   return {

@@ -1,26 +1,26 @@
-import { isTransient } from '../../core/base/errors.js';
+import { isTransientError } from '../../core/base/errors.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { expectedLoad } from '../../core/scaling/pattern/expected-load.js';
-import { unpackProfile } from '../../core/scaling/pattern/stored-profile.js';
-import type { Points } from '../../core/scaling/read-points.js';
+import { unpackLoadProfile } from '../../core/scaling/pattern/stored-profile.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
 import type { Runtime } from '../runtime.js';
 
 /** The load in instances that a group's profiles expect from minute `from` on; `undefined` while it uses no pattern. */
-export const expectedOf = async (
+export const readExpectedLoad = async (
   { store }: Pick<Runtime, 'store'>,
   { id, status }: GroupRecord,
   from: number,
   count: number,
-): Promise<Points | undefined> => {
+): Promise<MetricPoints | undefined> => {
   const { outlooks = [] } = status.learned ?? {};
   if (!outlooks.some(({ used }) => used)) return undefined;
   try {
     const stored = await Promise.all(outlooks.map(({ key }) => store.profile(id, key)));
-    const histories = stored.flatMap((profile) => unpackProfile(profile)?.history ?? []);
+    const histories = stored.flatMap((profile) => unpackLoadProfile(profile)?.history ?? []);
     return histories.length === 0 ? undefined : expectedLoad(histories, from, count);
   } catch (error) {
     // The rest of a chart is worth showing without it.
-    if (isTransient(error)) return undefined;
+    if (isTransientError(error)) return undefined;
     throw error;
   }
 };

@@ -1,22 +1,22 @@
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { withSample } from '../../core/scaling/cpu-load.js';
-import { cpuPoints } from '../../core/scaling/cpu-points.js';
-import { queueName, sourceText, type TrackedLoad } from '../../core/scaling/load-source.js';
-import type { Points } from '../../core/scaling/read-points.js';
-import { wholeInstances } from '../../core/scaling/whole-instances.js';
+import { withCpuSample } from '../../core/scaling/cpu-load.js';
+import { groupCpuPoints } from '../../core/scaling/cpu-points.js';
+import { loadSourceText, queueName, type TrackedLoad } from '../../core/scaling/load-source.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
+import { roundUpInstances } from '../../core/scaling/whole-instances.js';
 import type { MetricQuery } from '../../ports/metric-reader.js';
-import type { LoadRuntime } from '../runtime.js';
+import type { LoadReaderRuntime } from '../runtime.js';
 import { cpuQuery } from './read-cpu.js';
-import { readPoints } from './read-metrics.js';
+import { readMetricPoints } from './read-metrics.js';
 
 /** SQS's message counts; each message needs a worker (SQS Developer Guide, "Available CloudWatch metrics"). */
-const MESSAGES = [
+const SQS_MESSAGE_METRICS = [
   'ApproximateNumberOfMessagesVisible',
   'ApproximateNumberOfMessagesNotVisible',
   'ApproximateNumberOfMessagesDelayed',
 ];
 
-interface Followed {
+interface TrackedLoadInput {
   readonly track: readonly TrackedLoad[];
   readonly members: readonly InstanceRecord[];
   /** The group's desired size, by minute since the start of the period. */
@@ -27,21 +27,21 @@ interface Followed {
  * The instances that the loads needed in each of the last full minutes, oldest first; `undefined` where unknown. Queue length
  * comes from CloudWatch and lags by minutes. CPU is the mean of today's members, times the desired size at that minute.
  */
-export const needsOver = async (
-  runtime: LoadRuntime,
-  { track, members, sizeAt }: Followed,
+export const neededInstancesByMinute = async (
+  runtime: LoadReaderRuntime,
+  { track, members, sizeAt }: TrackedLoadInput,
   minutes: number,
-): Promise<Points> => {
+): Promise<MetricPoints> => {
   const unread = (source: TrackedLoad, error: unknown): void =>
     runtime.log.warn('the history of a load is unknown', {
-      source: sourceText(source),
+      source: loadSourceText(source),
       error: error instanceof Error ? error.message : String(error),
     });
   const each = await Promise.all(
-    withSample(track, members, runtime.clock.now()).map(async (source): Promise<Points> => {
+    withCpuSample(track, members, runtime.clock.now()).map(async (source): Promise<MetricPoints> => {
       try {
-        return (await totalsOf(runtime, source, minutes, sizeAt)).map((total) =>
-          total === undefined ? undefined : wholeInstances(total / source.perInstance),
+        return (await loadTotalsByMinute(runtime, source, minutes, sizeAt)).map((total) =>
+          total === undefined ? undefined : roundUpInstances(total / source.perInstance),
         );
       } catch (error) {
         // A failure to read the history must not hide the current status.
@@ -57,34 +57,34 @@ export const needsOver = async (
 };
 
 /** A source's total in each of the last full minutes. A failure to read it is thrown. */
-export const totalsOf = async (
-  runtime: LoadRuntime,
+export const loadTotalsByMinute = async (
+  runtime: LoadReaderRuntime,
   source: TrackedLoad,
   minutes: number,
-  sizeAt: Followed['sizeAt'],
-): Promise<Points> => {
+  sizeAt: TrackedLoadInput['sizeAt'],
+): Promise<MetricPoints> => {
   const read = (queries: readonly MetricQuery[]) =>
     runtime.metricReader.points(queries, minutes, runtime.clock.now());
   if ('queue' in source) {
     const dimensions = { QueueName: queueName(source.queue) };
     const about = { namespace: 'AWS/SQS', dimensions, stat: 'Maximum', periodSeconds: 60 };
-    return added(await read(MESSAGES.map((name) => ({ ...about, name }))));
+    return sumOfSeries(await read(SQS_MESSAGE_METRICS.map((name) => ({ ...about, name }))));
   }
   if ('cpu' in source) {
     const each = await read(source.cpu.instances.map(cpuQuery));
-    return cpuPoints(
+    return groupCpuPoints(
       each.map((points) => points ?? Array(minutes).fill(undefined)),
       sizeAt,
     );
   }
-  const [points = []] = await readPoints(runtime, [source], minutes, (_, error) => {
+  const [points = []] = await readMetricPoints(runtime, [source], minutes, (_, error) => {
     throw error;
   });
   return points;
 };
 
 /** Sums the series. A minute is known if any series has it. */
-const added = (each: readonly (Points | undefined)[]): Points =>
+const sumOfSeries = (each: readonly (MetricPoints | undefined)[]): MetricPoints =>
   (each[0] ?? []).map((_, minute) => {
     const known = each.flatMap((points) => points?.[minute] ?? []);
     return known.length === 0 ? undefined : known.reduce((all, one) => all + one, 0);

@@ -2,30 +2,31 @@ import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { HISTORY_KEPT } from '../../core/revision/history.js';
-import { type SizeFrom, sizesInEvents } from '../../core/scaling/size-changes.js';
-import { lookingAhead, type SizeLimits, withinLimits } from '../../core/scaling/size-limits.js';
-import { declaredSize, followsLoad, type Revision } from '../../core/spec/group-spec.js';
+import { RECENT_REVISIONS_LISTED } from '../../core/revision/history.js';
+import { type DesiredSizeStep, sizesInEvents } from '../../core/scaling/size-changes.js';
+import { clampToSizeLimits, limitsWithLookAhead, type SizeLimits } from '../../core/scaling/size-limits.js';
+import { declaredSize, type Revision, scalesOnLoadOrAlarms } from '../../core/spec/group-spec.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { limitsInForce, sizedNow } from '../window/limits-in-force.js';
+import { revisionAtCurrentSize, sizeLimitsInForce } from '../window/limits-in-force.js';
 
-export const MAX_EVENTS = 1_000;
+export const MAX_HISTORY_EVENTS = 1_000;
 /** The maximum number of schedule transitions that are computed for one revision. */
 const MAX_CHANGES = 1_000;
 
 /** A group's desired size in a minute since `from`, counted from 1970; `NaN` where its revisions and events do not reach back. */
-export const pastSizes = async (
+export const readPastSizes = async (
   runtime: Runtime,
   record: GroupRecord,
   from: Instant,
 ): Promise<(minute: number) => number> => {
   const now = runtime.clock.now();
-  const periods = await periodsOf(runtime, record, from, now);
-  const events = await runtime.store.events(record.id, { limit: MAX_EVENTS, now });
-  const sizes = sizesOf(record, periods, events, now);
+  const periods = await readRevisionPeriods(runtime, record, from, now);
+  const events = await runtime.store.events(record.id, { limit: MAX_HISTORY_EVENTS, now });
+  const sizes = desiredSizesInPeriods(record, periods, events, now);
   const isCut =
-    events.length >= MAX_EVENTS && periods.some(({ revision }) => followsLoad(revision.spec.scaling));
+    events.length >= MAX_HISTORY_EVENTS &&
+    periods.some(({ revision }) => scalesOnLoadOrAlarms(revision.spec.scaling));
   const known = isCut ? (events[0]?.time ?? from) : from;
   return (minute) =>
     (minute * 60_000 < known ? undefined : sizes.findLast(({ at }) => at <= minute * 60_000)?.size) ??
@@ -33,31 +34,35 @@ export const pastSizes = async (
 };
 
 /** A revision and the period in which it was current. */
-interface Period {
+interface RevisionPeriod {
   readonly revision: Revision;
   readonly from: Instant;
   readonly until: Instant;
 }
 
 /** Oldest first. Revisions that are no longer stored, or no longer parse, are skipped. */
-export const periodsOf = async (
+export const readRevisionPeriods = async (
   runtime: Runtime,
   { id, history }: GroupRecord,
   from: Instant,
   until: Instant,
-): Promise<readonly Period[]> => {
-  const found: Period[] = [];
+): Promise<readonly RevisionPeriod[]> => {
+  const found: RevisionPeriod[] = [];
   for (const [index, entry] of history.entries()) {
     const end = history[index - 1]?.at ?? until;
     // The revisions after a gap in the history have no known end.
-    if (end <= from || index >= HISTORY_KEPT) break;
-    const revision = await readable(runtime, { id, specHash: entry.specHash, revision: entry.number });
+    if (end <= from || index >= RECENT_REVISIONS_LISTED) break;
+    const revision = await revisionIfStored(runtime, {
+      id,
+      specHash: entry.specHash,
+      revision: entry.number,
+    });
     if (revision !== undefined) found.unshift({ revision, from: Math.max(from, entry.at), until: end });
   }
   return found;
 };
 
-const readable = async (
+const revisionIfStored = async (
   runtime: Runtime,
   wanted: Parameters<typeof loadRevision>[1],
 ): Promise<Revision | undefined> => {
@@ -69,14 +74,14 @@ const readable = async (
   }
 };
 
-export const limitsOf = ({
+export const sizeLimitsInPeriod = ({
   revision,
   from,
   until,
-}: Period): readonly (SizeLimits & { readonly at: Instant })[] => {
+}: RevisionPeriod): readonly (SizeLimits & { readonly at: Instant })[] => {
   const found: (SizeLimits & { readonly at: Instant })[] = [];
   for (let at = from; at < until && found.length < MAX_CHANGES; ) {
-    const limits = limitsInForce(revision.spec.scaling, at);
+    const limits = sizeLimitsInForce(revision.spec.scaling, at);
     if (limits === undefined) break;
     found.push({ ...limits, at });
     at = limits.changesAt ?? until;
@@ -85,24 +90,24 @@ export const limitsOf = ({
 };
 
 /** Sizes that follow a load come from events. Other sizes are computed from the spec and its schedules. */
-export const sizesOf = (
+export const desiredSizesInPeriods = (
   record: GroupRecord,
-  periods: readonly Period[],
+  periods: readonly RevisionPeriod[],
   events: readonly GroupEvent[],
   now: Instant,
-): readonly SizeFrom[] =>
-  periods.flatMap((period): readonly SizeFrom[] => {
+): readonly DesiredSizeStep[] =>
+  periods.flatMap((period): readonly DesiredSizeStep[] => {
     const { revision, from, until } = period;
     const declared = declaredSize(revision.spec.allocation);
-    if (!followsLoad(revision.spec.scaling)) {
-      const limits = limitsOf(period);
+    if (!scalesOnLoadOrAlarms(revision.spec.scaling)) {
+      const limits = sizeLimitsInPeriod(period);
       if (limits.length === 0) return [{ at: from, size: declared }];
       let size = 0;
       return limits.map((limit) => {
-        size = withinLimits(declared, lookingAhead(limit, size));
+        size = clampToSizeLimits(declared, limitsWithLookAhead(limit, size));
         return { at: limit.at, size };
       });
     }
-    const present = declaredSize(sizedNow(revision, now, record).spec.allocation);
+    const present = declaredSize(revisionAtCurrentSize(revision, now, record).spec.allocation);
     return sizesInEvents(events, from, present).filter(({ at }) => at < until);
   });

@@ -1,14 +1,14 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import { cpuTotal } from '../../core/scaling/cpu-load.js';
-import type { CpuSource, Total } from '../../core/scaling/load-source.js';
-import type { Points } from '../../core/scaling/read-points.js';
+import { totalCpuLoad } from '../../core/scaling/cpu-load.js';
+import type { CpuSource, RecentLoad } from '../../core/scaling/load-source.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
 import type { MetricQuery } from '../../ports/metric-reader.js';
-import type { LoadRuntime } from '../runtime.js';
+import type { LoadReaderRuntime } from '../runtime.js';
 
 /** Basic monitoring reports every five minutes, some minutes late (EC2 User Guide, "Manage detailed monitoring"). */
-export const CPU_MINUTES = 16;
+export const CPU_LOOKBACK_MINUTES = 16;
 
-type Unread = (source: CpuSource, error: unknown) => void;
+type CpuReadErrorHandler = (source: CpuSource, error: unknown) => void;
 
 export const cpuQuery = (id: InstanceId): MetricQuery => ({
   namespace: 'AWS/EC2',
@@ -20,21 +20,21 @@ export const cpuQuery = (id: InstanceId): MetricQuery => ({
 
 /** The current CPU use of these groups. */
 export const readCpu = async (
-  runtime: LoadRuntime,
+  runtime: LoadReaderRuntime,
   sources: readonly CpuSource[],
-  unread: Unread,
-): Promise<readonly Total[]> => {
-  const read = await readCpuPoints(runtime, sources, CPU_MINUTES, unread);
-  return sources.map(({ cpu }, index) => cpuTotal(cpu, read?.[index] ?? []));
+  unread: CpuReadErrorHandler,
+): Promise<readonly RecentLoad[]> => {
+  const read = await readCpuPoints(runtime, sources, CPU_LOOKBACK_MINUTES, unread);
+  return sources.map(({ cpu }, index) => totalCpuLoad(cpu, read?.[index] ?? []));
 };
 
 /** Reads the last full minutes of each sampled member of each source in one request; `undefined` if that fails. */
 export const readCpuPoints = async (
-  { metricReader, clock }: LoadRuntime,
+  { metricReader, clock }: LoadReaderRuntime,
   sources: readonly CpuSource[],
   count: number,
-  unread: Unread,
-): Promise<readonly (readonly Points[])[] | undefined> => {
+  unread: CpuReadErrorHandler,
+): Promise<readonly (readonly MetricPoints[])[] | undefined> => {
   const queries = sources.flatMap(({ cpu }) => cpu.instances.map(cpuQuery));
   try {
     const found = queries.length === 0 ? [] : [...(await metricReader.points(queries, count, clock.now()))];

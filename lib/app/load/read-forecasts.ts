@@ -1,26 +1,26 @@
 import type { Instant } from '../../core/base/ids.js';
-import { cpuTotal } from '../../core/scaling/cpu-load.js';
-import { cpuPoints, isSparseCpu } from '../../core/scaling/cpu-points.js';
+import { totalCpuLoad } from '../../core/scaling/cpu-load.js';
+import { groupCpuPoints, isSparseCpu } from '../../core/scaling/cpu-points.js';
 import {
   type ForecastSettings,
-  type Learned,
-  learnLoads,
+  type LearnedLoadState,
+  type LoadReading,
+  learnFromLoadReadings,
   minutesToLearn,
-  type Reading,
 } from '../../core/scaling/learned.js';
-import type { FollowedLoad } from '../../core/scaling/load-changed.js';
-import { type CpuSource, isForecast, type Total } from '../../core/scaling/load-source.js';
-import { POINTS_ASKED, type Points, totalOf } from '../../core/scaling/read-points.js';
-import { minuteOf, servingAt } from '../../core/scaling/service-log.js';
-import type { LoadRuntime } from '../runtime.js';
-import { CPU_MINUTES, readCpuPoints } from './read-cpu.js';
-import { keyOf, logUnread, readLoad } from './read-load.js';
-import { readingAt, readPoints } from './read-metrics.js';
+import type { LoadTrackingState } from '../../core/scaling/load-changed.js';
+import { type CpuSource, isForecastableSource, type RecentLoad } from '../../core/scaling/load-source.js';
+import { type MetricPoints, POINTS_TO_FETCH, recentLoadOf } from '../../core/scaling/read-points.js';
+import { epochMinuteOf, inServiceCountAt } from '../../core/scaling/service-log.js';
+import type { LoadReaderRuntime } from '../runtime.js';
+import { CPU_LOOKBACK_MINUTES, readCpuPoints } from './read-cpu.js';
+import { loadSourceKey, readLoad, unreadLoadLogger } from './read-load.js';
+import { readMetricPoints, runtimeFrozenAt } from './read-metrics.js';
 
 /** A group with `Scaling.Short`. Its CPU source has its sample. */
-export interface Forecasting {
+export interface ForecastingGroup {
   readonly settings: ForecastSettings;
-  readonly learned: Learned;
+  readonly learned: LearnedLoadState;
   /** Its size in the minutes before its service log begins. */
   readonly sizeAt?: ((minute: number) => number) | undefined;
 }
@@ -30,66 +30,72 @@ export interface Forecasting {
  * charges by the metric, so a longer period costs no more.
  */
 const readForecasts = async (
-  given: LoadRuntime,
-  groups: readonly Forecasting[],
-  mostMinutes: number,
-): Promise<readonly ReturnType<typeof learnLoads>[]> => {
+  given: LoadReaderRuntime,
+  groups: readonly ForecastingGroup[],
+  maxMinutes: number,
+): Promise<readonly ReturnType<typeof learnFromLoadReadings>[]> => {
   const now = given.clock.now();
   const behind = groups.reduce((most, { learned }) => Math.max(most, minutesToLearn(learned, now)), 0);
-  const readings = await readSources(readingAt(given, now), groups, Math.min(mostMinutes, behind));
+  const readings = await readForecastSources(
+    runtimeFrozenAt(given, now),
+    groups,
+    Math.min(maxMinutes, behind),
+  );
   return groups.map(({ learned, settings }, index) =>
-    learnLoads(learned, settings, readings[index] ?? [], now),
+    learnFromLoadReadings(learned, settings, readings[index] ?? [], now),
   );
 };
 
 /** Reads at least this many minutes of each group's sources, each source once. The runtime's clock must stand still. */
-export const readSources = async (
-  runtime: LoadRuntime,
-  groups: readonly Forecasting[],
+export const readForecastSources = async (
+  runtime: LoadReaderRuntime,
+  groups: readonly ForecastingGroup[],
   minutes: number,
-): Promise<readonly (readonly Reading[])[]> => {
+): Promise<readonly (readonly LoadReading[])[]> => {
   const now = runtime.clock.now();
-  const count = Math.max(CPU_MINUTES, minutes);
+  const count = Math.max(CPU_LOOKBACK_MINUTES, minutes);
   const sources = [
-    ...new Map(groups.flatMap(({ settings }) => settings.track).map((it) => [keyOf(it), it])).values(),
+    ...new Map(
+      groups.flatMap(({ settings }) => settings.track).map((it) => [loadSourceKey(it), it]),
+    ).values(),
   ];
-  const queued = sources.filter((source) => !isForecast(source));
+  const queued = sources.filter((source) => !isForecastableSource(source));
   const cpus = sources.filter((source) => 'cpu' in source);
-  const metrics = sources.filter((source) => isForecast(source) && !('cpu' in source));
+  const metrics = sources.filter((source) => isForecastableSource(source) && !('cpu' in source));
   const byKey = <Value>(of: typeof sources, values: readonly Value[] | undefined) =>
-    new Map(of.map((source, index) => [keyOf(source), values?.[index]]));
+    new Map(of.map((source, index) => [loadSourceKey(source), values?.[index]]));
   const messages = byKey(queued, await readLoad(runtime, queued));
-  const measured = byKey(metrics, await readPoints(runtime, metrics, count, logUnread(runtime)));
-  const sampled = byKey(cpus, await readCpuPoints(runtime, cpus, count, logUnread(runtime)));
+  const measured = byKey(metrics, await readMetricPoints(runtime, metrics, count, unreadLoadLogger(runtime)));
+  const sampled = byKey(cpus, await readCpuPoints(runtime, cpus, count, unreadLoadLogger(runtime)));
   return groups.map((group) =>
-    group.settings.track.map((source): Reading => {
-      const key = keyOf(source);
+    group.settings.track.map((source): LoadReading => {
+      const key = loadSourceKey(source);
       if ('cpu' in source) return cpuReading(source, sampled.get(key), group, now);
       const points = measured.get(key);
       if (points === undefined) return { total: messages.get(key) };
-      return { total: totalOf(points.slice(-POINTS_ASKED)), points };
+      return { total: recentLoadOf(points.slice(-POINTS_TO_FETCH)), points };
     }),
   );
 };
 
 const cpuReading = (
   { cpu }: CpuSource,
-  each: readonly Points[] | undefined,
-  { learned: { serving, warmFrom }, sizeAt }: Forecasting,
+  each: readonly MetricPoints[] | undefined,
+  { learned: { serving, warmFrom }, sizeAt }: ForecastingGroup,
   now: Instant,
-): Reading => {
+): LoadReading => {
   if (each === undefined) return { total: undefined };
-  const first = minuteOf(now) - (each[0]?.length ?? 0);
+  const first = epochMinuteOf(now) - (each[0]?.length ?? 0);
   const warm = each.map((points, member) => {
     const from = (warmFrom?.[cpu.instances[member] ?? ''] ?? first) - first;
     return points.map((value, index) => (index < from ? undefined : value));
   });
   const countAt = (minute: number): number =>
-    servingAt(serving, minute) ?? sizeAt?.(minute) ?? serving[0]?.count ?? cpu.of;
-  const recent = each.map((points) => points.slice(-CPU_MINUTES));
+    inServiceCountAt(serving, minute) ?? sizeAt?.(minute) ?? serving[0]?.count ?? cpu.of;
+  const recent = each.map((points) => points.slice(-CPU_LOOKBACK_MINUTES));
   return {
-    total: cpuTotal(cpu, recent),
-    points: cpuPoints(warm, (index) => countAt(first + index)),
+    total: totalCpuLoad(cpu, recent),
+    points: groupCpuPoints(warm, (index) => countAt(first + index)),
     isSparse: isSparseCpu(recent),
   };
 };
@@ -99,9 +105,9 @@ const SWEEP_MINUTES = 90;
 
 /** The sweep's reading: the totals of each group's sources, with their forecasts if the group has `Short`. */
 export const readFleetLoads = async (
-  runtime: LoadRuntime,
-  groups: readonly { readonly load: FollowedLoad; readonly learned: Learned | undefined }[],
-): Promise<readonly (readonly Total[])[]> => {
+  runtime: LoadReaderRuntime,
+  groups: readonly { readonly load: LoadTrackingState; readonly learned: LearnedLoadState | undefined }[],
+): Promise<readonly (readonly RecentLoad[])[]> => {
   const forecasting = groups.map(({ load, learned }) =>
     load.short === undefined || learned === undefined
       ? undefined

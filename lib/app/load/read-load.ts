@@ -1,25 +1,25 @@
-import { inFlight } from '../../core/base/in-flight.js';
+import { forEachConcurrently } from '../../core/base/in-flight.js';
 import type { AlarmStates } from '../../core/scaling/follow-rules.js';
-import { type LoadSource, sourceText, type Total } from '../../core/scaling/load-source.js';
+import { type LoadSource, loadSourceText, type RecentLoad } from '../../core/scaling/load-source.js';
 import type { ScalingRule } from '../../core/spec/group-spec.js';
-import type { LoadRuntime, Runtime } from '../runtime.js';
+import type { LoadReaderRuntime, Runtime } from '../runtime.js';
 import { readCpu } from './read-cpu.js';
-import { readMetrics } from './read-metrics.js';
+import { readMetricLoads } from './read-metrics.js';
 
-const AT_ONCE = 20;
+const QUEUE_READS_AT_ONCE = 20;
 
 /**
  * Reads the load of each source, in order. Each distinct source is read once, and metrics in one batch. An unreadable source is
  * logged and yields `undefined`.
  */
 export const readLoad = async (
-  runtime: LoadRuntime,
+  runtime: LoadReaderRuntime,
   sources: readonly LoadSource[],
-): Promise<readonly Total[]> => {
-  const distinct = new Map(sources.map((source) => [keyOf(source), source]));
-  const totals = new Map<string, Total>();
-  const unread = logUnread(runtime);
-  await inFlight(AT_ONCE, [...distinct], async ([key, source]) => {
+): Promise<readonly RecentLoad[]> => {
+  const distinct = new Map(sources.map((source) => [loadSourceKey(source), source]));
+  const totals = new Map<string, RecentLoad>();
+  const unread = unreadLoadLogger(runtime);
+  await forEachConcurrently(QUEUE_READS_AT_ONCE, [...distinct], async ([key, source]) => {
     if (!('queue' in source)) return;
     try {
       totals.set(key, await runtime.queues.messages(source.queue));
@@ -28,10 +28,10 @@ export const readLoad = async (
       unread(source, error);
     }
   });
-  const keep = (keys: readonly string[], found: readonly Total[]): void =>
+  const keep = (keys: readonly string[], found: readonly RecentLoad[]): void =>
     keys.forEach((key, index) => void totals.set(key, found[index]));
   const metrics = [...distinct].filter(([, source]) => !('queue' in source || 'cpu' in source));
-  const found = await readMetrics(
+  const found = await readMetricLoads(
     runtime,
     metrics.map(([, source]) => source),
     unread,
@@ -50,19 +50,19 @@ export const readLoad = async (
     cpus.map(({ key }) => key),
     used,
   );
-  return sources.map((source) => totals.get(keyOf(source)));
+  return sources.map((source) => totals.get(loadSourceKey(source)));
 };
 
-export const logUnread =
-  ({ log }: LoadRuntime) =>
+export const unreadLoadLogger =
+  ({ log }: LoadReaderRuntime) =>
   (source: LoadSource, error: unknown): void =>
     log.warn('a load was not read: its group does not get smaller meanwhile', {
-      source: sourceText(source),
+      source: loadSourceText(source),
       error: error instanceof Error ? error.message : String(error),
     });
 
 /** Equal for sources that give the same reading. */
-export const keyOf = (source: LoadSource): string => {
+export const loadSourceKey = (source: LoadSource): string => {
   if ('queue' in source) return source.queue;
   if ('targetGroup' in source) return source.targetGroup;
   return JSON.stringify('cpu' in source ? source.cpu : source.metric);

@@ -1,22 +1,22 @@
 import type { Instant } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import type { LoadSource, Total } from '../../core/scaling/load-source.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import type { LoadSource, RecentLoad } from '../../core/scaling/load-source.js';
 import {
-  HELD_CONTEXT,
-  hasGap,
-  POINTS_ASKED,
-  type Points,
-  totalOf,
-  withHeldPoints,
-  withoutSilence,
+  hasMetricGap,
+  type MetricPoints,
+  PERIOD_CONTEXT_MINUTES,
+  POINTS_TO_FETCH,
+  recentLoadOf,
+  withMissingAsZero,
+  withRepeatedPoints,
 } from '../../core/scaling/read-points.js';
 import type { MetricQuery } from '../../ports/metric-reader.js';
-import type { LoadRuntime } from '../runtime.js';
+import type { LoadReaderRuntime } from '../runtime.js';
 
-type Unread = (source: LoadSource, error: unknown) => void;
+type LoadReadErrorHandler = (source: LoadSource, error: unknown) => void;
 
 /** A source's CloudWatch query, and how to interpret missing data. */
-interface Measured {
+interface MetricSourceQuery {
   readonly source: LoadSource;
   readonly query: MetricQuery;
   /** A metric that reports as long as the source exists, with or without load. */
@@ -27,37 +27,42 @@ const PERIOD_SECONDS = 60;
 const BALANCERS_AT_ONCE = 10;
 
 /** A runtime whose reads all end at `now`, however long they take. A point's minute follows from its position. */
-export const readingAt = (
-  { clock, log, metricReader, queues, targetGroups }: LoadRuntime,
+export const runtimeFrozenAt = (
+  { clock, log, metricReader, queues, targetGroups }: LoadReaderRuntime,
   now: Instant,
-): LoadRuntime => ({ clock: { ...clock, now: () => now }, log, metricReader, queues, targetGroups });
+): LoadReaderRuntime => ({ clock: { ...clock, now: () => now }, log, metricReader, queues, targetGroups });
 
 /** The current load of the sources that are CloudWatch metrics. */
-export const readMetrics = async (
-  runtime: LoadRuntime,
+export const readMetricLoads = async (
+  runtime: LoadReaderRuntime,
   sources: readonly LoadSource[],
-  unread: Unread,
-): Promise<readonly Total[]> =>
-  (await readPoints(runtime, sources, POINTS_ASKED, unread)).map((points) => points && totalOf(points));
+  unread: LoadReadErrorHandler,
+): Promise<readonly RecentLoad[]> =>
+  (await readMetricPoints(runtime, sources, POINTS_TO_FETCH, unread)).map(
+    (points) => points && recentLoadOf(points),
+  );
 
 /** Reads the sources' last full minutes in one request. A second request reads `alive` for sources with gaps. */
-export const readPoints = async (
-  runtime: LoadRuntime,
+export const readMetricPoints = async (
+  runtime: LoadReaderRuntime,
   sources: readonly LoadSource[],
   count: number,
-  unread: Unread,
-): Promise<readonly (Points | undefined)[]> => {
+  unread: LoadReadErrorHandler,
+): Promise<readonly (MetricPoints | undefined)[]> => {
   if (sources.length === 0) return [];
-  const measured = await mapInFlight(BALANCERS_AT_ONCE, sources, async (source) => ({
+  const measured = await mapConcurrently(BALANCERS_AT_ONCE, sources, async (source) => ({
     found: await measuredAs(runtime, source, unread),
   }));
   const known = measured.flatMap(({ found }) => found ?? []);
-  const context = known.some(({ source }) => 'metric' in source) ? HELD_CONTEXT : 0;
+  const context = known.some(({ source }) => 'metric' in source) ? PERIOD_CONTEXT_MINUTES : 0;
   const read = await pointsOf(runtime, known, ({ query }) => query, { count: context + count, unread });
   const points = new Map(
-    [...read].map(([one, all]) => [one, ('metric' in one.source ? withHeldPoints(all) : all).slice(-count)]),
+    [...read].map(([one, all]) => [
+      one,
+      ('metric' in one.source ? withRepeatedPoints(all) : all).slice(-count),
+    ]),
   );
-  const silent = known.filter((one) => one.alive !== undefined && hasGap(points.get(one) ?? []));
+  const silent = known.filter((one) => one.alive !== undefined && hasMetricGap(points.get(one) ?? []));
   const signs = await pointsOf(runtime, silent, ({ alive, query }) => alive ?? query, {
     count,
     unread,
@@ -66,16 +71,16 @@ export const readPoints = async (
     const seen = found && points.get(found);
     if (found === undefined || seen === undefined) return undefined;
     const stops = 'metric' in found.source && found.source.metric.whenMissing === 'zero';
-    return withoutSilence(seen, stops ? seen.map(() => 0) : (signs.get(found) ?? []));
+    return withMissingAsZero(seen, stops ? seen.map(() => 0) : (signs.get(found) ?? []));
   });
 };
 
 const pointsOf = async (
-  { metricReader, clock }: LoadRuntime,
-  measured: readonly Measured[],
-  queryOf: (one: Measured) => MetricQuery,
-  { count, unread }: { readonly count: number; readonly unread: Unread },
-): Promise<ReadonlyMap<Measured, Points>> => {
+  { metricReader, clock }: LoadReaderRuntime,
+  measured: readonly MetricSourceQuery[],
+  queryOf: (one: MetricSourceQuery) => MetricQuery,
+  { count, unread }: { readonly count: number; readonly unread: LoadReadErrorHandler },
+): Promise<ReadonlyMap<MetricSourceQuery, MetricPoints>> => {
   if (measured.length === 0) return new Map();
   try {
     const found = await metricReader.points(measured.map(queryOf), count, clock.now());
@@ -94,10 +99,10 @@ const pointsOf = async (
 };
 
 const measuredAs = async (
-  { targetGroups }: LoadRuntime,
+  { targetGroups }: LoadReaderRuntime,
   source: LoadSource,
-  unread: Unread,
-): Promise<Measured | undefined> => {
+  unread: LoadReadErrorHandler,
+): Promise<MetricSourceQuery | undefined> => {
   if ('metric' in source) return { source, query: { ...source.metric, periodSeconds: PERIOD_SECONDS } };
   if (!('targetGroup' in source)) return undefined;
   try {
@@ -114,7 +119,7 @@ const measuredAs = async (
  * ELB User Guide, "CloudWatch metrics for your Application Load Balancer": `RequestCount` is reported while there are requests, and
  * `HealthyHostCount` while there are targets.
  */
-const requestsOf = (arn: string, balancer: string, source: LoadSource): Measured => {
+const requestsOf = (arn: string, balancer: string, source: LoadSource): MetricSourceQuery => {
   const about = {
     namespace: 'AWS/ApplicationELB',
     dimensions: { LoadBalancer: balancer, TargetGroup: arn.split(':').at(-1) ?? arn },

@@ -5,20 +5,20 @@ import { withRememberedDisks } from '../../core/group/unwatch-memory.js';
 import {
   type InstanceDescription,
   type InstanceRecord,
-  isLive,
-  OLDEST_READ_MS,
+  isLiveState,
+  MAX_READ_LAG_MS,
 } from '../../core/member/instance.js';
-import { placeOf } from '../../core/member/place-of.js';
-import { BOOTSTRAP_HASH, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { newRecord } from '../../core/member/transition.js';
+import { logicalIdOfInstance } from '../../core/member/place-of.js';
+import { BOOTSTRAP_CONFIG_HASH, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { newMemberRecord } from '../../core/member/transition.js';
 import { publishEvents } from '../publish-events.js';
-import { type PassState, publishEvent, saveGroup, saveRecords } from './pass-state.js';
+import { type PassState, publishPassEvent, saveGroupRecord, saveMemberRecords } from './pass-state.js';
 
 /**
  * Adopts the instances that the last commit or watch chose: tags and records them. An instance that a lagging read omits stays
  * chosen for five minutes; until then the pass acts on nothing else.
  */
-export const adoptChosen = async (state: PassState): Promise<void> => {
+export const adoptChosenInstances = async (state: PassState): Promise<void> => {
   const { watch } = state.group;
   if (state.group.adopting.length === 0 || (watch !== 'watched' && watch !== 'destroying')) return;
   const { clock, instances, observes } = state.runtime;
@@ -34,8 +34,8 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   const found = seen
     .filter(({ id }) => !known.has(id))
     .map((instance) => adoptedRecord(state, instance, now));
-  const records = found.filter((record) => isLive(record.state));
-  await saveRecords(state, [...records, ...found.filter(holdsPlace)]);
+  const records = found.filter((record) => isLiveState(record.state));
+  await saveMemberRecords(state, [...records, ...found.filter(holdsPlace)]);
   await publishEvents(
     state.runtime,
     records.map((record) => adoptedEvent(state, record, now)),
@@ -44,8 +44,8 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   if (observes) return;
   const since = state.group.adoptingSince ?? now;
   const unseen = adopting.filter((instance) => !seen.some((shown) => shown.id === instance));
-  const left = now - since < OLDEST_READ_MS ? unseen : [];
-  await saveGroup(state, { adopting: left, adoptingSince: left.length > 0 ? since : undefined }, true);
+  const left = now - since < MAX_READ_LAG_MS ? unseen : [];
+  await saveGroupRecord(state, { adopting: left, adoptingSince: left.length > 0 ? since : undefined }, true);
 };
 
 /** A pet's logical ID is free only once its instance is terminated. */
@@ -63,7 +63,7 @@ const tagAsOurs = async (state: PassState): Promise<readonly InstanceDescription
     return await instances.adopt(adopting, state.revision.spec.configHash);
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    await publishEvent(state, 'group.refused', error.message, { what: 'adoption' });
+    await publishPassEvent(state, 'group.refused', error.message, { what: 'adoption' });
     const lost = (await instances.byIds(adopting)).filter(
       ({ tags }) => tags[GROUP_TAG] !== id || (tags[STACK_TAG] !== undefined && tags[STACK_TAG] !== stack),
     );
@@ -78,7 +78,7 @@ const keepOthers = async (
   lost: readonly InstanceDescription[],
 ): Promise<readonly InstanceDescription[]> => {
   const left = state.group.adopting.filter((chosen) => !lost.some((instance) => instance.id === chosen));
-  await saveGroup(
+  await saveGroupRecord(
     state,
     { adopting: left, adoptingSince: left.length > 0 ? state.group.adoptingSince : undefined },
     true,
@@ -95,13 +95,13 @@ const adoptedEvent = ({ group, runtime }: PassState, { id }: InstanceRecord, now
 
 /** An instance with InfraKit's config hash `bootstrap` counts as up to date. */
 const adoptedRecord = (state: PassState, instance: InstanceDescription, now: number): InstanceRecord => {
-  const tagged = withRememberedDisks(state.group, newRecord(instance, 'adopted', now), now);
+  const tagged = withRememberedDisks(state.group, newMemberRecord(instance, 'adopted', now), now);
   const { allocation, configHash } = state.revision.spec;
   const record = {
     ...tagged,
-    ...(tagged.configHash === BOOTSTRAP_HASH ? { configHash } : {}),
+    ...(tagged.configHash === BOOTSTRAP_CONFIG_HASH ? { configHash } : {}),
     adoptedUnder: state.group.revision,
   };
-  const slot = allocation.kind === 'size' ? undefined : placeOf(instance, allocation.logicalIds);
+  const slot = allocation.kind === 'size' ? undefined : logicalIdOfInstance(instance, allocation.logicalIds);
   return slot === undefined ? record : { ...record, logicalId: slot };
 };

@@ -1,16 +1,16 @@
 import { ConflictError } from '../../core/base/errors.js';
-import { areSameEvacuations, evacuationsNow } from '../../core/group/evacuation.js';
+import { activeEvacuations, areSameEvacuations } from '../../core/group/evacuation.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { FleetRecord } from '../../ports/group-store.js';
 import { loadRevision } from '../load-revision.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { readAlarms, readLoads } from './look/read-loads.js';
+import { readRolloutAlarms, readScalingInputs } from './look/read-loads.js';
 import type { PassState } from './pass-state.js';
 
 /** Loads the revision that the group's item names now, and reads its loads and alarms, which may differ. */
-export const followRevision = async (state: PassState): Promise<void> => {
+export const reloadRevision = async (state: PassState): Promise<void> => {
   const { group, revision } = state;
   if (revision.specHash === group.specHash && revision.number === group.revision) return;
   const next = await loadRevision(state.runtime, group);
@@ -18,12 +18,12 @@ export const followRevision = async (state: PassState): Promise<void> => {
   if (next.spec.instance.plugin !== revision.spec.instance.plugin)
     throw new ConflictError('the instance plugin has changed');
   state.revision = next;
-  state.alarms = await readAlarms(state);
-  await readLoads(state);
+  state.alarms = await readRolloutAlarms(state);
+  await readScalingInputs(state);
 };
 
 /** A user's command during the pass makes its writes fail. This rereads the group and repeats the work. */
-export const retryOnCommand = async <T>(state: PassState, work: () => Promise<T>): Promise<T> => {
+export const retryOnUserCommand = async <T>(state: PassState, work: () => Promise<T>): Promise<T> => {
   for (let tries = 0; ; tries += 1) {
     try {
       return await work();
@@ -32,7 +32,7 @@ export const retryOnCommand = async <T>(state: PassState, work: () => Promise<T>
       const current = await state.runtime.store.read(state.group.id);
       if (current === undefined || current.fence !== state.group.fence) throw error;
       state.group = current;
-      await followRevision(state);
+      await reloadRevision(state);
     }
   }
 };
@@ -41,7 +41,7 @@ export const retryOnCommand = async <T>(state: PassState, work: () => Promise<T>
  * Rereads the group, so that a user's command also stops the calls that are still to come.
  * @throws {ConflictError} when a user has issued a command since the last read, or the lease was lost.
  */
-export const readCommands = async (state: PassState): Promise<void> => {
+export const requireNoNewCommand = async (state: PassState): Promise<void> => {
   const current = await state.runtime.store.read(state.group.id);
   if (current === undefined || current.fence !== state.group.fence)
     throw new ConflictError('the lease was lost');
@@ -53,13 +53,13 @@ export const readCommands = async (state: PassState): Promise<void> => {
  * Copies the fleet's freeze and zone evacuations to the group, in case its commit missed them or a command crashed before reaching
  * it. Also publishes the event for an evacuation that has ended.
  */
-export const followFleet = async (
+export const copyFleetSettings = async (
   runtime: Runtime,
   group: GroupRecord,
   { freeze, evacuations }: FleetRecord,
 ): Promise<GroupRecord> => {
   const before = group.evacuations ?? [];
-  const inForce = evacuationsNow(evacuations, runtime.clock.now());
+  const inForce = activeEvacuations(evacuations, runtime.clock.now());
   const isFrozenSo = freeze?.since === group.fleetFreeze?.since;
   const leavesSo = areSameEvacuations(before, inForce);
   if (isFrozenSo && leavesSo) return group;

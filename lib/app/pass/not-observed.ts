@@ -1,36 +1,40 @@
 import type { NotObservedError } from '../../core/base/errors.js';
-import { failedCall } from '../../core/base/failed-call.js';
-import { lifecycle } from '../../core/group/lifecycle.js';
-import { OLDEST_READ_MS } from '../../core/member/instance.js';
-import { forgetMembers } from './finish.js';
-import { type PassState, publishEvent, saveGroup } from './pass-state.js';
+import { failedCallField } from '../../core/base/failed-call.js';
+import { applyLifecycleEvent } from '../../core/group/lifecycle.js';
+import { MAX_READ_LAG_MS } from '../../core/member/instance.js';
+import { dropAllMemberRecords } from './finish.js';
+import { type PassState, publishPassEvent, saveGroupRecord } from './pass-state.js';
 
 /**
  * Stores that the group's plugin gave no usable list, so the pass planned nothing. The group counts as divergent until a pass observes it
  * again. An unwatch is completed all the same after five minutes: it is the way out when a plugin is gone for good.
  */
-export const markNotObserved = async (
+export const markGroupNotObserved = async (
   state: PassState,
   { message, cause }: NotObservedError,
 ): Promise<void> => {
   const { status, watch } = state.group;
   const now = state.runtime.clock.now();
   const { unobserved = { since: now }, divergentSince = now, divergence } = status;
-  if (watch === 'freeing' && now - unobserved.since >= OLDEST_READ_MS) {
+  if (watch === 'freeing' && now - unobserved.since >= MAX_READ_LAG_MS) {
     state.records = await state.runtime.store.instances(state.group.id);
-    await forgetMembers(state);
-    return saveGroup(state, lifecycle(state.group, { kind: 'unwatched', abandonsOrders: true }, now), true);
+    await dropAllMemberRecords(state);
+    return saveGroupRecord(
+      state,
+      applyLifecycleEvent(state.group, { kind: 'unwatched', abandonsOrders: true }, now),
+      true,
+    );
   }
   if (status.unobserved?.reason === message) return;
-  if (status.unobserved === undefined) await publishEvent(state, 'group.not-observed', message);
+  if (status.unobserved === undefined) await publishPassEvent(state, 'group.not-observed', message);
   const marked = {
     ...status,
     instancePlugin: state.revision.spec.instance.plugin,
-    unobserved: { since: unobserved.since, reason: message, ...failedCall(cause) },
+    unobserved: { since: unobserved.since, reason: message, ...failedCallField(cause) },
     converged: false,
     divergence: Math.max(1, divergence),
     divergentSince,
     reasons: [message],
   };
-  await saveGroup(state, { status: marked }, false);
+  await saveGroupRecord(state, { status: marked }, false);
 };

@@ -1,22 +1,22 @@
 import { ConflictError } from '../../core/base/errors.js';
 import type { GroupId, Instant } from '../../core/base/ids.js';
 import { justTerminatedMember } from '../../core/cluster/cluster.js';
-import { beforeNextObservation, despiteCommand } from '../../core/group/fields.js';
+import { fieldsSafeAfterCommand, fieldsStoredWhenWoken } from '../../core/group/fields.js';
 import type { GroupChange } from '../../core/group/group-change.js';
-import { FAR_AWAY, type GroupRecord } from '../../core/group/group-record.js';
-import { OLDEST_READ_MS } from '../../core/member/instance.js';
+import { FAR_FUTURE, type GroupRecord } from '../../core/group/group-record.js';
+import { MAX_READ_LAG_MS } from '../../core/member/instance.js';
 import type { Plan } from '../../core/plan.js';
-import { DEAD_AFTER_MS, isRolling, type Rollout } from '../../core/rollout.js';
-import { SWEEP_MS } from '../../ports/outbox.js';
+import { EXECUTION_DEAD_AFTER_MS, isRolloutRunning, type Rollout } from '../../core/rollout.js';
+import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
 import type { Runtime } from '../runtime.js';
-import { finish } from './finish.js';
-import { creditOf } from './orders/admit-launches.js';
+import { finishPass } from './finish.js';
+import { launchCreditOf } from './orders/admit-launches.js';
 import type { PassState } from './pass-state.js';
-import { paceMachine, type Step, startExecution } from './rollout/pace-machine.js';
+import { type MachineStep, paceRolloutMachine, requestRolloutExecution } from './rollout/pace-machine.js';
 import { unlessCallFails } from './unless-call-fails.js';
 
 /** The delay before rechecking a terminated member that its cluster still lists. By then the cluster sees it as down too. */
-const GHOST_LOOK_MS = 10_000;
+const TERMINATED_MEMBER_RECHECK_MS = 10_000;
 /** SQS delays a message by at most 15 minutes. */
 const LONGEST_DELAY_MS = 900_000;
 
@@ -24,7 +24,7 @@ const LONGEST_DELAY_MS = 900_000;
  * Stores the pass's results and releases the lease. If the group was woken since the observation began, it keeps the lease and
  * returns false, and the caller observes again. The `last` observation releases the lease anyway and sends a wake.
  */
-export const release = async (
+export const releaseLease = async (
   state: PassState,
   plan: Plan,
   {
@@ -36,20 +36,22 @@ export const release = async (
     readonly observedAt: Instant;
     readonly last: boolean;
     readonly throttled: boolean;
-    readonly step?: Step | undefined;
+    readonly step?: MachineStep | undefined;
   },
 ): Promise<boolean> => {
-  const finished = await finish(state, plan);
+  const finished = await finishPass(state, plan);
   const { group } = state;
   const throttled = wasRefused || state.lacksTurn === true;
   const wait = throttled ? waitAfterThrottle(state.runtime, group.throttles) : 0;
-  const paced = paceMachine(group, plan, step, state.runtime);
+  const paced = paceRolloutMachine(group, plan, step, state.runtime);
   const change: GroupChange = {
     ...finished.change,
     ...(paced === undefined ? {} : { rollout: paced.rollout }),
-    lookAgainAt: Math.min(finished.lookAgainAt, deathOf(paced?.rollout), nextGhostCheck(state)) + wait,
+    lookAgainAt:
+      Math.min(finished.lookAgainAt, executionDeadAt(paced?.rollout), terminatedMemberCheckDueAt(state)) +
+      wait,
     throttles: throttled ? group.throttles + 1 : 0,
-    ...(state.asked ? { askedAt: state.runtime.clock.now() } : {}),
+    ...(state.isHealthFresh ? { askedAt: state.runtime.clock.now() } : {}),
     observedAt,
     lease: undefined,
   };
@@ -63,30 +65,39 @@ export const release = async (
     return releaseWoken(state, change, last);
   }
   // The sweep would wake all groups that wait for a launch at one moment, and most would find no turn.
-  const waitsToLaunch = state.lacksTurn || creditOf(state).from > state.runtime.clock.now();
+  const waitsToLaunch = state.lacksTurn || launchCreditOf(state).from > state.runtime.clock.now();
   await setTimer(
     state.runtime,
     group.id,
-    change.lookAgainAt ?? FAR_AWAY,
-    waitsToLaunch ? LONGEST_DELAY_MS : SWEEP_MS,
+    change.lookAgainAt ?? FAR_FUTURE,
+    waitsToLaunch ? LONGEST_DELAY_MS : SWEEP_PERIOD_MS,
   );
-  if (paced?.starts) await startExecution(state.runtime, state.group, paced.rollout);
+  if (paced?.starts) await requestRolloutExecution(state.runtime, state.group, paced.rollout);
   return true;
 };
 
 /** When to retry removing listed members whose instance is gone, or will soon be known to be gone. */
-const nextGhostCheck = ({ runtime, group, ghosts, cluster, records }: PassState): Instant => {
-  if (group.watch !== 'watched') return FAR_AWAY;
-  const soon = runtime.clock.now() + GHOST_LOOK_MS;
-  if (ghosts.length > 0 || justTerminatedMember(cluster, records, runtime.clock.now()) !== undefined)
+const terminatedMemberCheckDueAt = ({
+  runtime,
+  group,
+  terminatedMembers,
+  cluster,
+  records,
+}: PassState): Instant => {
+  if (group.watch !== 'watched') return FAR_FUTURE;
+  const soon = runtime.clock.now() + TERMINATED_MEMBER_RECHECK_MS;
+  if (
+    terminatedMembers.length > 0 ||
+    justTerminatedMember(cluster, records, runtime.clock.now()) !== undefined
+  )
     return soon;
-  const strangers = cluster?.kind === 'read' ? (group.strangers ?? []) : [];
-  return Math.min(FAR_AWAY, ...strangers.map((it) => Math.max(soon, it.absentSince + OLDEST_READ_MS)));
+  const unmanaged = cluster?.kind === 'read' ? (group.strangers ?? []) : [];
+  return Math.min(FAR_FUTURE, ...unmanaged.map((it) => Math.max(soon, it.absentSince + MAX_READ_LAG_MS)));
 };
 
 /** When an execution without a heartbeat counts as dead, so that a new one must take over. */
-const deathOf = (rollout: Rollout | undefined): Instant =>
-  isRolling(rollout) ? rollout.beatBy + DEAD_AFTER_MS : FAR_AWAY;
+const executionDeadAt = (rollout: Rollout | undefined): Instant =>
+  isRolloutRunning(rollout) ? rollout.beatBy + EXECUTION_DEAD_AFTER_MS : FAR_FUTURE;
 
 const releaseWoken = async (state: PassState, change: GroupChange, last: boolean): Promise<boolean> => {
   const { store, wakes } = state.runtime;
@@ -94,17 +105,21 @@ const releaseWoken = async (state: PassState, change: GroupChange, last: boolean
   if (current === undefined || current.fence !== state.group.fence)
     throw new ConflictError('the lease was lost');
   if (!last) {
-    const kept = { ...beforeNextObservation(change), seen: current.wake };
-    state.group = await store.update(current.id, kept, { fence: current.fence });
+    const partial = { ...fieldsStoredWhenWoken(change), seen: current.wake };
+    state.group = await store.update(current.id, partial, { fence: current.fence });
     return false;
   }
-  await store.update(current.id, despiteCommand(change), { fence: current.fence });
+  await store.update(current.id, fieldsSafeAfterCommand(change), { fence: current.fence });
   await unlessCallFails(state, wakes.send({ group: current.id }));
   return true;
 };
 
 /** Releases the lease after any error, and schedules another pass soon. */
-export const giveUp = async (runtime: Runtime, group: GroupRecord, error: unknown): Promise<void> => {
+export const releaseLeaseAfterError = async (
+  runtime: Runtime,
+  group: GroupRecord,
+  error: unknown,
+): Promise<void> => {
   const { clock, log, store } = runtime;
   const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   log.warn('pass ended early', { group: group.id, error: why });
@@ -134,7 +149,12 @@ const waitAfterThrottle = ({ random }: Pick<Runtime, 'random'>, before: number):
   Math.round(Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** Math.min(before, 10)) * (1 + random.fraction()));
 
 /** The sweep covers for a timer that cannot be sent. */
-const setTimer = async (runtime: Runtime, group: GroupId, due: Instant, within = SWEEP_MS): Promise<void> => {
+const setTimer = async (
+  runtime: Runtime,
+  group: GroupId,
+  due: Instant,
+  within = SWEEP_PERIOD_MS,
+): Promise<void> => {
   const wait = due - runtime.clock.now();
   if (wait >= within) return;
   await unlessCallFails({ runtime }, runtime.wakes.send({ group, due }, Math.max(0, Math.ceil(wait / 1000))));

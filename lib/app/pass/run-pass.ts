@@ -1,26 +1,26 @@
-import { ConflictError, isTransient, NotObservedError, ThrottledError } from '../../core/base/errors.js';
+import { ConflictError, isTransientError, NotObservedError, ThrottledError } from '../../core/base/errors.js';
 import type { GroupId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { Plan } from '../../core/plan.js';
-import type { Pace } from '../../core/rollout.js';
-import type { Wake } from '../../ports/outbox.js';
+import type { StateMachineStep } from '../../core/rollout.js';
+import type { WakeRequest } from '../../ports/outbox.js';
 import { refreshGroup } from '../commit/refresh-group.js';
-import { runtimeFor } from '../instance-plugins/runtime-for.js';
-import { changedVerdict } from '../launch-check/changed-verdict.js';
-import { missesVolume } from '../launch-check/misses-volume.js';
+import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
+import { runPeriodicLaunchCheck } from '../launch-check/changed-verdict.js';
+import { isMemberVolumeMissing } from '../launch-check/misses-volume.js';
 import { loadRevision } from '../load-revision.js';
-import type { Invocation, Runtime } from '../runtime.js';
-import { adoptChosen } from './adopt.js';
-import { followFleet, followRevision, retryOnCommand } from './follow-commands.js';
-import { saveVerdict } from './look/launch-verdict.js';
-import { lookAtGroup } from './look/look-at-group.js';
-import { markNotObserved } from './not-observed.js';
+import type { LambdaInvocation, Runtime } from '../runtime.js';
+import { adoptChosenInstances } from './adopt.js';
+import { copyFleetSettings, reloadRevision, retryOnUserCommand } from './follow-commands.js';
+import { saveLaunchVerdict } from './look/launch-verdict.js';
+import { observeGroup } from './look/look-at-group.js';
+import { markGroupNotObserved } from './not-observed.js';
 import { settleOrders } from './orders/settle-orders.js';
 import type { PassState } from './pass-state.js';
 import { planAndAct } from './plan-and-act.js';
-import { giveUp, release } from './release.js';
+import { releaseLease, releaseLeaseAfterError } from './release.js';
 import { reportThrottledPass } from './report/report-problems.js';
-import type { Step } from './rollout/pace-machine.js';
+import type { MachineStep } from './rollout/pace-machine.js';
 
 /** How a pass ended: `busy` when another holds the lease, `dropped` when the wake is out of date. */
 export type PassOutcome = 'done' | 'busy' | 'dropped' | 'lost' | 'later';
@@ -32,18 +32,22 @@ const MAX_OBSERVATIONS = 3;
 const CHECK_AGAIN_SECONDS = 90;
 
 /** How a pass ended and what it left behind. */
-export interface Pass {
+export interface PassResult {
   readonly outcome: PassOutcome;
   /** The group as the pass last wrote it; absent when the pass did not finish. */
   readonly group?: GroupRecord;
   /** The next step of the rollout's state machine. */
-  readonly pace?: Pace;
+  readonly pace?: StateMachineStep;
   /** Image aliases are due to be resolved again, which can lead to a commit. */
   readonly refreshes?: true;
 }
 
-export const runPass = async (runtime: Runtime, wake: Wake, invocation: Invocation): Promise<PassOutcome> => {
-  const { outcome, refreshes } = await passOver(runtime, wake, invocation);
+export const runPass = async (
+  runtime: Runtime,
+  wake: WakeRequest,
+  invocation: LambdaInvocation,
+): Promise<PassOutcome> => {
+  const { outcome, refreshes } = await runPassUnderLease(runtime, wake, invocation);
   const hasTime = runtime.clock.now() + REFRESH_MS < invocation.deadline;
   if (refreshes && hasTime) await refreshGroup(runtime, wake.group);
   return outcome;
@@ -56,16 +60,17 @@ const REFRESH_MS = 30_000;
  * One observe-decide-act cycle over one group, under its lease. Level-triggered: the wake only says that something may have
  * changed. `step` is set when a rollout's state machine requested the pass.
  */
-export const passOver = async (
+export const runPassUnderLease = async (
   runtime: Runtime,
-  wake: Wake,
-  invocation: Invocation,
-  step?: Step,
-): Promise<Pass> => {
+  wake: WakeRequest,
+  invocation: LambdaInvocation,
+  step?: MachineStep,
+): Promise<PassResult> => {
   if (wake.due !== undefined && !(await isStillDue(runtime, wake.group, wake.due)))
     return { outcome: 'dropped' };
-  const verdict = wake.checksLaunch && (await changedVerdict(runtime, wake.group, invocation.deadline));
-  if (wake.checksLaunch && verdict === undefined && !(await missesVolume(runtime, wake.group)))
+  const verdict =
+    wake.checksLaunch && (await runPeriodicLaunchCheck(runtime, wake.group, invocation.deadline));
+  if (wake.checksLaunch && verdict === undefined && !(await isMemberVolumeMissing(runtime, wake.group)))
     return { outcome: 'dropped' };
   if (await isOvertaken(runtime, wake)) return { outcome: 'dropped' };
   const lease = { holder: invocation.id, until: invocation.deadline + LEASE_MARGIN_MS };
@@ -78,12 +83,12 @@ export const passOver = async (
   runtime.failures.concerns(group.id);
   try {
     const fleet = await runtime.store.fleet();
-    const state = await stateOf(runtime, await followFleet(runtime, group, fleet), invocation);
+    const state = await stateOf(runtime, await copyFleetSettings(runtime, group, fleet), invocation);
     state.shortages = fleet.shortages;
     state.quotaRefusals = fleet.quotaRefusals;
-    if (verdict !== undefined) await saveVerdict(state, verdict, false);
-    const plan = await converge(state, wake, step).catch(async (error: unknown) => {
-      if (error instanceof NotObservedError) await markNotObserved(state, error);
+    if (verdict !== undefined) await saveLaunchVerdict(state, verdict, false);
+    const plan = await observeAndAct(state, wake, step).catch(async (error: unknown) => {
+      if (error instanceof NotObservedError) await markGroupNotObserved(state, error);
       if (error instanceof ThrottledError) await reportThrottledPass(state, error);
       throw error;
     });
@@ -94,19 +99,23 @@ export const passOver = async (
       ...(plan?.refreshes ? { refreshes: true } : {}),
     };
   } catch (error) {
-    await giveUp(runtime, group, error);
+    await releaseLeaseAfterError(runtime, group, error);
     if (error instanceof ConflictError) return { outcome: 'lost' };
-    if (!isTransient(error)) throw error;
+    if (!isTransientError(error)) throw error;
     // A plugin's silence and Holdfast's own pacing are problems of the group.
     if (runtime.failures.callOf(error)) runtime.failures.report(error, { step: 'pass', isFatal: true });
     return { outcome: 'later' };
   }
 };
 
-const stateOf = async (runtime: Runtime, group: GroupRecord, invocation: Invocation): Promise<PassState> => {
+const stateOf = async (
+  runtime: Runtime,
+  group: GroupRecord,
+  invocation: LambdaInvocation,
+): Promise<PassState> => {
   const revision = await loadRevision(runtime, group);
   return {
-    runtime: runtimeFor(runtime, revision.spec),
+    runtime: runtimeForGroup(runtime, revision.spec),
     invocation,
     group,
     revision,
@@ -116,10 +125,10 @@ const stateOf = async (runtime: Runtime, group: GroupRecord, invocation: Invocat
     alarms: undefined,
     load: [],
     impaired: group.impaired,
-    asked: false,
+    isHealthFresh: false,
     cluster: undefined,
     identity: group.status.identity,
-    ghosts: [],
+    terminatedMembers: [],
   };
 };
 
@@ -132,7 +141,10 @@ const SETTLED_MS = 10_000;
  * Whether a pass has observed the group since the wake's cause. While the queue has a backlog, each sweep and event adds another wake
  * for the same change, and their passes would prolong the backlog.
  */
-const isOvertaken = async ({ store, clock }: Runtime, { group, happenedAt }: Wake): Promise<boolean> => {
+const isOvertaken = async (
+  { store, clock }: Runtime,
+  { group, happenedAt }: WakeRequest,
+): Promise<boolean> => {
   if (happenedAt === undefined || clock.now() < happenedAt + BACKLOG_MS) return false;
   const { observedAt = 0, lease, wake, seen } = (await store.read(group)) ?? {};
   return lease === undefined && wake === seen && observedAt >= happenedAt + SETTLED_MS;
@@ -142,15 +154,21 @@ const isStillDue = async (runtime: Runtime, id: GroupId, due: number): Promise<b
   (await runtime.store.read(id))?.lookAgainAt === due;
 
 /** Steps 2 to 6 of docs/internals/protocol/orders.md#one-pass; the caller has taken the lease. They repeat when the group was woken meanwhile. */
-const converge = async (state: PassState, wake: Wake, step?: Step): Promise<Plan | undefined> => {
-  for (let look = 1; look <= MAX_OBSERVATIONS; look += 1) {
+const observeAndAct = async (
+  state: PassState,
+  wake: WakeRequest,
+  step?: MachineStep,
+): Promise<Plan | undefined> => {
+  for (let observation = 1; observation <= MAX_OBSERVATIONS; observation += 1) {
     const observedAt = state.runtime.clock.now();
-    await followRevision(state);
-    await retryOnCommand(state, () => adoptChosen(state));
-    await lookAtGroup(state, look === 1 ? wake : { group: wake.group }, step !== undefined);
-    const { throttled } = await retryOnCommand(state, () => settleOrders(state));
+    await reloadRevision(state);
+    await retryOnUserCommand(state, () => adoptChosenInstances(state));
+    await observeGroup(state, observation === 1 ? wake : { group: wake.group }, step !== undefined);
+    const { throttled } = await retryOnUserCommand(state, () => settleOrders(state));
     const plan = await planAndAct(state, throttled);
-    if (await release(state, plan, { last: look === MAX_OBSERVATIONS, throttled, step, observedAt }))
+    if (
+      await releaseLease(state, plan, { last: observation === MAX_OBSERVATIONS, throttled, step, observedAt })
+    )
       return plan;
   }
   return undefined;

@@ -1,17 +1,17 @@
 import type { GroupId, RolloutId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isRolling, type Rollout } from '../../core/rollout.js';
-import type { Invocation, Runtime } from '../runtime.js';
-import { executionName, isRushed, type Step } from './rollout/pace-machine.js';
-import { passOver } from './run-pass.js';
+import { isRolloutRunning, type Rollout } from '../../core/rollout.js';
+import type { LambdaInvocation, Runtime } from '../runtime.js';
+import { didCheckReturnEarly, type MachineStep, rolloutExecutionName } from './rollout/pace-machine.js';
+import { runPassUnderLease } from './run-pass.js';
 
-export interface RolloutStepResult extends Step {
+export interface RolloutStepInput extends MachineStep {
   readonly group: GroupId;
   readonly rollout: RolloutId;
 }
 
 /** The state machine's next step. `hand-over`: another execution continues, so this one ends. */
-export interface StepAnswer {
+export interface RolloutStepAnswer {
   readonly next: 'wait' | 'check' | 'hand-over' | 'end';
   readonly seconds: number;
   readonly status: string;
@@ -34,33 +34,33 @@ const THROTTLED_SECONDS = 30;
  */
 export const stepRollout = async (
   runtime: Runtime,
-  step: RolloutStepResult,
-  invocation: Invocation,
-): Promise<StepAnswer> => {
+  step: RolloutStepInput,
+  invocation: LambdaInvocation,
+): Promise<RolloutStepAnswer> => {
   const before = await runtime.store.read(step.group);
   const refused = endOf(before, step);
   if (refused !== undefined) return refused;
-  const rushed = before?.rollout !== undefined && isRushed(before.rollout, runtime.clock.now());
-  const pass = await passOver(runtime, { group: step.group }, invocation, step);
-  if (pass.outcome === 'busy') return wait(BUSY_SECONDS, before?.rollout);
+  const rushed = before?.rollout !== undefined && didCheckReturnEarly(before.rollout, runtime.clock.now());
+  const pass = await runPassUnderLease(runtime, { group: step.group }, invocation, step);
+  if (pass.outcome === 'busy') return waitStepAnswer(BUSY_SECONDS, before?.rollout);
   const group = pass.outcome === 'done' ? pass.group : await runtime.store.read(step.group);
   const over = endOf(group, step);
   if (over !== undefined) return over;
   const { pace } = pass;
-  if (pass.outcome !== 'done' || pace === undefined) return wait(LATER_SECONDS, group?.rollout);
-  if (rushed && pace.next === 'check') return wait(RUSHED_SECONDS, group?.rollout);
+  if (pass.outcome !== 'done' || pace === undefined) return waitStepAnswer(LATER_SECONDS, group?.rollout);
+  if (rushed && pace.next === 'check') return waitStepAnswer(RUSHED_SECONDS, group?.rollout);
   if (pace.next === 'wait' && group !== undefined && group.throttles > 0) {
     const backOff = Math.ceil((group.lookAgainAt - runtime.clock.now()) / 1000);
-    return wait(Math.max(pace.seconds, Math.min(backOff, THROTTLED_SECONDS)), group.rollout);
+    return waitStepAnswer(Math.max(pace.seconds, Math.min(backOff, THROTTLED_SECONDS)), group.rollout);
   }
   const checkName =
     group?.rollout === undefined
       ? ''
-      : `${executionName(runtime.stack, step.group, group.rollout, 'check')}-${step.turn}`;
-  return { ...wait(pace.seconds, group?.rollout), next: pace.next, checkName };
+      : `${rolloutExecutionName(runtime.stack, step.group, group.rollout, 'check')}-${step.turn}`;
+  return { ...waitStepAnswer(pace.seconds, group?.rollout), next: pace.next, checkName };
 };
 
-const wait = (seconds: number, rollout: Rollout | undefined): StepAnswer => ({
+const waitStepAnswer = (seconds: number, rollout: Rollout | undefined): RolloutStepAnswer => ({
   next: 'wait',
   seconds,
   status: rollout?.status ?? '',
@@ -69,16 +69,18 @@ const wait = (seconds: number, rollout: Rollout | undefined): StepAnswer => ({
 });
 
 /** The answer that ends this execution; `undefined` when it continues. */
-const endOf = (group: GroupRecord | undefined, step: RolloutStepResult): StepAnswer | undefined => {
+const endOf = (group: GroupRecord | undefined, step: RolloutStepInput): RolloutStepAnswer | undefined => {
   const rollout = group?.rollout;
   const isOther = rollout === undefined || rollout.id !== step.rollout;
   if (isOther)
     return {
-      ...wait(0, undefined),
+      ...waitStepAnswer(0, undefined),
       next: 'end',
       status: 'superseded',
       reason: 'another rollout took its place',
     };
-  if (!isRolling(rollout)) return { ...wait(0, rollout), next: 'end' };
-  return rollout.execution === step.execution ? undefined : { ...wait(0, rollout), next: 'hand-over' };
+  if (!isRolloutRunning(rollout)) return { ...waitStepAnswer(0, rollout), next: 'end' };
+  return rollout.execution === step.execution
+    ? undefined
+    : { ...waitStepAnswer(0, rollout), next: 'hand-over' };
 };

@@ -1,5 +1,5 @@
 import { NotObservedError } from '../../core/base/errors.js';
-import { isTableAction } from '../../core/state/failure.js';
+import { isDynamoDbAction } from '../../core/state/failure.js';
 import type { Runtime } from '../runtime.js';
 import type { PassState } from './pass-state.js';
 
@@ -16,7 +16,7 @@ export const unlessCallFails = async <T>(
     return await step;
   } catch (error) {
     const call = runtime.failures.callOf(error);
-    if (call === undefined || isTableAction(call.action) || error instanceof NotObservedError) throw error;
+    if (call === undefined || isDynamoDbAction(call.action) || error instanceof NotObservedError) throw error;
     runtime.failures.report(error, { step: call.action });
     runtime.log.warn('a call failed, and the pass goes on', { action: call.action, error: call.message });
     return undefined;
@@ -24,7 +24,7 @@ export const unlessCallFails = async <T>(
 };
 
 /** Like `unlessCallFails`, for work that the plan sets no timer for. The pass is repeated soon. */
-export const orRetryLater = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {
+export const retryLaterIfCallFails = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {
   const isDone = await unlessCallFails(
     state,
     step.then(() => true),

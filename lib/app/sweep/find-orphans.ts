@@ -1,21 +1,21 @@
 import { DamagedItemError } from '../../core/base/errors.js';
 import { type GroupId, groupId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import type { Orphans } from '../../core/group/check-log.js';
-import { type InstanceDescription, OLDEST_READ_MS } from '../../core/member/instance.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import type { OrphanedInstances } from '../../core/group/check-log.js';
+import { type InstanceDescription, MAX_READ_LAG_MS } from '../../core/member/instance.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { ProviderSources } from './sweep-provider.js';
-import { inTime, type SweepRun } from './sweep-run.js';
+import { beforeSweepDeadline, type SweepRun } from './sweep-run.js';
 
 const MAX_GROUPS = 1_000;
 const READS_AT_ONCE = 25;
 
-interface Fleet {
+interface OrphanSearchInput {
   /** The groups whose providers the sweep lists anyway. */
   readonly swept: readonly GroupSummary[];
   /** The IDs of all listed groups, also unwatched or damaged ones. */
   readonly known: ReadonlySet<string>;
-  readonly before: readonly Orphans[];
+  readonly before: readonly OrphanedInstances[];
 }
 
 /**
@@ -25,15 +25,15 @@ interface Fleet {
 export const findOrphans = async (
   run: SweepRun,
   providerOf: (plugin: string | undefined) => ProviderSources,
-  { swept, known, before }: Fleet,
-): Promise<readonly Orphans[]> => {
+  { swept, known, before }: OrphanSearchInput,
+): Promise<readonly OrphanedInstances[]> => {
   const plugins = new Set(swept.flatMap(({ status }) => status.instancePlugin ?? []));
   const confirmed = new Set(before.map(({ group }) => group));
-  const ofProvider = async (plugin: string | undefined): Promise<readonly Orphans[]> => {
+  const ofProvider = async (plugin: string | undefined): Promise<readonly OrphanedInstances[]> => {
     const { value } = await providerOf(plugin).listed;
     if (value === undefined) return before.filter((it) => it.plugin === plugin && !known.has(it.group));
     const unknown = [...value].filter(([group]) => !known.has(group)).slice(0, MAX_GROUPS);
-    const found = await mapInFlight(READS_AT_ONCE, unknown, async ([name, instances]) => {
+    const found = await mapConcurrently(READS_AT_ONCE, unknown, async ([name, instances]) => {
       const group = groupId(name);
       const ids = instances.filter((it) => !isProvisioned(it)).map(({ id }) => id);
       const [first] = ids.sort();
@@ -52,10 +52,10 @@ const isProvisioned = ({ token }: InstanceDescription): boolean =>
 /** The index may not list a new group yet, and EC2 may still list the members of one that was just destroyed. */
 const isMissing = async (run: SweepRun, id: GroupId): Promise<boolean> => {
   try {
-    const group = await inTime(run, 'read a group', run.runtime.store.read(id));
+    const group = await beforeSweepDeadline(run, 'read a group', run.runtime.store.read(id));
     return (
       group === undefined ||
-      (group.watch === 'destroyed' && run.now - (group.observedAt ?? 0) > OLDEST_READ_MS)
+      (group.watch === 'destroyed' && run.now - (group.observedAt ?? 0) > MAX_READ_LAG_MS)
     );
   } catch (error) {
     return error instanceof DamagedItemError;

@@ -3,7 +3,7 @@ import { logicalId, type SpecHash } from '../../core/base/ids.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import { LOGICAL_ID_TAG } from '../../core/member/tags.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import type { Flavor, FlavorMember, Probe } from '../../ports/flavor.js';
+import type { Flavor, FlavorMember, HealthProbe } from '../../ports/flavor.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import type { CommandProbe } from '../health/run-probe.js';
@@ -17,10 +17,10 @@ export interface GroupProbe {
   readonly revision: Revision;
   readonly running: readonly InstanceDescription[];
   readonly members: readonly FlavorMember[];
-  readonly probe: Probe;
+  readonly probe: HealthProbe;
 }
 
-export const groupProbe = async (
+export const buildGroupProbe = async (
   runtime: Runtime,
   group: GroupSummary,
   specHash: SpecHash,
@@ -44,11 +44,11 @@ const asMember = ({ id, tags, privateIp }: InstanceDescription): FlavorMember =>
   };
 };
 
-export const partsOf = (probe: Probe): readonly Probe[] =>
-  probe.kind === 'several' ? probe.probes.flatMap(partsOf) : [probe];
+export const probePartsOf = (probe: HealthProbe): readonly HealthProbe[] =>
+  probe.kind === 'several' ? probe.probes.flatMap(probePartsOf) : [probe];
 
-export const commandProbes = (probe: Probe): readonly CommandProbe[] =>
-  partsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');
+export const commandProbes = (probe: HealthProbe): readonly CommandProbe[] =>
+  probePartsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');
 
 /** Probes with the same key give the same output on a node. */
 export const probeKey = ({ command, ...probe }: CommandProbe): string =>

@@ -1,21 +1,21 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import { callPacer } from '../health/call-pacer.js';
-import { type CommandProbe, MOST_QUERIED_NODES } from '../health/run-probe.js';
-import { MOST_TARGETS, type Started, startCommand } from '../health/start-command.js';
+import { type CommandProbe, MAX_QUERIED_NODES } from '../health/run-probe.js';
+import { MAX_COMMAND_TARGETS, type StartedCommand, startNodeCommand } from '../health/start-command.js';
 import { commandProbes, type GroupProbe, probeKey } from './group-probe.js';
-import { memoized, paceOf, type SweepRun } from './sweep-run.js';
+import { memoizedByKey, type SweepRun, sweepCallPace } from './sweep-run.js';
 
 /** A group whose check is due. */
-export interface DueCheck extends GroupProbe {
+export interface DueNodeCheck extends GroupProbe {
   /** Whether its previous check was read. Otherwise it gets no new one, so commands never pile up. */
   readonly isRead: Promise<boolean>;
 }
 
 /** One command, with the members that each group adds to it. */
-interface Batch {
+interface CommandBatch {
   readonly probe: CommandProbe;
-  readonly nodes: Map<DueCheck, readonly InstanceId[]>;
+  readonly nodes: Map<DueNodeCheck, readonly InstanceId[]>;
   size: number;
 }
 
@@ -23,23 +23,23 @@ interface Batch {
  * Plans one command for up to 50 members of all groups with the same probe.
  * @returns the function that sends a group's commands, for each part of its probe. It rejects if one of them was not sent.
  */
-export const checkSender = (
+export const nodeCheckSender = (
   run: SweepRun,
-  due: readonly DueCheck[],
-): ((check: DueCheck) => Promise<readonly (readonly Started[])[]>) => {
+  due: readonly DueNodeCheck[],
+): ((check: DueNodeCheck) => Promise<readonly (readonly StartedCommand[])[]>) => {
   const { shell, clusters, clock } = run.runtime;
   const batches = batchesOf(due);
   const onlineOf = onlineReader(run, due);
-  const lookUp = callPacer(clock, paceOf(run));
-  const send = memoized(async ({ probe, nodes }: Batch): Promise<readonly Started[]> => {
+  const lookUp = callPacer(clock, sweepCallPace(run));
+  const send = memoizedByKey(async ({ probe, nodes }: CommandBatch): Promise<readonly StartedCommand[]> => {
     const wanted: InstanceId[] = [];
     if (probe.kind === 'speakers')
       wanted.push(...(await lookUp(() => clusters.speakers(probe.speakers.path))));
     else for (const [{ isRead }, ids] of nodes) if (await isRead) wanted.push(...ids);
     const online = await onlineOf(wanted);
-    const targets = probe.kind === 'each' ? online : online.slice(0, MOST_QUERIED_NODES);
+    const targets = probe.kind === 'each' ? online : online.slice(0, MAX_QUERIED_NODES);
     const denied = new Map<InstanceId, Error>();
-    const started = await startCommand(shell, targets, probe.command, denied);
+    const started = await startNodeCommand(shell, targets, probe.command, denied);
     const [denial] = denied.values();
     if (started === undefined && denial !== undefined) throw denial;
     return started === undefined ? [] : [started];
@@ -52,18 +52,20 @@ export const checkSender = (
   };
 };
 
-const batchesOf = (due: readonly DueCheck[]): ReadonlyMap<DueCheck, readonly (readonly Batch[])[]> => {
-  const open = new Map<string, Batch>();
-  const join = (check: DueCheck, probe: CommandProbe): readonly Batch[] => {
+const batchesOf = (
+  due: readonly DueNodeCheck[],
+): ReadonlyMap<DueNodeCheck, readonly (readonly CommandBatch[])[]> => {
+  const open = new Map<string, CommandBatch>();
+  const join = (check: DueNodeCheck, probe: CommandProbe): readonly CommandBatch[] => {
     const key = probeKey(probe);
     const rest = probe.kind === 'each' ? check.members.map(({ id }) => id) : [];
-    const joined: Batch[] = [];
+    const joined: CommandBatch[] = [];
     do {
       const batch = open.get(key) ?? { probe, nodes: new Map(), size: 0 };
-      const ids = rest.splice(0, MOST_TARGETS - batch.size);
+      const ids = rest.splice(0, MAX_COMMAND_TARGETS - batch.size);
       batch.nodes.set(check, ids);
       batch.size += ids.length;
-      if (batch.size < MOST_TARGETS) open.set(key, batch);
+      if (batch.size < MAX_COMMAND_TARGETS) open.set(key, batch);
       else open.delete(key);
       joined.push(batch);
     } while (rest.length > 0);
@@ -73,16 +75,16 @@ const batchesOf = (due: readonly DueCheck[]): ReadonlyMap<DueCheck, readonly (re
 };
 
 /** Finds the nodes that are Online. One call covers 50 members of any groups, and is made when the first of them is needed. */
-const onlineReader = ({ runtime: { shell } }: SweepRun, due: readonly DueCheck[]) => {
+const onlineReader = ({ runtime: { shell } }: SweepRun, due: readonly DueNodeCheck[]) => {
   const commanded = due.filter(({ probe, revision }) =>
     commandProbes(probe).some(({ kind }) => kind === 'each' || revision.quorum !== undefined),
   );
-  const pages = chunks(
+  const pages = splitIntoChunks(
     commanded.flatMap(({ members }) => members.map(({ id }) => id)),
-    MOST_TARGETS,
+    MAX_COMMAND_TARGETS,
   );
   const pageOf = new Map(pages.flatMap((page) => page.map((id) => [id, page])));
-  const read = memoized((page: readonly InstanceId[]) => shell.online(page));
+  const read = memoizedByKey((page: readonly InstanceId[]) => shell.online(page));
   return async (ids: readonly InstanceId[]): Promise<readonly InstanceId[]> => {
     const others = ids.filter((id) => !pageOf.has(id));
     const online = await Promise.all([...new Set(ids.map((id) => pageOf.get(id) ?? others))].map(read));

@@ -1,14 +1,14 @@
-import type { FollowedLoad, LoadSeen } from '../../core/scaling/load-changed.js';
+import type { LoadAndAlarmReading, LoadTrackingState } from '../../core/scaling/load-changed.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import { readFleetLoads } from '../load/read-forecasts.js';
 import { readRuleAlarms } from '../load/read-load.js';
-import { isDueEvery, isolated, memoized, type SweepRun } from './sweep-run.js';
+import { isIntervalDue, memoizedByKey, runIsolatedStep, type SweepRun } from './sweep-run.js';
 
-export const loadOf = ({ watch, status }: GroupSummary): FollowedLoad | undefined =>
+export const followedLoadOf = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
   watch === 'watched' ? status.load : undefined;
 
 /** Groups are read together only if their loads come from the same services. */
-export const servicesOf = ({ track }: FollowedLoad): string =>
+export const loadServicesKey = ({ track }: LoadTrackingState): string =>
   [...new Set(track.map((it) => ['queue', 'targetGroup'].find((key) => key in it) ?? 'metric'))]
     .sort()
     .join();
@@ -17,22 +17,22 @@ export const servicesOf = ({ track }: FollowedLoad): string =>
 export const sweepLoads = (
   run: SweepRun,
   groups: readonly GroupSummary[],
-): ((group: GroupSummary) => Promise<LoadSeen | undefined>) => {
+): ((group: GroupSummary) => Promise<LoadAndAlarmReading | undefined>) => {
   const { runtime, now } = run;
   const due = groups.flatMap((group) => {
-    const load = loadOf(group);
-    return load !== undefined && isDueEvery(load.everySeconds ?? 0, now)
-      ? [{ id: group.id, load, learned: group.status.learned, services: servicesOf(load) }]
+    const load = followedLoadOf(group);
+    return load !== undefined && isIntervalDue(load.everySeconds ?? 0, now)
+      ? [{ id: group.id, load, learned: group.status.learned, services: loadServicesKey(load) }]
       : [];
   });
   const byId = new Map(due.map((it) => [it.id, it]));
-  const alarms = isolated(run, 'read alarms', () =>
+  const alarms = runIsolatedStep(run, 'read alarms', () =>
     readRuleAlarms(
       runtime,
       due.flatMap(({ load }) => load.rules ?? []),
     ),
   );
-  const readBatch = memoized(async (services: string) => {
+  const readBatch = memoizedByKey(async (services: string) => {
     const batch = due.filter((it) => it.services === services);
     const totals = await readFleetLoads(runtime, batch);
     return new Map(batch.map(({ id }, index) => [id, totals[index]]));
@@ -46,7 +46,7 @@ export const sweepLoads = (
         // Failed calls do not reject, so one group's stored data is at fault.
         async () => (await readFleetLoads(runtime, [own]))[0],
       );
-    const { value: totals = own.load.track.map(() => undefined) } = await isolated(
+    const { value: totals = own.load.track.map(() => undefined) } = await runIsolatedStep(
       run,
       'read loads',
       read,

@@ -1,15 +1,15 @@
 import type { GroupId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import type { NodeCheck } from '../../core/group/check-log.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import type { NodeCheckState } from '../../core/group/check-log.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import { GROUP_TAG, WARM_TAG } from '../../core/member/tags.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { ImpairedInstances } from '../../ports/instance-provider.js';
-import { pluginRuntime } from '../instance-plugins/runtime-for.js';
-import { groupProbe, partsOf } from './group-probe.js';
-import type { NodeAnswers } from './read-checks.js';
-import { sweepNodes } from './sweep-nodes.js';
-import { isolated, isProbeTime, type Reading, type SweepRun } from './sweep-run.js';
+import { runtimeForPlugin } from '../instance-plugins/runtime-for.js';
+import { buildGroupProbe, probePartsOf } from './group-probe.js';
+import type { NodeCheckResults } from './read-checks.js';
+import { sweepNodeChecks } from './sweep-nodes.js';
+import { isHealthCheckSweep, runIsolatedStep, type SourceReading, type SweepRun } from './sweep-run.js';
 
 /** The sources of EC2 or of one instance plugin. No promise rejects, and a source that is not due gives `undefined`. */
 export interface ProviderSources {
@@ -17,11 +17,11 @@ export interface ProviderSources {
   readonly listing: Promise<unknown>;
   readonly statusChecks: Promise<unknown> | undefined;
   /** The live instances, by the ID in their group tag. */
-  readonly listed: Promise<Reading<ReadonlyMap<string, readonly InstanceDescription[]>>>;
-  instances(group: GroupSummary): Promise<Reading<readonly InstanceDescription[]>>;
-  status(group: GroupSummary): Promise<Reading<ImpairedInstances> | undefined>;
-  nodes(group: GroupSummary): Promise<Reading<NodeAnswers> | undefined>;
-  nextCheck(group: GroupSummary): Promise<NodeCheck | undefined>;
+  readonly listed: Promise<SourceReading<ReadonlyMap<string, readonly InstanceDescription[]>>>;
+  instances(group: GroupSummary): Promise<SourceReading<readonly InstanceDescription[]>>;
+  status(group: GroupSummary): Promise<SourceReading<ImpairedInstances> | undefined>;
+  nodes(group: GroupSummary): Promise<SourceReading<NodeCheckResults> | undefined>;
+  nextCheck(group: GroupSummary): Promise<NodeCheckState | undefined>;
 }
 
 /** No call to an instance plugin starts after this long: one call takes up to ten seconds. */
@@ -29,7 +29,7 @@ const PLUGIN_MS = 20_000;
 const SPECS_AT_ONCE = 25;
 
 /** Starts the reads for the groups of one provider. The failure of a plugin is not the sweep's. */
-export const sweepProvider = (
+export const startProviderReads = (
   given: SweepRun,
   plugin: string | undefined,
   groups: readonly GroupSummary[],
@@ -42,34 +42,39 @@ export const sweepProvider = (
           ...given,
           errors: [],
           lastCallMs: PLUGIN_MS,
-          runtime: pluginRuntime(given.runtime, plugin, { until }),
+          runtime: runtimeForPlugin(given.runtime, plugin, { until }),
         };
   const { runtime } = run;
   const listing = runtime.instances.fleet();
-  const listed = isolated(run, 'list instances', async () => byGroup(await listing));
-  const isDue = isProbeTime(run) && groups.length > 0;
+  const listed = runIsolatedStep(run, 'list instances', async () => byGroup(await listing));
+  const isDue = isHealthCheckSweep(run) && groups.length > 0;
   // Status checks are of no use without the list, and a plugin's list holds them.
   const statusChecks = isDue ? listing.then(() => runtime.instances.impaired()) : undefined;
-  const impaired = statusChecks && isolated(run, 'read status checks', () => statusChecks);
+  const impaired = statusChecks && runIsolatedStep(run, 'read status checks', () => statusChecks);
   const probes = listed.then(async ({ value: shown }) => {
-    const entries = await mapInFlight(SPECS_AT_ONCE, groups, async (group) => {
+    const entries = await mapConcurrently(SPECS_AT_ONCE, groups, async (group) => {
       const {
         id,
         watch,
         status: { asksNodes },
       } = group;
       if (watch !== 'watched' || asksNodes === undefined) return undefined;
-      const running = (shown?.get(id) ?? []).filter(isChecked);
+      const running = (shown?.get(id) ?? []).filter(isHealthCheckedInstance);
       if (running.length === 0) return undefined;
       return [
         id,
-        await isolated(run, 'read the spec', () => groupProbe(runtime, group, asksNodes, running), id),
+        await runIsolatedStep(
+          run,
+          'read the spec',
+          () => buildGroupProbe(runtime, group, asksNodes, running),
+          id,
+        ),
       ] as const;
     });
     return new Map(entries.filter((it) => it !== undefined));
   });
   const turns = probes.then((all) =>
-    sweepNodes(
+    sweepNodeChecks(
       run,
       [...all.values()].flatMap(({ value }) => value ?? []),
     ),
@@ -85,7 +90,7 @@ export const sweepProvider = (
     },
     status: async ({ id, status }) => {
       const probe = status.asksNodes && (await probes).get(id)?.value?.probe;
-      if (probe && !partsOf(probe).some(({ kind }) => kind === 'status-checks')) return {};
+      if (probe && !probePartsOf(probe).some(({ kind }) => kind === 'status-checks')) return {};
       return impaired;
     },
     nodes: async ({ id, status }) => {
@@ -103,10 +108,10 @@ export const sweepProvider = (
 };
 
 /** Warm instances are not in service, so their health is not checked. */
-export const isWarm = ({ tags }: InstanceDescription): boolean => tags[WARM_TAG] !== undefined;
+export const isWarmInstance = ({ tags }: InstanceDescription): boolean => tags[WARM_TAG] !== undefined;
 
-export const isChecked = (instance: InstanceDescription): boolean =>
-  instance.state === 'running' && !isWarm(instance);
+export const isHealthCheckedInstance = (instance: InstanceDescription): boolean =>
+  instance.state === 'running' && !isWarmInstance(instance);
 
 const byGroup = (
   instances: readonly InstanceDescription[],

@@ -1,9 +1,9 @@
-import { beforeDeadline } from '../../core/base/before-deadline.js';
+import { raceAgainstDeadline } from '../../core/base/before-deadline.js';
 import type { GroupId, Instant } from '../../core/base/ids.js';
-import { type GroupChecks, unreadBy } from '../../core/group/check-log.js';
-import type { Attempt } from '../../core/group/health-age.js';
-import { SWEEP_MS } from '../../ports/outbox.js';
-import type { Pace } from '../health/call-pacer.js';
+import { type GroupCheckState, healthReadFailureOf } from '../../core/group/check-log.js';
+import type { HealthReadAttempt } from '../../core/group/health-age.js';
+import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
+import type { CallPace } from '../health/call-pacer.js';
 import type { Runtime } from '../runtime.js';
 
 /** What the sources of one sweep share. */
@@ -14,13 +14,13 @@ export interface SweepRun {
   /** No paced call starts later than this after `now`. */
   readonly lastCallMs?: number;
   /** What the previous sweep stored. */
-  readonly earlier: Promise<ReadonlyMap<GroupId, GroupChecks>>;
+  readonly earlier: Promise<ReadonlyMap<GroupId, GroupCheckState>>;
   /** The first of these is thrown when all other work is done, so that the function's alarm fires. */
   readonly errors: unknown[];
 }
 
 /** The result of one source. */
-export interface Reading<Value> extends Attempt {
+export interface SourceReading<Value> extends HealthReadAttempt {
   readonly value?: Value;
 }
 
@@ -29,39 +29,39 @@ const DEADLINE_MS = 39_000;
 const LAST_CALL_MS = 35_000;
 const PAUSE_MS = 1_000;
 
-export const paceOf = (
+export const sweepCallPace = (
   { now, ...run }: Pick<SweepRun, 'now' | 'lastCallMs'>,
   lastCallMs = run.lastCallMs ?? LAST_CALL_MS,
-): Required<Pace> => ({
+): Required<CallPace> => ({
   pauseMs: PAUSE_MS,
   retryUntil: now + lastCallMs,
   until: now + lastCallMs,
 });
 
 /** @throws {UnansweredError} at the deadline of the sweep's sources. */
-export const inTime = <Value>(
+export const beforeSweepDeadline = <Value>(
   { runtime, now }: Pick<SweepRun, 'runtime' | 'now'>,
   step: string,
   work: Promise<Value>,
-): Promise<Value> => beforeDeadline(runtime.clock, now + DEADLINE_MS, work, step);
+): Promise<Value> => raceAgainstDeadline(runtime.clock, now + DEADLINE_MS, work, step);
 
 /** Runs one step of the sweep until the deadline. It never rejects, so an error of any class stays with the step. */
-export const isolated = async <Value>(
+export const runIsolatedStep = async <Value>(
   run: Omit<SweepRun, 'earlier'>,
   step: string,
   work: () => Promise<Value>,
   group?: GroupId,
-): Promise<Reading<Value>> => {
+): Promise<SourceReading<Value>> => {
   try {
-    return { value: await inTime(run, step, work()) };
+    return { value: await beforeSweepDeadline(run, step, work()) };
   } catch (error) {
-    reportError(run, step, error, group);
-    return { unread: unreadBy(error) };
+    reportSweepError(run, step, error, group);
+    return { unread: healthReadFailureOf(error) };
   }
 };
 
 /** An error of one group is logged. Any other also fails the sweep, at its end. */
-export const reportError = (
+export const reportSweepError = (
   { runtime, errors }: Omit<SweepRun, 'earlier'>,
   step: string,
   error: unknown,
@@ -73,16 +73,20 @@ export const reportError = (
 };
 
 /** An interval as a whole number of sweeps. */
-export const intervalMs = (seconds: number): number => Math.max(1, Math.round(seconds / 60)) * SWEEP_MS;
+export const sweepIntervalMs = (seconds: number): number =>
+  Math.max(1, Math.round(seconds / 60)) * SWEEP_PERIOD_MS;
 
 /** Once in every interval, in the sweep of its first minute. */
-export const isDueEvery = (seconds: number, now: Instant): boolean => now % intervalMs(seconds) < SWEEP_MS;
+export const isIntervalDue = (seconds: number, now: Instant): boolean =>
+  now % sweepIntervalMs(seconds) < SWEEP_PERIOD_MS;
 
-export const isProbeTime = ({ runtime, now }: SweepRun): boolean =>
-  isDueEvery(runtime.probeIntervalSeconds, now);
+export const isHealthCheckSweep = ({ runtime, now }: SweepRun): boolean =>
+  isIntervalDue(runtime.probeIntervalSeconds, now);
 
 /** Computes each key's value once. */
-export const memoized = <Key, Value extends object>(compute: (key: Key) => Value): ((key: Key) => Value) => {
+export const memoizedByKey = <Key, Value extends object>(
+  compute: (key: Key) => Value,
+): ((key: Key) => Value) => {
   const known = new Map<Key, Value>();
   return (key) => {
     const value = known.get(key) ?? compute(key);

@@ -2,12 +2,19 @@ import { ThrottledError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { TargetGroups } from '../../ports/target-groups.js';
-import { callPacer, type Pace, type Pacer } from '../health/call-pacer.js';
-import { readTargetGroup, type TargetGroupSights } from '../health/read-target-groups.js';
-import { inTime, isProbeTime, memoized, paceOf, type Reading, type SweepRun } from './sweep-run.js';
+import { type CallPace, type CallPacer, callPacer } from '../health/call-pacer.js';
+import { readTargetGroup, type TargetGroupReadings } from '../health/read-target-groups.js';
+import {
+  beforeSweepDeadline,
+  isHealthCheckSweep,
+  memoizedByKey,
+  type SourceReading,
+  type SweepRun,
+  sweepCallPace,
+} from './sweep-run.js';
 
 /** Half of the account's 40 reads at once and 10 a second (ELB User Guide, "Request throttling for the ELB API"). */
-const BURST = 20;
+const ELB_READ_BURST = 20;
 const GAP_MS = 200;
 /** The metrics of a load balancer are read after it was looked up. */
 const LAST_LOOKUP_MS = 20_000;
@@ -15,56 +22,59 @@ const LAST_LOOKUP_MS = 20_000;
 const FRESH_LOOKUPS = 10;
 const REUSED_MS = 3_600_000;
 
-const lookups = new WeakMap<TargetGroups, Map<string, { readonly name: string; readonly at: Instant }>>();
+const balancerLookups = new WeakMap<
+  TargetGroups,
+  Map<string, { readonly name: string; readonly at: Instant }>
+>();
 
 /** The load balancers' API for one sweep. Its reads of health and of loads share one rate. */
 export const pacedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): TargetGroups => {
   const { clock, targetGroups } = run.runtime;
   let lastTurn = Number.NEGATIVE_INFINITY;
-  const withinShare = (pace: Required<Pace>): Pacer => {
+  const withinShare = (pace: Required<CallPace>): CallPacer => {
     const paced = callPacer(clock, pace);
     return (call) =>
       paced(async () => {
-        const turn = Math.max(lastTurn, clock.now() - BURST * GAP_MS) + GAP_MS;
+        const turn = Math.max(lastTurn, clock.now() - ELB_READ_BURST * GAP_MS) + GAP_MS;
         if (turn >= pace.until) throw new ThrottledError("the sweep has used its share of ELB's rate limit");
         lastTurn = turn;
         if (turn > clock.now()) await clock.sleep(turn - clock.now());
         return call();
       });
   };
-  const [health, lookUp] = [withinShare(paceOf(run)), withinShare(paceOf(run, LAST_LOOKUP_MS))];
-  const known = lookups.get(targetGroups) ?? new Map<string, never>();
-  lookups.set(targetGroups, known);
+  const [health, lookUp] = [withinShare(sweepCallPace(run)), withinShare(sweepCallPace(run, LAST_LOOKUP_MS))];
+  const known = balancerLookups.get(targetGroups) ?? new Map<string, never>();
+  balancerLookups.set(targetGroups, known);
   let count = 0;
   return {
     ...targetGroups,
     health: (arn) =>
-      inTime(
+      beforeSweepDeadline(
         run,
         'read target health',
         health(() => targetGroups.health(arn)),
       ),
-    balancer: memoized(async (arn: string) => {
+    balancer: memoizedByKey(async (arn: string) => {
       const earlier = known.get(arn);
       count += 1;
       if (count > FRESH_LOOKUPS && earlier !== undefined && run.now < earlier.at + REUSED_MS)
         return earlier.name;
       const name = await lookUp(() => targetGroups.balancer(arn));
-      if (name !== undefined) lookups.get(targetGroups)?.set(arn, { name, at: run.now });
+      if (name !== undefined) balancerLookups.get(targetGroups)?.set(arn, { name, at: run.now });
       return name;
     }),
   };
 };
 
-export const targetGroupsOf = ({ watch, status }: GroupSummary): readonly string[] =>
+export const sweptTargetGroupsOf = ({ watch, status }: GroupSummary): readonly string[] =>
   watch === 'watched' ? (status.targetGroups ?? []) : [];
 
 /** Reads each target group once, first for the groups that have waited longest. A group that is not due gets no reading. */
-export const sweepTargets = (
+export const sweepTargetGroups = (
   run: SweepRun,
   groups: readonly GroupSummary[],
-): ((group: GroupSummary) => Promise<Reading<TargetGroupSights> | undefined>) => {
-  const read = memoized(
+): ((group: GroupSummary) => Promise<SourceReading<TargetGroupReadings> | undefined>) => {
+  const read = memoizedByKey(
     async (arn: string) => [arn, await readTargetGroup(run.runtime.targetGroups, arn)] as const,
   );
   const started = run.earlier.then((earlier) => {
@@ -75,17 +85,19 @@ export const sweepTargets = (
       return lag?.throttled ? lag.since : run.now + Number(lag !== undefined);
     };
     const due = groups
-      .filter((group) => isProbeTime(run) || lagOf(group)?.throttled)
+      .filter((group) => isHealthCheckSweep(run) || lagOf(group)?.throttled)
       .sort((one, other) => waitsSince(one) - waitsSince(other));
-    return new Map(due.map((group) => [group.id, targetGroupsOf(group).map(read)]));
+    return new Map(due.map((group) => [group.id, sweptTargetGroupsOf(group).map(read)]));
   });
   return async (group) => {
-    if (targetGroupsOf(group).length === 0) return {};
+    if (sweptTargetGroupsOf(group).length === 0) return {};
     const reads = (await started).get(group.id);
     if (reads === undefined) return undefined;
     const value = new Map(await Promise.all(reads));
-    const [unread] = [...value.values()].flatMap((sight) =>
-      sight.kind === 'unreadable' ? { why: sight.reason, throttled: sight.throttled, call: sight.call } : [],
+    const [unread] = [...value.values()].flatMap((reading) =>
+      reading.kind === 'unreadable'
+        ? { why: reading.reason, throttled: reading.throttled, call: reading.call }
+        : [],
     );
     return { value, unread };
   };

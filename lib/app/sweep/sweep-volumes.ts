@@ -1,28 +1,30 @@
-import { storedImpaired } from '../../core/volumes/impaired-volumes.js';
+import { storedImpairedVolumeMembers } from '../../core/volumes/impaired-volumes.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { Wake } from '../../ports/outbox.js';
-import { isChecked, type ProviderSources } from './sweep-provider.js';
-import { isProbeTime, type SweepRun } from './sweep-run.js';
+import type { WakeRequest } from '../../ports/outbox.js';
+import { isHealthCheckedInstance, type ProviderSources } from './sweep-provider.js';
+import { isHealthCheckSweep, type SweepRun } from './sweep-run.js';
 
 /** Reads EC2's check of the attached volumes, if any group has `Volumes`. @returns wakes for the groups whose status differs from it. */
-export const volumeWakes = async (
+export const wakesForImpairedVolumes = async (
   run: SweepRun,
   groups: readonly GroupSummary[],
   ec2: ProviderSources,
-): Promise<readonly Wake[]> => {
+): Promise<readonly WakeRequest[]> => {
   const withVolumes = groups.filter(
     ({ watch, status }) => watch === 'watched' && status.volumes !== undefined,
   );
-  if (withVolumes.length === 0 || !isProbeTime(run)) return [];
+  if (withVolumes.length === 0 || !isHealthCheckSweep(run)) return [];
   const { value: listed } = await ec2.listed;
   if (listed === undefined) return [];
   const membersOf = ({ id, foreign }: GroupSummary) =>
-    (listed.get(id) ?? []).flatMap((it) => (isChecked(it) && !foreign.includes(it.id) ? it.id : []));
+    (listed.get(id) ?? []).flatMap((it) =>
+      isHealthCheckedInstance(it) && !foreign.includes(it.id) ? it.id : [],
+    );
   // Health depends on the other status checks, so they get the account's rate limit first.
   await ec2.statusChecks?.catch(() => undefined);
   const impaired = await run.runtime.instances.withImpairedVolumes(withVolumes.flatMap(membersOf));
-  return withVolumes.flatMap((group): Wake | [] => {
-    const found = storedImpaired(membersOf(group).filter((id) => impaired.has(id)));
+  return withVolumes.flatMap((group): WakeRequest | [] => {
+    const found = storedImpairedVolumeMembers(membersOf(group).filter((id) => impaired.has(id)));
     if (found.join() === (group.status.impairedVolumes ?? []).join()) return [];
     // This pass may hold the lease when the wake for a failed host arrives, so it checks health too.
     return { group: group.id, readsScheduled: true, impaired: 'changed' };

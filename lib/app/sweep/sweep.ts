@@ -1,24 +1,31 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { CheckLog, Orphans } from '../../core/group/check-log.js';
+import type { OrphanedInstances, SweepCheckLog } from '../../core/group/check-log.js';
 import { type CheckedGroup, hasStaleHealth, nextCheckLog } from '../../core/group/health-age.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import { SWEEP_MS, type Wake } from '../../ports/outbox.js';
+import { SWEEP_PERIOD_MS, type WakeRequest } from '../../ports/outbox.js';
 import { dueLaunchChecks } from '../launch-check/due-launch-checks.js';
 import type { Runtime } from '../runtime.js';
 import { findOrphans } from './find-orphans.js';
-import { recordFailure } from './record-failure.js';
-import { type Seen, startSources } from './sources.js';
-import { loadOf, servicesOf } from './sweep-loads.js';
-import { publishMetrics, stateOf } from './sweep-metrics.js';
-import { isChecked, type ProviderSources, sweepProvider } from './sweep-provider.js';
-import { inTime, intervalMs, isolated, memoized, reportError, type SweepRun } from './sweep-run.js';
-import { scheduledWakes } from './sweep-scheduled.js';
-import { pacedTargetGroups, targetGroupsOf } from './sweep-targets.js';
-import { volumeWakes } from './sweep-volumes.js';
-import { wakeFor } from './wake-for.js';
+import { recordSweepFailure } from './record-failure.js';
+import { type GroupReadings, startSweepSources } from './sources.js';
+import { followedLoadOf, loadServicesKey } from './sweep-loads.js';
+import { publishFleetMetrics, stateOfSummary } from './sweep-metrics.js';
+import { isHealthCheckedInstance, type ProviderSources, startProviderReads } from './sweep-provider.js';
+import {
+  beforeSweepDeadline,
+  memoizedByKey,
+  reportSweepError,
+  runIsolatedStep,
+  type SweepRun,
+  sweepIntervalMs,
+} from './sweep-run.js';
+import { wakesForScheduledEvents } from './sweep-scheduled.js';
+import { pacedTargetGroups, sweptTargetGroupsOf } from './sweep-targets.js';
+import { wakesForImpairedVolumes } from './sweep-volumes.js';
+import { wakeNeededBy } from './wake-for.js';
 import { wakeSender } from './wake-sender.js';
 
-export interface Swept {
+export interface SweepResult {
   readonly groups: number;
   readonly woken: number;
 }
@@ -30,14 +37,16 @@ const HINT_WAIT_MS = 3_000;
  * Reads all sources side by side, and wakes each group as soon as its own sources show that it needs a pass. It decides nothing else,
  * and no plan uses its reads. A converged group causes no write or log line, and one message an hour for its launch check.
  */
-export const sweep = async (runtime: Runtime): Promise<Swept> => {
+export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
   const now = runtime.clock.now();
   const errors: unknown[] = [];
   const known = new Set<string>();
   // A group with a damaged item has no metrics, so only the function's alarm can report it.
   const all = await runtime.store.list((id, error) => known.add(id) && errors.push(error));
   for (const { id } of all) known.add(id);
-  const log = isolated({ runtime, now, errors }, 'read the log of checks', () => runtime.store.checkLog());
+  const log = runIsolatedStep({ runtime, now, errors }, 'read the log of checks', () =>
+    runtime.store.checkLog(),
+  );
   const run: SweepRun = {
     runtime: { ...runtime, targetGroups: pacedTargetGroups({ runtime, now }) },
     now,
@@ -47,17 +56,17 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
   const damaged = all.filter((group) => !isReadable(run, group));
   const groups = all.filter((group) => !damaged.includes(group));
   const swept = groups.filter(({ watch, status }) => watch !== 'free' || status.instancePlugin === undefined);
-  const providerOf = memoized((plugin: string | undefined) =>
-    sweepProvider(
+  const providerOf = memoizedByKey((plugin: string | undefined) =>
+    startProviderReads(
       run,
       plugin,
       swept.filter(({ status }) => status.instancePlugin === plugin),
     ),
   );
-  const sourcesOf = startSources(run, swept);
+  const sourcesOf = startSweepSources(run, swept);
   const sendWake = wakeSender(runtime.wakes);
   const sent: Promise<unknown>[] = [];
-  const wake = (it: Wake) => void sent.push(sendWake(it).catch((error) => errors.push(error)));
+  const wake = (it: WakeRequest) => void sent.push(sendWake(it).catch((error) => errors.push(error)));
 
   let timer: { cancel(): void } | undefined;
   const hintWait = new Promise<void>((resolve) => {
@@ -66,11 +75,11 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
   const checked = Promise.all(
     swept.map(async (group): Promise<readonly CheckedGroup[]> => {
       const provider = providerOf(group.status.instancePlugin);
-      const seen = await followGroup(run, group, sourcesOf(group, provider), hintWait, wake);
+      const readings = await followGroup(run, group, sourcesOf(group, provider), hintWait, wake);
       const check = await provider.nextCheck(group);
-      const runs = seen.instances?.value?.some(isChecked) ?? group.status.instances > 0;
-      const unlisted = seen.instances?.unread && true;
-      return group.watch === 'watched' && runs ? [{ id: group.id, check, unlisted, attempts: seen }] : [];
+      const runs = readings.instances?.value?.some(isHealthCheckedInstance) ?? group.status.instances > 0;
+      const unlisted = readings.instances?.unread && true;
+      return group.watch === 'watched' && runs ? [{ id: group.id, check, unlisted, attempts: readings }] : [];
     }),
   );
   const orphans = log.then(({ value }) =>
@@ -80,16 +89,16 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
   for (const { id } of damaged) wake({ group: id });
   dueLaunchChecks(runtime, groups, now).forEach(wake);
   const steps = await Promise.allSettled([
-    isolated(run, 'send timers', () => sendTimers(runtime, groups, now)),
-    isolated(run, 'resume commits', async () => (await stalledCommits(runtime, now)).forEach(wake)),
-    isolated(run, 'read scheduled events', async () =>
-      (await scheduledWakes(run, groups, providerOf(undefined))).forEach(wake),
+    runIsolatedStep(run, 'send timers', () => sendTimers(runtime, groups, now)),
+    runIsolatedStep(run, 'resume commits', async () => (await stalledCommits(runtime, now)).forEach(wake)),
+    runIsolatedStep(run, 'read scheduled events', async () =>
+      (await wakesForScheduledEvents(run, groups, providerOf(undefined))).forEach(wake),
     ),
     // No repair depends on this check, so its failure is not the sweep's.
-    isolated({ ...run, errors: [] }, 'read the checks of volumes', async () =>
-      (await volumeWakes(run, groups, providerOf(undefined))).forEach(wake),
+    runIsolatedStep({ ...run, errors: [] }, 'read the checks of volumes', async () =>
+      (await wakesForImpairedVolumes(run, groups, providerOf(undefined))).forEach(wake),
     ),
-    isolated(run, 'publish metrics', () => publishMetrics(runtime, groups, now)),
+    runIsolatedStep(run, 'publish metrics', () => publishFleetMetrics(runtime, groups, now)),
     // A sweep that dies before its wakes are sent has observed nothing.
     recordListing(run, providerOf(undefined), () =>
       Promise.race([checked.then(() => Promise.all(sent)), hintWait]),
@@ -108,20 +117,20 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
 /** Tries the fields that are read for all groups together, so that a damaged item cannot fail the others. */
 const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
   try {
-    const load = loadOf(group);
-    stateOf(group, run.now);
-    if (load !== undefined) servicesOf(load);
+    const load = followedLoadOf(group);
+    stateOfSummary(group, run.now);
+    if (load !== undefined) loadServicesKey(load);
     const lists = [
       group.impaired,
       group.foreign,
       group.status.reasons,
-      targetGroupsOf(group),
+      sweptTargetGroupsOf(group),
       load?.rules ?? [],
     ];
     if (!lists.every(Array.isArray)) throw new TypeError('its item lacks a list');
     return true;
   } catch (error) {
-    reportError(run, 'read the group', error, group.id);
+    reportSweepError(run, 'read the group', error, group.id);
     // Such a group has no metrics, so only the function's alarm can report it.
     run.errors.push(error);
     return false;
@@ -132,21 +141,21 @@ const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
 const followGroup = async (
   run: SweepRun,
   group: GroupSummary,
-  sources: readonly Promise<Seen>[],
+  sources: readonly Promise<GroupReadings>[],
   hintWait: Promise<void>,
-  send: (wake: Wake) => void,
-): Promise<Seen> => {
-  const seen: Seen = {};
+  send: (wake: WakeRequest) => void,
+): Promise<GroupReadings> => {
+  const readings: GroupReadings = {};
   const pending = new Set<Promise<unknown>>();
   for (const source of sources) {
     const merged: Promise<unknown> = source.then(
-      (part) => Object.assign(seen, part) && pending.delete(merged),
+      (part) => Object.assign(readings, part) && pending.delete(merged),
     );
     pending.add(merged);
   }
   await Promise.race([Promise.all(pending), hintWait]);
-  for (let sent: Wake | undefined; ; await Promise.race(pending)) {
-    const wake = safeWakeFor(run, group, seen);
+  for (let sent: WakeRequest | undefined; ; await Promise.race(pending)) {
+    const wake = safeWakeFor(run, group, readings);
     if (
       wake !== undefined &&
       (sent === undefined || (wake.impaired === 'changed' && sent.impaired !== 'changed'))
@@ -154,16 +163,20 @@ const followGroup = async (
       sent = wake;
       send(wake);
     }
-    if (pending.size === 0) return seen;
+    if (pending.size === 0) return readings;
   }
 };
 
 /** A pass rewrites a status that cannot be compared. */
-const safeWakeFor = (run: SweepRun, group: GroupSummary, seen: Seen): Wake | undefined => {
+const safeWakeFor = (
+  run: SweepRun,
+  group: GroupSummary,
+  readings: GroupReadings,
+): WakeRequest | undefined => {
   try {
-    return wakeFor(run, group, seen);
+    return wakeNeededBy(run, group, readings);
   } catch (error) {
-    reportError(run, 'compare the group', error, group.id);
+    reportSweepError(run, 'compare the group', error, group.id);
     return { group: group.id };
   }
 };
@@ -176,11 +189,11 @@ const recordListing = async (
 ): Promise<void> => {
   let isListed: true | undefined;
   try {
-    await inTime(run, 'list instances', listing);
+    await beforeSweepDeadline(run, 'list instances', listing);
     isListed = true;
-    if (statusChecks !== undefined) await inTime(run, 'read status checks', statusChecks);
+    if (statusChecks !== undefined) await beforeSweepDeadline(run, 'read status checks', statusChecks);
   } catch (error) {
-    return recordFailure(run.runtime, error, run.now, isListed);
+    return recordSweepFailure(run.runtime, error, run.now, isListed);
   }
   await wakesSent();
   await run.runtime.store.putSeenAt(run.now);
@@ -189,13 +202,13 @@ const recordListing = async (
 /** A log that could not be read is not replaced, so that no age starts again. */
 const saveCheckLog = async (
   { runtime, now }: SweepRun,
-  before: CheckLog | undefined,
+  before: SweepCheckLog | undefined,
   checked: readonly CheckedGroup[],
-  orphans: readonly Orphans[],
+  orphans: readonly OrphanedInstances[],
 ): Promise<void> => {
   if (before === undefined) return;
   const log = {
-    ...nextCheckLog(before, checked, intervalMs(runtime.probeIntervalSeconds), now),
+    ...nextCheckLog(before, checked, sweepIntervalMs(runtime.probeIntervalSeconds), now),
     ...(orphans.length > 0 && { orphans }),
   };
   const value = log.groups.filter(hasStaleHealth).length;
@@ -210,7 +223,8 @@ const sendTimers = async (
   now: Instant,
 ): Promise<void> => {
   const near = groups.filter(
-    ({ status, lookAgainAt }) => status.sendsTimer && now < lookAgainAt && lookAgainAt < now + SWEEP_MS,
+    ({ status, lookAgainAt }) =>
+      status.sendsTimer && now < lookAgainAt && lookAgainAt < now + SWEEP_PERIOD_MS,
   );
   await Promise.allSettled(
     near.map(({ id, lookAgainAt: due }) => wakes.send({ group: id, due }, Math.ceil((due - now) / 1000))),
@@ -218,7 +232,10 @@ const sendTimers = async (
 };
 
 /** Wakes that resume the commits whose function was killed before all their groups were written. */
-const stalledCommits = async ({ store }: Pick<Runtime, 'store'>, now: Instant): Promise<readonly Wake[]> =>
+const stalledCommits = async (
+  { store }: Pick<Runtime, 'store'>,
+  now: Instant,
+): Promise<readonly WakeRequest[]> =>
   (await store.openCommits()).flatMap(({ id, until, groups: [first] }) =>
     first !== undefined && until <= now ? [{ group: first.id, commit: id }] : [],
   );

@@ -1,8 +1,8 @@
-import type { Wake, WakeQueue } from '../../ports/outbox.js';
+import type { WakeQueue, WakeRequest } from '../../ports/outbox.js';
 
 /** @returns a function that sends a wake at once. Wakes that arrive while a call is under way share the next one. */
-export const wakeSender = (queue: WakeQueue): ((wake: Wake) => Promise<void>) => {
-  const waiting: Wake[] = [];
+export const wakeSender = (queue: WakeQueue): ((wake: WakeRequest) => Promise<void>) => {
+  const waiting: WakeRequest[] = [];
   let sent = Promise.resolve();
   const flush = () => queue.sendAll(waiting.splice(0));
   return (wake) => {

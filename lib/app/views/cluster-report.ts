@@ -33,7 +33,7 @@ export interface ClusterReport {
 }
 
 /** The figures that a member of the flavor `postgres` reports. */
-export interface GaugesView {
+export interface PostgresGaugesView {
   /** Its volumes, and its root disk. */
   readonly Disks?: readonly {
     readonly Mount: string;
@@ -46,7 +46,7 @@ export interface GaugesView {
   readonly LagBytes?: number;
 }
 
-export const gaugesView = ({ disks, isSynchronous, lagBytes }: MemberGauges): GaugesView => ({
+export const postgresGaugesView = ({ disks, isSynchronous, lagBytes }: MemberGauges): PostgresGaugesView => ({
   Disks: disks.map((it) => ({ Mount: it.mount, UsedBytes: it.usedBytes, FreeBytes: it.freeBytes })),
   ...(isSynchronous && { Synchronous: true }),
   ...(lagBytes !== undefined && { LagBytes: lagBytes }),

@@ -1,5 +1,5 @@
 import { isSharedCause } from '../../core/problem/cause.js';
-import { joinedByCalls, withCalls } from '../failures/fold-calls.js';
+import { mergeEntriesOfSameCall, withFailingCalls } from '../failures/fold-calls.js';
 import type { AttentionItem } from './attention.js';
 
 /** One cause, as `holdfast status` and the console show it. Its text and its steps are those of its first group. */
@@ -10,7 +10,7 @@ export interface AttentionEntry extends AttentionItem {
 }
 
 /** Folds items that are sorted by urgency into one entry for each cause. An entry has the place and the level of its worst item. */
-export const foldAttention = (items: readonly AttentionItem[]): readonly AttentionEntry[] => {
+export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly AttentionEntry[] => {
   const byCause = new Map<string, [AttentionItem, ...AttentionItem[]]>();
   const problems = new Set(items.filter(({ Name }) => Name === 'frozen').map(keyOf));
   // A freeze that holds something back is shown as that problem.
@@ -20,7 +20,7 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
     if (same === undefined) byCause.set(keyOf(item), [item]);
     else same.push(item);
   }
-  return joinedByCalls([...byCause.values()]).map((same) => {
+  return mergeEntriesOfSameCall([...byCause.values()]).map((same) => {
     const root =
       same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Call === undefined) ?? same[0];
     const isOfWorkers = (it: AttentionItem) =>
@@ -28,7 +28,7 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
     const nameOf = (it: AttentionItem) => (isOfWorkers(it) ? `${it.Name} in ${it.Group}` : it.Name);
     const Until = same.find((it) => it.Until)?.Until;
     return {
-      ...withCalls(withJointRollback(root, same), same),
+      ...withFailingCalls(withJointRollback(root, same), same),
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
       Groups: [

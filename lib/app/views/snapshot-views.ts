@@ -1,11 +1,11 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
-import type { SetReason, TakenSet } from '../../core/member/member-snapshots.js';
+import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
+import type { SnapshotSetReason, TakenSnapshotSet } from '../../core/member/member-snapshots.js';
 import { VOLUME_TAG } from '../../core/member/tags.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import type { SnapshotSet, SnapshotState } from '../../core/volumes/snapshots.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
-import { iso } from '../api/iso.js';
+import { isoTimestamp } from '../api/iso.js';
 
 /** The snapshots that were taken of a pet's disks at one moment. */
 export interface SnapshotSetView {
@@ -14,7 +14,7 @@ export interface SnapshotSetView {
   readonly LogicalID: string;
   readonly Time: string;
   /** `other`: Holdfast did not take it, and never deletes it. */
-  readonly Reason: SetReason | 'other';
+  readonly Reason: SnapshotSetReason | 'other';
   readonly State: SnapshotState;
   readonly Snapshots: readonly {
     readonly ID: string;
@@ -44,13 +44,13 @@ export interface PetRestoreView {
   readonly Step: 'creating volumes' | 'terminating the instance' | 'tagging volumes';
 }
 
-export const setView = (
+export const snapshotSetView = (
   { name, reason, slot, at, state, snapshots }: SnapshotSet,
   recorded: readonly VolumeRecord[],
 ): SnapshotSetView => ({
   ...(name && { Set: name }),
   LogicalID: slot,
-  Time: iso(at),
+  Time: isoTimestamp(at),
   Reason: reason ?? 'other',
   State: state,
   Snapshots: snapshots
@@ -62,7 +62,7 @@ export const setView = (
 });
 
 /** The newest completed set among these members. A terminated member's record stays until its successor has a set. */
-export const newestSet = (members: readonly InstanceRecord[]): TakenSet | undefined =>
+export const newestSnapshotSet = (members: readonly InstanceRecord[]): TakenSnapshotSet | undefined =>
   members.flatMap(({ snapshots }) => snapshots?.good ?? []).sort((a, b) => b.at - a.at)[0];
 
 export const snapshotViews = (
@@ -93,14 +93,14 @@ export const snapshotViews = (
 const progressOf = (
   members: readonly InstanceRecord[],
 ): Pick<SnapshotsView, 'Newest' | 'Lacking' | 'Failure'> => {
-  const present = members.filter(isPresent);
+  const present = members.filter(isLiveMember);
   const newest = [...new Set(present.map(({ logicalId }) => logicalId))].map(
-    (slot) => newestSet(members.filter(({ logicalId }) => logicalId === slot))?.at,
+    (slot) => newestSnapshotSet(members.filter(({ logicalId }) => logicalId === slot))?.at,
   );
   const times = newest.filter((at) => at !== undefined);
   const failing = present.find(({ snapshots }) => snapshots?.failure !== undefined);
   return {
-    ...(times.length > 0 && { Newest: iso(Math.min(...times)) }),
+    ...(times.length > 0 && { Newest: isoTimestamp(Math.min(...times)) }),
     ...(times.length < newest.length && { Lacking: newest.length - times.length }),
     ...(failing && { Failure: `${failing.logicalId}: ${failing.snapshots?.failure}` }),
   };

@@ -1,21 +1,21 @@
-import { inspect, thaw } from '../../core/state/advice/step.js';
-import { firstOf } from '../../core/text/first-of.js';
-import type { GroupLine, ProblemView } from './api-views.js';
-import { commandsOf, stepView } from './problem-views.js';
+import { inspectStep, thawStep } from '../../core/state/advice/step.js';
+import { truncatedListText } from '../../core/text/first-of.js';
+import type { GroupSummaryView, ProblemView } from './api-views.js';
+import { commandsAmongSteps, stepView } from './problem-views.js';
 
-const MOST_NAMED = 8;
+const MAX_NAMED_FROZEN_GROUPS = 8;
 
 /** The steps that end a freeze of these groups, if it keeps members from termination. Without `id`, it is the fleet's. */
 export const riskyThawSteps = (
-  groups: readonly GroupLine[],
+  groups: readonly GroupSummaryView[],
   id?: string,
 ): Pick<ProblemView, 'Steps' | 'Next'> | undefined => {
   const keeping = groups.filter(({ State }) => State.KeptByFreeze !== undefined);
   if (keeping[0] === undefined) return undefined;
   const members = keeping.map(({ ID, State }) => `${State.KeptByFreeze} in ${ID}`);
   const Steps = [
-    inspect(`group describe ${keeping[0].ID}`, 'shows its instances and what it waits for'),
-    thaw(id, firstOf(members, MOST_NAMED)),
+    inspectStep(`group describe ${keeping[0].ID}`, 'shows its instances and what it waits for'),
+    thawStep(id, truncatedListText(members, MAX_NAMED_FROZEN_GROUPS)),
   ].map(stepView);
-  return { Steps, Next: commandsOf(Steps) };
+  return { Steps, Next: commandsAmongSteps(Steps) };
 };

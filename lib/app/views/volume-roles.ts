@@ -4,22 +4,22 @@ import type { VolumeId } from '../../core/base/ids.js';
 import { logicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { ORDER_TAG } from '../../core/member/tags.js';
-import { highestClaims, isPendingVolume, rankOf } from '../../core/volumes/pet-restore.js';
-import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../core/volumes/volume.js';
+import { highestRankedVolumes, isPendingVolume, restoreRankOf } from '../../core/volumes/pet-restore.js';
+import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../../core/volumes/volume.js';
 import type { VolumeView } from '../api-types.js';
-import { placeOfVolume } from './volume-views.js';
+import { ownerOfVolume } from './volume-views.js';
 
 /** The pet's volume in this one's place, by record or else by rank; `undefined` unless that is another. @param all the volumes of its group. */
-const petVolumeBeside = (
+const otherVolumeOfPet = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],
   recorded: readonly VolumeRecord[],
 ): VolumeId | undefined => {
-  const { slot, name } = placeOfVolume(volume);
+  const { slot, name } = ownerOfVolume(volume);
   const own = recorded.find((it) => it.slot === slot && it.name === name);
   if (own !== undefined) return own.id === volume.id ? undefined : own.id;
-  const [highest] = highestClaims(claimsOf(all, logicalId(slot), name));
-  return highest !== undefined && rankOf(highest) > rankOf(volume) ? highest.id : undefined;
+  const [highest] = highestRankedVolumes(volumesTaggedFor(all, logicalId(slot), name));
+  return highest !== undefined && restoreRankOf(highest) > restoreRankOf(volume) ? highest.id : undefined;
 };
 
 /** A restore has created the volume, and has not put it on record. */
@@ -31,10 +31,10 @@ export const petVolumes = (
   all: readonly VolumeDescription[],
   recorded: readonly VolumeRecord[] = [],
 ): readonly VolumeDescription[] =>
-  all.filter((it) => petVolumeBeside(it, all, recorded) === undefined && !isNeverRestored(it, recorded));
+  all.filter((it) => otherVolumeOfPet(it, all, recorded) === undefined && !isNeverRestored(it, recorded));
 
 /** A volume's role for its pet. A volume that a restore has created in vain counts as replaced if the pet has another. */
-export const roleView = (
+export const volumeRoleView = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],
   { volumes = [], restores = [] }: Pick<GroupRecord, 'volumes' | 'restores'>,
@@ -43,14 +43,14 @@ export const roleView = (
   const parts = restores.flatMap((it) => it.parts);
   if (parts.some((it) => ('volume' in it ? it.volume === id : it.token === tags[ORDER_TAG])))
     return { Restoring: true };
-  const other = petVolumeBeside(volume, all, volumes);
+  const other = otherVolumeOfPet(volume, all, volumes);
   if (other === undefined) return isNeverRestored(volume, volumes) ? { Unfinished: true } : {};
-  const rank = rankOf(all.find((it) => it.id === other) ?? volume);
-  const isRestored = rank !== rankOf(volume) || volumes.some((it) => it.id === other && it.unranked);
-  const { slot, name } = placeOfVolume(volume);
-  const rest = claimsOf(all, logicalId(slot), name).filter((it) => it.id !== other);
+  const rank = restoreRankOf(all.find((it) => it.id === other) ?? volume);
+  const isRestored = rank !== restoreRankOf(volume) || volumes.some((it) => it.id === other && it.unranked);
+  const { slot, name } = ownerOfVolume(volume);
+  const rest = volumesTaggedFor(all, logicalId(slot), name).filter((it) => it.id !== other);
   return {
     ...(isRestored ? { ReplacedBy: other } : { CopyOf: other }),
-    ...(highestClaims(rest).includes(volume) && !isPendingVolume(volume) && { IsNext: true }),
+    ...(highestRankedVolumes(rest).includes(volume) && !isPendingVolume(volume) && { IsNext: true }),
   };
 };

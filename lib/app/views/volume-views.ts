@@ -1,11 +1,11 @@
 import { type GroupId, groupId } from '../../core/base/ids.js';
 import { GROUP_TAG, LOGICAL_ID_TAG, VOLUME_TAG } from '../../core/member/tags.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { monthlyPrice, type VolumeDescription } from '../../core/volumes/volume.js';
+import { monthlyVolumePrice, type VolumeDescription } from '../../core/volumes/volume.js';
 import type { VolumeView } from '../api-types.js';
 
 /** Which pet a volume belongs to, by its tags. */
-export const placeOfVolume = ({ tags }: Pick<VolumeDescription, 'tags'>) => ({
+export const ownerOfVolume = ({ tags }: Pick<VolumeDescription, 'tags'>) => ({
   group: groupId(tags[GROUP_TAG] ?? ''),
   slot: tags[LOGICAL_ID_TAG] ?? '',
   name: tags[VOLUME_TAG] ?? '',
@@ -23,7 +23,7 @@ export const declaresVolume = (
 
 export const volumeView = (volume: VolumeDescription, used: boolean): VolumeView => {
   const { id, state, zone, sizeGib, type, attachments } = volume;
-  const { group, slot, name } = placeOfVolume(volume);
+  const { group, slot, name } = ownerOfVolume(volume);
   const [holder] = attachments;
   return {
     ID: id,
@@ -35,7 +35,7 @@ export const volumeView = (volume: VolumeDescription, used: boolean): VolumeView
     Zone: zone,
     SizeGiB: sizeGib,
     Type: type,
-    MonthlyUSD: Math.round(monthlyPrice(volume) * 100) / 100,
+    MonthlyUSD: Math.round(monthlyVolumePrice(volume) * 100) / 100,
     ...(holder === undefined ? {} : { Instance: holder.instance }),
     ...(used ? {} : { Delete: `aws ec2 delete-volume --volume-id ${id}` }),
   };
@@ -47,6 +47,6 @@ export const volumesLeftBehind = async (
   record: { readonly id: GroupId; readonly volumes?: readonly unknown[] },
 ): Promise<{ readonly Volumes?: readonly VolumeView[] }> => {
   if ((record.volumes ?? []).length === 0) return {};
-  const kept = await runtime.volumes.kept(record.id);
-  return kept.length === 0 ? {} : { Volumes: kept.map((volume) => volumeView(volume, false)) };
+  const remaining = await runtime.volumes.kept(record.id);
+  return remaining.length === 0 ? {} : { Volumes: remaining.map((volume) => volumeView(volume, false)) };
 };

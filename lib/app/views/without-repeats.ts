@@ -1,17 +1,17 @@
 /** A group's reasons and waits quote the causes of its problems. Views for people give each cause once; the JSON keeps all. */
 
 import type { StatusLine } from '../../core/state/status-line.js';
-import { repeats, withoutLabel } from '../../core/text/repeats.js';
+import { containsMessage, withoutLabel } from '../../core/text/repeats.js';
 import type { GroupView, WaitView } from './api-views.js';
-import { problemItems } from './attention.js';
-import { foldAttention } from './fold-attention.js';
-import { linesOf } from './state-views.js';
-import { shownWaits } from './wait-views.js';
+import { groupProblemItems } from './attention.js';
+import { foldAttentionByCause } from './fold-attention.js';
+import { statusLinesOfView } from './state-views.js';
+import { waitsToShow } from './wait-views.js';
 
 /** A shorter cause is easier to read again than a reference to it. */
-export const isWorthReferring = (cause: string): boolean => cause.length > 24;
+export const isWorthAReference = (cause: string): boolean => cause.length > 24;
 
-interface Remainder {
+interface UnrepeatedDetails {
   readonly lines: readonly StatusLine[];
   readonly waits: readonly WaitView[];
   /** Refers to the problem that gives this cause, if one does. */
@@ -21,18 +21,18 @@ interface Remainder {
 }
 
 /** The lines and waits that add to the group's problems. `listed` has the health reasons that the view shows beside the instances. */
-export const withoutRepeats = (
+export const withoutRepeatedCauses = (
   group: GroupView,
   listed: ReadonlySet<string | undefined> = new Set(),
-): Remainder => {
+): UnrepeatedDetails => {
   const { Waits = [], Converged, Breaker, Rollout, Instances } = group;
-  const problems = foldAttention(problemItems(group));
+  const problems = foldAttentionByCause(groupProblemItems(group));
   const referenceTo = (cause: string) => {
-    const problem = isWorthReferring(cause) && problems.find(({ Cause }) => repeats(Cause, cause));
+    const problem = isWorthAReference(cause) && problems.find(({ Cause }) => containsMessage(Cause, cause));
     return problem ? `see "${problem.Name}"` : undefined;
   };
   const reasons = [...new Set(Instances.flatMap(({ Reason }) => Reason ?? []))].filter(
-    (it) => isWorthReferring(it) && (listed.has(it) || referenceTo(it)),
+    (it) => isWorthAReference(it) && (listed.has(it) || referenceTo(it)),
   );
   const causes = [
     ...problems.map(({ Cause }) => Cause),
@@ -41,8 +41,8 @@ export const withoutRepeats = (
     Rollout?.Failure?.Cause,
     ...reasons,
   ];
-  const shorten = (whole: string): string => {
-    let text = whole;
+  const shorten = (original: string): string => {
+    let text = original;
     for (const cause of causes) {
       const reference = cause && referenceTo(cause);
       if (cause && reference) text = text.replaceAll(cause, reference);
@@ -53,11 +53,13 @@ export const withoutRepeats = (
     }
     return text;
   };
-  const lines = linesOf(group).filter(({ text }) => !problems.some(({ Cause }) => repeats(Cause, text)));
+  const lines = statusLinesOfView(group).filter(
+    ({ text }) => !problems.some(({ Cause }) => containsMessage(Cause, text)),
+  );
   const linesFor = ({ Why }: WaitView) =>
-    lines.filter(({ kind, text }) => kind === 'skipped' && repeats(text, Why));
+    lines.filter(({ kind, text }) => kind === 'skipped' && containsMessage(text, Why));
   // One wait stands for the lines of all its members.
-  const adding = shownWaits(Waits, Converged);
+  const adding = waitsToShow(Waits, Converged);
   const waits = Waits.filter((it) => adding.includes(it) || linesFor(it).length > 1);
   const covered = new Set(waits.filter(({ InReasons }) => InReasons).flatMap(linesFor));
   return {

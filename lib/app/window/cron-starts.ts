@@ -8,12 +8,12 @@ export const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
 
 /** Open from `open` to just before `close`. */
-export interface Span {
+export interface WindowSpan {
   readonly open: Instant;
   readonly close: Instant;
 }
 
-export const midnight = (at: Instant): Instant => Math.floor(at / DAY_MS) * DAY_MS;
+export const utcMidnightOf = (at: Instant): Instant => Math.floor(at / DAY_MS) * DAY_MS;
 
 /** The treatment of the times that a clock change skips or repeats. */
 interface ChangeRule {
@@ -35,7 +35,7 @@ export interface CronStarts {
   timesOn(day: Instant, rule?: ChangeRule): readonly { readonly at: Instant; readonly wall: number }[];
 }
 
-const parsed = new Map<string, CronStarts>();
+const cronStartsCache = new Map<string, CronStarts>();
 
 /**
  * Parses five fields; the result is kept, as a pass asks for the same few again and again.
@@ -47,12 +47,12 @@ const parsed = new Map<string, CronStarts>();
  */
 export const cronStarts = (cron: string, timeZone: string): CronStarts => {
   const key = `${timeZone} ${cron}`;
-  const starts = parsed.get(key) ?? parse(cron, timeZone);
-  parsed.set(key, starts);
+  const starts = cronStartsCache.get(key) ?? parseCronStarts(cron, timeZone);
+  cronStartsCache.set(key, starts);
   return starts;
 };
 
-const parse = (cron: string, timeZone: string): CronStarts => {
+const parseCronStarts = (cron: string, timeZone: string): CronStarts => {
   const pattern = new CronPattern(cron, timeZone, { mode: '5-part', fixedTimeRule: 'no-wildcard' });
   const offset = zoneOffset(timeZone);
   const minutes = Array.from({ length: 1440 }, (_, minute) => minute).filter(

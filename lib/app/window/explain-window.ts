@@ -1,20 +1,23 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
-import { maintenanceState } from './maintenance.js';
+import { maintenanceWindowState } from './maintenance.js';
 import { zoneOffset } from './zone-offset.js';
 
 /**
  * When voluntary disruption is allowed next, or until when it is, in the zone of that window and in UTC; `undefined` without
  * windows.
  */
-export const explainWindow = (windows: readonly MaintenanceWindow[], now: Instant): string | undefined => {
-  const state = maintenanceState(windows, now);
+export const explainMaintenanceWindow = (
+  windows: readonly MaintenanceWindow[],
+  now: Instant,
+): string | undefined => {
+  const state = maintenanceWindowState(windows, now);
   if (state === undefined) return undefined;
   const { open, changesAt } = state;
   if (changesAt === undefined) {
     return `Maintenance window ${open ? 'is always open' : 'does not open within a year'}`;
   }
-  const turning = windows.find((window) => maintenanceState([window], now)?.changesAt === changesAt);
+  const turning = windows.find((window) => maintenanceWindowState([window], now)?.changesAt === changesAt);
   const at = timesOf(changesAt, turning?.timeZone ?? 'UTC');
   return open ? `Maintenance window is open until ${at}` : `Maintenance window opens next ${at}`;
 };

@@ -1,7 +1,7 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { MaintenanceState } from '../../core/group/observation.js';
+import type { MaintenanceWindowState } from '../../core/group/observation.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
-import type { Span } from './cron-starts.js';
+import type { WindowSpan } from './cron-starts.js';
 import { windowSpans } from './window-spans.js';
 
 /** The longest gap between starts of a yearly cron, except for 29 February. */
@@ -13,10 +13,10 @@ const YEAR_MS = 366 * 86_400_000;
  * change. Overlapping or adjoining windows merge, so one that is longer than the gap between its starts is always open.
  * `changesAt` is absent if nothing changes within 366 days. See `cronStarts` for starts on days when the clocks change.
  */
-export const maintenanceState = (
+export const maintenanceWindowState = (
   windows: readonly MaintenanceWindow[],
   now: Instant,
-): MaintenanceState | undefined => {
+): MaintenanceWindowState | undefined => {
   if (windows.length === 0) return undefined;
   const until = now + YEAR_MS;
   const ahead = windows.flatMap((window) => {
@@ -25,23 +25,23 @@ export const maintenanceState = (
     return next === undefined ? [] : [{ rest, next }];
   });
   if (!ahead.some(({ next }) => next.open <= now)) {
-    return changing(false, Math.min(...ahead.map(({ next }) => next.open)), until);
+    return stateChangingAt(false, Math.min(...ahead.map(({ next }) => next.open)), until);
   }
-  return changing(true, closingOf(ahead, now, until), until);
+  return stateChangingAt(true, closingOf(ahead, now, until), until);
 };
 
-interface Ahead {
-  readonly rest: Iterator<Span>;
-  next: Span | undefined;
+interface UpcomingSpans {
+  readonly rest: Iterator<WindowSpan>;
+  next: WindowSpan | undefined;
 }
 
-const nextOf = (spans: Iterator<Span>): Span | undefined => {
+const nextOf = (spans: Iterator<WindowSpan>): WindowSpan | undefined => {
   const { done, value } = spans.next();
   return done ? undefined : value;
 };
 
 /** The first instant after `now` at which no window is open, or some instant after `until`. */
-const closingOf = (ahead: readonly Ahead[], now: Instant, until: Instant): Instant => {
+const closingOf = (ahead: readonly UpcomingSpans[], now: Instant, until: Instant): Instant => {
   let close = now;
   for (let before = -1; before < close && close <= until; ) {
     before = close;
@@ -55,5 +55,5 @@ const closingOf = (ahead: readonly Ahead[], now: Instant, until: Instant): Insta
   return close;
 };
 
-const changing = (open: boolean, at: Instant, until: Instant): MaintenanceState =>
+const stateChangingAt = (open: boolean, at: Instant, until: Instant): MaintenanceWindowState =>
   at <= until ? { open, changesAt: at } : { open };

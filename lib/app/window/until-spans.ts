@@ -1,31 +1,38 @@
 import type { Instant } from '../../core/base/ids.js';
-import { type CronStarts, cronStarts, DAY_MS, MINUTE_MS, midnight, type Span } from './cron-starts.js';
+import {
+  type CronStarts,
+  cronStarts,
+  DAY_MS,
+  MINUTE_MS,
+  utcMidnightOf,
+  type WindowSpan,
+} from './cron-starts.js';
 
 /** A start or an end of a window. Times that a clock change skips share an instant, so `wall` orders them. */
-interface Edge {
+interface WindowEdge {
   readonly at: Instant;
   readonly wall: number;
   readonly opens: boolean;
 }
 
-interface Crons {
+interface WindowCrons {
   readonly starts: CronStarts;
   readonly ends: CronStarts;
   /** The edges of an ordinary day, from its midnight, by whether it has starts (1) and ends (2). */
-  readonly ordinary: readonly (readonly Edge[])[];
+  readonly ordinary: readonly (readonly WindowEdge[])[];
 }
 
 /** Every valid expression matches within this time; 29 February may be eight years away. */
 const LONGEST_GAP_MS = 8 * 366 * DAY_MS;
 
-const parsed = new Map<string, Crons>();
+const windowCronsCache = new Map<string, WindowCrons>();
 
-const cronsOf = (cron: string, until: string, timeZone: string): Crons => {
+const cronsOf = (cron: string, until: string, timeZone: string): WindowCrons => {
   const key = `${timeZone} ${cron} - ${until}`;
-  const known = parsed.get(key);
+  const known = windowCronsCache.get(key);
   if (known !== undefined) return known;
   const [starts, ends] = [cronStarts(cron, timeZone), cronStarts(until, timeZone)];
-  const edgesOf = ({ minutes }: CronStarts, opens: boolean): readonly Edge[] =>
+  const edgesOf = ({ minutes }: CronStarts, opens: boolean): readonly WindowEdge[] =>
     minutes.map((minute) => ({ at: minute * MINUTE_MS, wall: minute, opens }));
   const [opening, closing] = [edgesOf(starts, true), edgesOf(ends, false)];
   const crons = {
@@ -33,19 +40,19 @@ const cronsOf = (cron: string, until: string, timeZone: string): Crons => {
     ends,
     ordinary: [[], opening, closing, [...opening, ...closing]].map(changesAmong),
   };
-  parsed.set(key, crons);
+  windowCronsCache.set(key, crons);
   return crons;
 };
 
 /** Sorts edges, and leaves out those that change nothing. A start at the time of an end begins a new window. */
-const changesAmong = (edges: readonly Edge[]): readonly Edge[] =>
+const changesAmong = (edges: readonly WindowEdge[]): readonly WindowEdge[] =>
   edges
     .toSorted((a, b) => a.at - b.at || a.wall - b.wall || Number(a.opens) - Number(b.opens))
     .filter(({ at }, index, all) => all[index + 1]?.at !== at)
     .filter(({ opens }, index, all) => all[index - 1]?.opens !== opens);
 
 /** A skipped end closes the window after the gap. A repeated end closes it again if its start repeats too. */
-const edgesOn = ({ starts, ends, ordinary }: Crons, day: Instant): readonly Edge[] => {
+const edgesOn = ({ starts, ends, ordinary }: WindowCrons, day: Instant): readonly WindowEdge[] => {
   const [opens, closes] = [starts.isOn(day), ends.isOn(day)];
   if (!opens && !closes) return [];
   const offset = starts.steadyOffset(day);
@@ -62,7 +69,7 @@ const edgesOn = ({ starts, ends, ordinary }: Crons, day: Instant): readonly Edge
 };
 
 /** Like `windowSpans`, for a window that is open from each start to the first match of `until` after it. */
-export function* untilSpans(
+export function* spansUntilCron(
   {
     cron,
     until: ending,
@@ -70,12 +77,12 @@ export function* untilSpans(
   }: { readonly cron: string; readonly until: string; readonly timeZone: string },
   from: Instant,
   until: Instant,
-): Generator<Span> {
+): Generator<WindowSpan> {
   const crons = cronsOf(cron, ending, timeZone);
   // The last edge before `from` says whether the window is open then.
-  let first = midnight(from) - 2 * DAY_MS;
+  let first = utcMidnightOf(from) - 2 * DAY_MS;
   while (first > from - LONGEST_GAP_MS && edgesOn(crons, first).length === 0) first -= DAY_MS;
-  const last = midnight(until) + DAY_MS;
+  const last = utcMidnightOf(until) + DAY_MS;
   let open: Instant | undefined;
   for (let day = first; day <= last; day += DAY_MS)
     for (const { at, opens } of edgesOn(crons, day)) {

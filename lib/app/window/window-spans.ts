@@ -1,20 +1,32 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
-import { type CronStarts, cronStarts, DAY_MS, MINUTE_MS, midnight, type Span } from './cron-starts.js';
-import { untilSpans } from './until-spans.js';
+import {
+  type CronStarts,
+  cronStarts,
+  DAY_MS,
+  MINUTE_MS,
+  utcMidnightOf,
+  type WindowSpan,
+} from './cron-starts.js';
+import { spansUntilCron } from './until-spans.js';
 
 /**
  * The spans in which one window is open between two instants, ascending, the overlapping and the adjoining merged. The
  * first may begin later than it does in truth when that is before `from`; the last may go on beyond `until`.
  */
-export function* windowSpans(window: MaintenanceWindow, from: Instant, until: Instant): Generator<Span> {
-  if (window.until !== undefined) return yield* untilSpans({ ...window, until: window.until }, from, until);
+export function* windowSpans(
+  window: MaintenanceWindow,
+  from: Instant,
+  until: Instant,
+): Generator<WindowSpan> {
+  if (window.until !== undefined)
+    return yield* spansUntilCron({ ...window, until: window.until }, from, until);
   const starts = cronStarts(window.cron, window.timeZone);
   const length = window.durationSeconds * 1000;
   const runs = runsOf(starts.minutes, length / MINUTE_MS);
-  let span: Span | undefined;
+  let span: WindowSpan | undefined;
   // A local day begins at most a day away from the UTC midnight of its date.
-  for (let day = midnight(from - length) - DAY_MS; day <= midnight(until) + DAY_MS; day += DAY_MS) {
+  for (let day = utcMidnightOf(from - length) - DAY_MS; day <= utcMidnightOf(until) + DAY_MS; day += DAY_MS) {
     if (!starts.isOn(day)) continue;
     for (const [first, last] of runsOn(starts, runs, day, length)) {
       if (span === undefined || first > span.close) {
@@ -29,9 +41,9 @@ export function* windowSpans(window: MaintenanceWindow, from: Instant, until: In
 }
 
 /** The first and last start of a series in which each window opens before the previous one closes. */
-type Run = readonly [first: number, last: number];
+type StartSeries = readonly [first: number, last: number];
 
-const runsOf = (starts: readonly number[], length: number): readonly Run[] => {
+const runsOf = (starts: readonly number[], length: number): readonly StartSeries[] => {
   const runs: [number, number][] = [];
   for (const start of starts) {
     const run = runs.at(-1);
@@ -41,7 +53,12 @@ const runsOf = (starts: readonly number[], length: number): readonly Run[] => {
   return runs;
 };
 
-const runsOn = (starts: CronStarts, runs: readonly Run[], day: Instant, length: number): readonly Run[] => {
+const runsOn = (
+  starts: CronStarts,
+  runs: readonly StartSeries[],
+  day: Instant,
+  length: number,
+): readonly StartSeries[] => {
   const offset = starts.steadyOffset(day);
   if (offset === undefined)
     return runsOf(

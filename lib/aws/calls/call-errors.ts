@@ -1,33 +1,33 @@
-import type { FailureKind } from '../../core/state/failure.js';
-import { clipped } from '../../core/text/issue-path.js';
+import type { CallFailureKind } from '../../core/state/failure.js';
+import { truncateText } from '../../core/text/issue-path.js';
 import { isThrottling } from '../is-throttling.js';
-import { isUnanswered } from '../lost-answer.js';
+import { isOutcomeUnknownError } from '../lost-answer.js';
 
 /** Parts of error codes. */
 const DENIED = /AccessDenied|Unauthorized|NotAuthorized|Forbidden/;
-const ANSWERS =
+const EXPECTED_REFUSAL_CODES =
   /NotFound|NoSuchKey|NoSuchVersion|AlreadyExists|ConditionalCheckFailed|PreconditionFailed|InvalidInstanceId|InvalidTarget/;
 /** EC2 reports a lack of capacity as a server error. */
 const NO_CAPACITY = /^Insufficient|Capacity/;
 
-const LONGEST_MESSAGE = 600;
+const MAX_CALL_ERROR_LENGTH = 600;
 
-export const kindOf = (error: Error): FailureKind => {
+export const callFailureKindOf = (error: Error): CallFailureKind => {
   if (DENIED.test(error.name)) return 'denied';
   if (isThrottling(error)) return 'throttled';
-  return isUnanswered(error) && !NO_CAPACITY.test(error.name) ? 'unanswered' : 'refused';
+  return isOutcomeUnknownError(error) && !NO_CAPACITY.test(error.name) ? 'unanswered' : 'refused';
 };
 
 /** Whether the error is a regular answer about one resource. EC2's refusals become problems of their group. */
-export const isAnswer = (action: string, error: Error): boolean =>
-  kindOf(error) === 'refused' &&
+export const isExpectedRefusal = (action: string, error: Error): boolean =>
+  callFailureKindOf(error) === 'refused' &&
   (action.startsWith('ec2:') ||
-    ANSWERS.test(error.name) ||
+    EXPECTED_REFUSAL_CODES.test(error.name) ||
     (action.includes(':Get') && error.name.includes('DoesNotExist')));
 
 /** The error's text, without the encoded details that EC2 appends to a denial. */
-export const messageOf = (error: unknown): string =>
-  clipped(String(error).split(' Encoded authorization failure message')[0] ?? '', LONGEST_MESSAGE);
+export const callErrorMessage = (error: unknown): string =>
+  truncateText(String(error).split(' Encoded authorization failure message')[0] ?? '', MAX_CALL_ERROR_LENGTH);
 
 interface BatchOutput {
   readonly Entries?: readonly { readonly ErrorCode?: string; readonly ErrorMessage?: string }[];
@@ -36,7 +36,7 @@ interface BatchOutput {
 }
 
 /** PutEvents and SendMessageBatch succeed even if every entry fails. */
-export const batchError = ({ Entries, Successful, Failed }: BatchOutput): Error | undefined => {
+export const wholeBatchError = ({ Entries, Successful, Failed }: BatchOutput): Error | undefined => {
   const event = Entries?.every(({ ErrorCode }) => ErrorCode) ? Entries[0] : undefined;
   const message = Successful?.length ? undefined : Failed?.[0];
   const name = event?.ErrorCode ?? message?.Code;

@@ -2,19 +2,25 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { markFailedCall } from '../../core/base/failed-call.js';
 import { iamAction } from '../../core/base/iam-action.js';
 import type { Instant } from '../../core/base/ids.js';
-import type { Failure } from '../../core/state/failure.js';
+import type { ControlPlaneFailure } from '../../core/state/failure.js';
 import type { TimerClock } from '../../ports/clock.js';
-import type { FailureWatch, Outcomes } from '../../ports/failure-watch.js';
-import { batchError, isAnswer, kindOf, messageOf } from './call-errors.js';
-import { type Call, GivenUpError, HANGS_AFTER_MS, type TimeoutLimit, timeoutLimit } from './timeout-limit.js';
+import type { AwsCallOutcomes, FailureWatch } from '../../ports/failure-watch.js';
+import { callErrorMessage, callFailureKindOf, isExpectedRefusal, wholeBatchError } from './call-errors.js';
+import {
+  CallAbandonedError,
+  HANGS_AFTER_MS,
+  type TimeoutLimit,
+  timeoutLimit,
+  type WatchedSdkCall,
+} from './timeout-limit.js';
 
 /** The state of one invocation. The maps are keyed by action. */
 interface Scope {
   readonly clock: TimerClock;
   readonly limit: TimeoutLimit;
   readonly answered: Set<string>;
-  readonly failed: Map<string, Failure>;
-  readonly reported: Map<string, Failure>;
+  readonly failed: Map<string, ControlPlaneFailure>;
+  readonly reported: Map<string, ControlPlaneFailure>;
   readonly pending: Set<{ readonly action: string; readonly since: Instant }>;
   group?: string;
   isOver?: true;
@@ -27,8 +33,8 @@ interface SdkClient {
 
 /** A call can outlive its invocation, and the local cloud runs many invocations on the same clients. */
 const scopes = new AsyncLocalStorage<Scope>();
-const thrownBy = new WeakMap<Error, Failure>();
-const DEEPEST_CAUSE = 5;
+const thrownBy = new WeakMap<Error, ControlPlaneFailure>();
+const MAX_SDK_CAUSE_DEPTH = 5;
 
 /** Watches the calls of these clients. Middleware that was added earlier, such as the pacing of EC2, stays outside. */
 export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock): FailureWatch => {
@@ -70,7 +76,7 @@ export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock
       if (scope) scope.group = group;
     },
     report: (error, { step, group, isFatal = false }) => {
-      const failure = callOf(error) ?? { action: step, kind: 'error', message: messageOf(error) };
+      const failure = callOf(error) ?? { action: step, kind: 'error', message: callErrorMessage(error) };
       const reported = scopes.getStore()?.reported;
       const known = reported?.get(failure.action);
       const groups = [...new Set([known?.groups ?? [], group ?? []].flat())];
@@ -81,18 +87,18 @@ export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock
   };
 };
 
-const callOf = (error: unknown, depth = 0): Failure | undefined =>
-  error instanceof Error && depth <= DEEPEST_CAUSE
+const callOf = (error: unknown, depth = 0): ControlPlaneFailure | undefined =>
+  error instanceof Error && depth <= MAX_SDK_CAUSE_DEPTH
     ? (thrownBy.get(error) ?? callOf(error.cause, depth + 1))
     : undefined;
 
 type Answered = Promise<{ readonly output?: object }>;
-type Around = (scope: Scope, call: Call, next: () => Answered) => Answered;
+type Around = (scope: Scope, call: WatchedSdkCall, next: () => Answered) => Answered;
 
 const middleware =
   (client: SdkClient, around: Around) =>
   (next: (called: unknown) => Answered, { commandName = '' }: { readonly commandName?: string }) =>
-  (called: Pick<Call, 'input'>): Answered => {
+  (called: Pick<WatchedSdkCall, 'input'>): Answered => {
     const scope = scopes.getStore();
     if (scope === undefined) return next(called);
     const service = String(Object(client.config).serviceId);
@@ -107,7 +113,7 @@ const watchCall: Around = async (scope, call, next) => {
   scope.pending.add(pending);
   try {
     const result = await scope.limit.send(call, next);
-    note(scope, call, batchError(result.output ?? {}));
+    note(scope, call, wholeBatchError(result.output ?? {}));
     return result;
   } catch (error) {
     if (error instanceof Error) note(scope, call, error);
@@ -123,27 +129,31 @@ const guardAttempt: Around = (scope, call, next) =>
     ? Promise.reject(Object.assign(new Error('the call was given up'), { name: 'AbortError' }))
     : next();
 
-const note = ({ answered, failed }: Scope, { action, input }: Call, error: Error | undefined): void => {
+const note = (
+  { answered, failed }: Scope,
+  { action, input }: WatchedSdkCall,
+  error: Error | undefined,
+): void => {
   if (error === undefined) return void answered.add(action);
-  const failure = { action, kind: kindOf(error), message: messageOf(error) };
+  const failure = { action, kind: callFailureKindOf(error), message: callErrorMessage(error) };
   thrownBy.set(error, failure);
   markFailedCall(error, action);
   // A denial is the result that a dry run asks for.
   if (input.DryRun || input.InvocationType === 'DryRun') return;
-  if (isAnswer(action, error)) answered.add(action);
+  if (isExpectedRefusal(action, error)) answered.add(action);
   else if (failure.kind === 'denied' || !failed.has(action)) failed.set(action, failure);
 };
 
 /** An action that was also answered has failed only if it was denied, or its caller has reported it. */
-const outcomesOf = ({ clock, group, answered, failed, reported, pending }: Scope): Outcomes => {
+const outcomesOf = ({ clock, group, answered, failed, reported, pending }: Scope): AwsCallOutcomes => {
   const now = clock.now();
   const abandoned = [...pending]
     .filter(({ since }) => now - since >= HANGS_AFTER_MS)
     .map(
-      ({ action, since }): Failure => ({
+      ({ action, since }): ControlPlaneFailure => ({
         action,
         kind: 'unanswered',
-        message: messageOf(new GivenUpError(now - since)),
+        message: callErrorMessage(new CallAbandonedError(now - since)),
       }),
     );
   const failures = [

@@ -1,8 +1,8 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { TimerClock } from '../../ports/clock.js';
-import { kindOf } from './call-errors.js';
+import { callFailureKindOf } from './call-errors.js';
 
-export interface Call {
+export interface WatchedSdkCall {
   /** The SDK's name of the service. */
   readonly service: string;
   readonly action: string;
@@ -22,8 +22,8 @@ const REPORT_MS = 2_000;
 
 export interface TimeoutLimit {
   /** The earlier timeout for which this call is not made. */
-  skips(call: Call): Error | undefined;
-  send<T>(call: Call, next: () => Promise<T>): Promise<T>;
+  skips(call: WatchedSdkCall): Error | undefined;
+  send<T>(call: WatchedSdkCall, next: () => Promise<T>): Promise<T>;
 }
 
 /**
@@ -36,14 +36,18 @@ export const timeoutLimit = (
   suspects: Map<string, Instant>,
 ): TimeoutLimit => {
   const timeouts = new Map<string, Map<string, Error>>();
-  const skips = (call: Call) => {
+  const skips = (call: WatchedSdkCall) => {
     const known = timeouts.get(call.service);
     if (known === undefined || awaitsFunction(call)) return undefined;
     return known.size > 1 ? [...known.values()][0] : known.get(call.action);
   };
-  const patienceFor = (call: Call, now: Instant): number | undefined => {
+  const patienceFor = (call: WatchedSdkCall, now: Instant): number | undefined => {
     if (awaitsFunction(call)) return Math.max(REPORT_MS, deadline - REPORT_MS - now);
-    if (now < (suspects.get(call.service) ?? 0) && isRead(call.action) && !ALWAYS_AWAITED.has(call.service))
+    if (
+      now < (suspects.get(call.service) ?? 0) &&
+      isReadOnlyAction(call.action) &&
+      !ALWAYS_AWAITED.has(call.service)
+    )
       return HANGS_AFTER_MS;
     return call.service === 'Lambda' ? QUEUED_INVOKE_MS : undefined;
   };
@@ -56,8 +60,10 @@ export const timeoutLimit = (
         return await (ms === undefined ? next() : within(clock, ms, next()));
       } catch (error) {
         const hangs =
-          error instanceof GivenUpError ||
-          (error instanceof Error && kindOf(error) === 'unanswered' && clock.now() - start >= HANGS_AFTER_MS);
+          error instanceof CallAbandonedError ||
+          (error instanceof Error &&
+            callFailureKindOf(error) === 'unanswered' &&
+            clock.now() - start >= HANGS_AFTER_MS);
         if (hangs && !awaitsFunction(call)) {
           timeouts.set(call.service, new Map(timeouts.get(call.service)).set(call.action, error));
           if (ms !== HANGS_AFTER_MS) suspects.set(call.service, clock.now() + SUSPECT_MS);
@@ -69,14 +75,15 @@ export const timeoutLimit = (
 };
 
 /** Only a read is abandoned early. Any other call still takes effect, and would be sent again. */
-export const isRead = (action: string): boolean => /:(?:Describe|Get|BatchGet|List|Query|Scan)/.test(action);
+export const isReadOnlyAction = (action: string): boolean =>
+  /:(?:Describe|Get|BatchGet|List|Query|Scan)/.test(action);
 
 /** A slow function says nothing about Lambda, or about other functions. */
-const awaitsFunction = ({ service, input }: Call): boolean =>
+const awaitsFunction = ({ service, input }: WatchedSdkCall): boolean =>
   service === 'Lambda' && (input.InvocationType ?? 'RequestResponse') === 'RequestResponse';
 
 /** Adapters know a timeout by the SDK's name for it. */
-export class GivenUpError extends Error {
+export class CallAbandonedError extends Error {
   constructor(ms: number) {
     super(`no answer within ${Math.round(ms / 1000)} s`);
     this.name = 'TimeoutError';
@@ -85,6 +92,6 @@ export class GivenUpError extends Error {
 
 const within = <T>(clock: TimerClock, ms: number, work: Promise<T>): Promise<T> =>
   new Promise((resolve, reject) => {
-    const timer = clock.at(clock.now() + ms, () => reject(new GivenUpError(ms)));
+    const timer = clock.at(clock.now() + ms, () => reject(new CallAbandonedError(ms)));
     void work.then(resolve, reject).finally(() => timer.cancel());
   });

@@ -1,10 +1,10 @@
 import { type CloudWatchClient, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import { ThrottledError, UnansweredError } from '../../core/base/errors.js';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { AlarmState } from '../../core/scaling/follow-rules.js';
 import type { AlarmReader } from '../../ports/outbox.js';
 import { isThrottling } from '../is-throttling.js';
-import { isUnanswered } from '../lost-answer.js';
+import { isOutcomeUnknownError } from '../lost-answer.js';
 
 /** The DescribeAlarms limit on names per request and alarms per page. */
 const PAGE = 100;
@@ -15,7 +15,7 @@ export function cloudWatchAlarmReader(client: CloudWatchClient): AlarmReader {
   return {
     states: async (names) => {
       const states = new Map<string, AlarmState>();
-      for (const AlarmNames of chunks([...new Set(names)], PAGE)) {
+      for (const AlarmNames of splitIntoChunks([...new Set(names)], PAGE)) {
         for (const { name, state } of await described(client, AlarmNames)) states.set(name, state);
       }
       return states;
@@ -58,5 +58,5 @@ const readError = (error: unknown): unknown => {
   if (!(error instanceof Error)) return error;
   const words = `alarms were not read: ${error.name}: ${error.message}`;
   if (isThrottling(error)) return new ThrottledError(words, { cause: error });
-  return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
+  return isOutcomeUnknownError(error) ? new UnansweredError(words, { cause: error }) : error;
 };

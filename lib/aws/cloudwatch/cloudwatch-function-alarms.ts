@@ -1,5 +1,5 @@
 import { type CloudWatchClient, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
-import { FUNCTIONS, functionAlarmText } from '../../core/deployment.js';
+import { FUNCTION_NAMES, functionAlarmText } from '../../core/deployment.js';
 import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
 
 /** CloudFormation generates the alarms' names, so they are found by their topic and their description. */
@@ -15,7 +15,7 @@ export const cloudWatchFunctionAlarms = (
       { StateValue: 'ALARM', ActionPrefix: topicArn },
     ))
       for (const { AlarmDescription = '', StateValue, StateUpdatedTimestamp } of page.MetricAlarms ?? []) {
-        const name = FUNCTIONS.find((it) => AlarmDescription.startsWith(functionAlarmText(stack, it)));
+        const name = FUNCTION_NAMES.find((it) => AlarmDescription.startsWith(functionAlarmText(stack, it)));
         // The emulator moto ignores the request's `StateValue` beside a prefix.
         if (name !== undefined && StateValue === 'ALARM')
           raised.push({ name, since: StateUpdatedTimestamp?.getTime() });

@@ -5,11 +5,11 @@ import {
   PutMetricAlarmCommand,
 } from '@aws-sdk/client-cloudwatch';
 import type { GroupId } from '../../core/base/ids.js';
-import { groupAlarmPrefix, METRIC_NAMESPACE, runbook } from '../../core/deployment.js';
+import { groupAlarmPrefix, METRIC_NAMESPACE, runbookSentence } from '../../core/deployment.js';
 import type { GroupAlarms } from '../../ports/outbox.js';
 
 /** A CloudWatch alarm's longest name. */
-const LONGEST_NAME = 255;
+const MAX_ALARM_NAME_LENGTH = 255;
 /** The consecutive minutes of divergence that raise the alarm. A normal repair takes less. */
 const DEFAULT_MINUTES = 10;
 
@@ -19,9 +19,9 @@ const DEFAULT_MINUTES = 10;
  */
 export function groupAlarmName(stack: string, group: GroupId): string {
   const name = `${groupAlarmPrefix(stack)}${group}`;
-  if (name.length <= LONGEST_NAME) return name;
+  if (name.length <= MAX_ALARM_NAME_LENGTH) return name;
   const hash = createHash('sha256').update(name).digest('hex').slice(0, 16);
-  return `${name.slice(0, LONGEST_NAME - hash.length - 1)}-${hash}`;
+  return `${name.slice(0, MAX_ALARM_NAME_LENGTH - hash.length - 1)}-${hash}`;
 }
 
 /**
@@ -40,7 +40,7 @@ export function cloudWatchGroupAlarms(options: {
       await client.send(
         new PutMetricAlarmCommand({
           AlarmName: groupAlarmName(stack, group),
-          AlarmDescription: `Holdfast ${stack}: group ${group} has not been converged for ${minutes} minutes; run holdfast group describe ${group}. ${runbook('GroupsDivergent')}`,
+          AlarmDescription: `Holdfast ${stack}: group ${group} has not been converged for ${minutes} minutes; run holdfast group describe ${group}. ${runbookSentence('GroupsDivergent')}`,
           Namespace: METRIC_NAMESPACE,
           MetricName: 'Divergence',
           Dimensions: [

@@ -6,11 +6,11 @@ import {
 } from '@aws-sdk/client-cloudwatch';
 import { RefusedError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
-import type { Points } from '../../core/scaling/read-points.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
 import type { MetricQuery, MetricReader } from '../../ports/metric-reader.js';
 import { isThrottling } from '../is-throttling.js';
-import { isUnanswered } from '../lost-answer.js';
+import { isOutcomeUnknownError } from '../lost-answer.js';
 
 /** The GetMetricData limit on queries per call (CloudWatch API Reference). */
 const AT_ONCE = 500;
@@ -19,11 +19,11 @@ const AT_ONCE = 500;
 export function cloudWatchMetrics(client: CloudWatchClient): MetricReader {
   return {
     points: async (queries, count, now) => {
-      const found = new Map<MetricQuery, Points | undefined>();
+      const found = new Map<MetricQuery, MetricPoints | undefined>();
       // Periods are aligned to the request's start time, so each period length needs its own call.
       for (const periodSeconds of new Set(queries.map((query) => query.periodSeconds))) {
         const alike = queries.filter((query) => query.periodSeconds === periodSeconds);
-        for (const some of chunks(alike, AT_ONCE)) {
+        for (const some of splitIntoChunks(alike, AT_ONCE)) {
           const read = await readSome(client, some, { periodSeconds, count, now });
           some.forEach((query, index) => {
             found.set(query, read[index]);
@@ -40,7 +40,7 @@ const readSome = async (
   client: CloudWatchClient,
   queries: readonly MetricQuery[],
   span: Span,
-): Promise<readonly (Points | undefined)[]> => {
+): Promise<readonly (MetricPoints | undefined)[]> => {
   try {
     const results = await resultsOf(client, queries, span);
     return queries.map((_, index) => pointsOf(results.get(idOf(index)), span));
@@ -121,7 +121,7 @@ const merged = (
   isWhole: StatusCode === 'Complete',
 });
 
-const pointsOf = (result: Result | undefined, span: Span): Points | undefined =>
+const pointsOf = (result: Result | undefined, span: Span): MetricPoints | undefined =>
   result?.isWhole
     ? Array.from({ length: span.count }, (_, index) => result.values.get(startOf(span, span.count - index)))
     : undefined;
@@ -144,5 +144,5 @@ const metricError = (error: unknown): unknown => {
   const words = `metrics were not read: ${error.name}: ${error.message}`;
   if (DENIED.has(error.name)) return new RefusedError(words, { cause: error });
   if (isThrottling(error)) return new ThrottledError(words, { cause: error });
-  return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
+  return isOutcomeUnknownError(error) ? new UnansweredError(words, { cause: error }) : error;
 };

@@ -1,7 +1,7 @@
 import { Metrics as Powertools } from '@aws-lambda-powertools/metrics';
 import type { Instant } from '../../core/base/ids.js';
 import { METRIC_NAMESPACE } from '../../core/deployment.js';
-import type { Metric, Metrics } from '../../ports/outbox.js';
+import type { MetricDatum, MetricPublisher } from '../../ports/outbox.js';
 import { writeLine } from '../write-line.js';
 
 /** An embedded metric document holds at most 100 metrics, and Powertools flushes by itself at 100. */
@@ -15,11 +15,11 @@ const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {
 export function emfMetrics(options: {
   readonly stack: string;
   readonly write?: (line: string) => void;
-}): Metrics {
+}): MetricPublisher {
   const { stack, write = writeLine } = options;
   const document = new Powertools({ namespace: METRIC_NAMESPACE, logger: silent });
   document.clearDefaultDimensions();
-  const line = (metrics: readonly Metric[], group: string | undefined, at: Instant): string => {
+  const line = (metrics: readonly MetricDatum[], group: string | undefined, at: Instant): string => {
     document.clearMetrics();
     document.clearDimensions();
     document.addDimensions(group === undefined ? { Stack: stack } : { Stack: stack, Group: group });
@@ -38,8 +38,8 @@ export function emfMetrics(options: {
   };
 }
 
-const byGroup = (metrics: readonly Metric[]): ReadonlyMap<string | undefined, Metric[]> => {
-  const groups = new Map<string | undefined, Metric[]>();
+const byGroup = (metrics: readonly MetricDatum[]): ReadonlyMap<string | undefined, MetricDatum[]> => {
+  const groups = new Map<string | undefined, MetricDatum[]>();
   for (const metric of metrics) {
     const own = groups.get(metric.group);
     if (own) own.push(metric);

@@ -58,7 +58,7 @@ export const orphanedAlarms = ({ cloudformation, cloudwatch }: OrphanedAlarmsCli
  * Deletes the alarms with this prefix if the stack is removing their control plane.
  * @returns the reason for a failure, or `undefined` on success. A failed deletion can be retried.
  */
-export async function removeIfOrphaned(
+export async function removeAlarmsIfOrphaned(
   alarms: OrphanedAlarms,
   stackId: string,
   prefix: string,

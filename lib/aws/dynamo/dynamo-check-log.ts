@@ -1,24 +1,24 @@
 import { deflateSync, inflateSync } from 'node:zlib';
-import type { CheckLog } from '../../core/group/check-log.js';
+import type { SweepCheckLog } from '../../core/group/check-log.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { CHECKS_KEY } from './dynamo-keys.js';
+import { CHECK_LOG_KEY } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 
 /** The log is written each minute and billed by the KB. Compressed, a group with its own command takes about 40 bytes. */
 export function dynamoCheckLog(table: DynamoTable): Pick<GroupStore, 'checkLog' | 'putCheckLog'> {
   return {
     checkLog: async () => {
-      const item = await table.get(CHECKS_KEY, 'the log of health checks');
+      const item = await table.get(CHECK_LOG_KEY, 'the log of health checks');
       if (item === undefined) return { groups: [] };
       try {
-        return JSON.parse(inflateSync(Buffer.from(String(item.log), 'base64')).toString()) as CheckLog;
+        return JSON.parse(inflateSync(Buffer.from(String(item.log), 'base64')).toString()) as SweepCheckLog;
       } catch {
         // A damaged log is replaced like a missing one.
         return { groups: [] };
       }
     },
     putCheckLog: async (log) => {
-      await table.put(CHECKS_KEY, { log: deflateSync(JSON.stringify(log)).toString('base64') });
+      await table.put(CHECK_LOG_KEY, { log: deflateSync(JSON.stringify(log)).toString('base64') });
     },
   };
 }

@@ -1,23 +1,31 @@
 import { DamagedItemError } from '../../core/base/errors.js';
-import type { Item } from './dynamo-table.js';
+import type { TableItem } from './dynamo-table.js';
 
 /** The names of the required attributes, by their kind. */
 type Shape = Readonly<Partial<Record<'string' | 'number' | 'list' | 'map', readonly string[]>>>;
 
 /** Every release has written these attributes, so only an edit by hand can remove one. */
-export const SUMMARY_SHAPE = {
+export const REQUIRED_SUMMARY_ATTRIBUTES = {
   string: ['id', 'watch'],
   number: ['revision'],
   map: ['status', 'breaker'],
   list: ['impaired', 'foreign'],
 };
-export const GROUP_SHAPE: Shape = {
-  ...SUMMARY_SHAPE,
-  string: [...SUMMARY_SHAPE.string, 'specHash'],
-  map: [...SUMMARY_SHAPE.map, 'backoff'],
-  list: [...SUMMARY_SHAPE.list, 'history', 'orders', 'closedTokens', 'adopting', 'destroying', 'noRoom'],
+export const REQUIRED_GROUP_ATTRIBUTES: Shape = {
+  ...REQUIRED_SUMMARY_ATTRIBUTES,
+  string: [...REQUIRED_SUMMARY_ATTRIBUTES.string, 'specHash'],
+  map: [...REQUIRED_SUMMARY_ATTRIBUTES.map, 'backoff'],
+  list: [
+    ...REQUIRED_SUMMARY_ATTRIBUTES.list,
+    'history',
+    'orders',
+    'closedTokens',
+    'adopting',
+    'destroying',
+    'noRoom',
+  ],
 };
-export const SPEC_SHAPE: Shape = { string: ['id'], map: ['properties', 'pins'] };
+export const REQUIRED_SPEC_ATTRIBUTES: Shape = { string: ['id'], map: ['properties', 'pins'] };
 
 const kindOf = (value: unknown): string => {
   if (Array.isArray(value)) return 'list';
@@ -25,17 +33,21 @@ const kindOf = (value: unknown): string => {
 };
 
 /** The error for an item, or for the document in it, that lacks an attribute of this shape. */
-export const damageOf = (item: Item, shape: Shape, value: unknown = item): DamagedItemError | undefined => {
+export const damagedItemErrorOf = (
+  item: TableItem,
+  shape: Shape,
+  value: unknown = item,
+): DamagedItemError | undefined => {
   if (kindOf(value) !== 'map') return new DamagedItemError(item, 'its document is not a JSON object');
   for (const [kind, names] of Object.entries(shape)) {
-    const wrong = names.find((name) => kindOf((value as Item)[name]) !== kind);
+    const wrong = names.find((name) => kindOf((value as TableItem)[name]) !== kind);
     if (wrong !== undefined) return new DamagedItemError(item, `"${wrong}" is missing or is not a ${kind}`);
   }
   return undefined;
 };
 
 /** The value of an attribute that holds JSON text; `null` if it is invalid. */
-export const jsonIn = (text: unknown): unknown => {
+export const parseJsonAttribute = (text: unknown): unknown => {
   try {
     return JSON.parse(String(text));
   } catch {

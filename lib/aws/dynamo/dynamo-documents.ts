@@ -6,11 +6,18 @@ import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
 import type { FleetRecord, GroupStore, StoredTrust } from '../../ports/group-store.js';
 import type { LaunchRequest } from '../../ports/instance-provider.js';
-import { damageOf, jsonIn, SPEC_SHAPE } from './dynamo-damage.js';
-import { conditionFailed, newerSchema } from './dynamo-errors.js';
-import { FLEET_KEY, type Key, launchItemKey, SEEN_KEY, specKey, TRUST_KEY } from './dynamo-keys.js';
-import type { DynamoTable, Item } from './dynamo-table.js';
-import { understoodOrAbsent } from './schema-version-condition.js';
+import { damagedItemErrorOf, parseJsonAttribute, REQUIRED_SPEC_ATTRIBUTES } from './dynamo-damage.js';
+import { isConditionFailure, newerSchemaError } from './dynamo-errors.js';
+import {
+  FLEET_KEY,
+  LAST_SEEN_KEY,
+  launchItemKey,
+  specKey,
+  type TableKey,
+  TRUSTED_SIGNERS_KEY,
+} from './dynamo-keys.js';
+import type { DynamoTable, TableItem } from './dynamo-table.js';
+import { absentOrSupportedSchema } from './schema-version-condition.js';
 
 type Documents = Pick<
   GroupStore,
@@ -36,35 +43,39 @@ type Documents = Pick<
  * the same bytes.
  */
 export function dynamoDocuments(table: DynamoTable): Documents {
-  const putOnce = async (key: Key, document: unknown, what: string, shape = {}): Promise<void> => {
+  const putOnce = async (key: TableKey, document: unknown, what: string, shape = {}): Promise<void> => {
     try {
       await table.put(key, { document: JSON.stringify(document) }, ABSENT);
     } catch (error) {
-      if (!conditionFailed(error)) throw error;
+      if (!isConditionFailure(error)) throw error;
       const stored = await table.get(key, what);
       const given: unknown = JSON.parse(JSON.stringify(document));
-      if (stored && isDeepStrictEqual(jsonIn(stored.document), given)) return;
+      if (stored && isDeepStrictEqual(parseJsonAttribute(stored.document), given)) return;
       // The key is the hash of the content, so this restores a damaged item exactly.
-      if (stored && damageOf(stored, shape, jsonIn(stored.document)))
+      if (stored && damagedItemErrorOf(stored, shape, parseJsonAttribute(stored.document)))
         return table.put(key, { document: JSON.stringify(document) });
       throw new ConflictError(`${what} is stored with other content`);
     }
   };
-  const setOfFleet = async (set: Item): Promise<void> => {
+  const setOfFleet = async (set: TableItem): Promise<void> => {
     const { schemaVersion } = table;
     try {
-      await table.update(FLEET_KEY, { set: { schemaVersion, ...set } }, understoodOrAbsent(schemaVersion));
+      await table.update(
+        FLEET_KEY,
+        { set: { schemaVersion, ...set } },
+        absentOrSupportedSchema(schemaVersion),
+      );
     } catch (error) {
-      if (conditionFailed(error)) throw newerSchema('the fleet', 'newer', schemaVersion);
+      if (isConditionFailure(error)) throw newerSchemaError('the fleet', 'newer', schemaVersion);
       throw error;
     }
   };
   return {
     putSpec: (hash, spec) =>
-      putOnce(specKey(spec.id, hash), spec, `spec ${hash} of group "${spec.id}"`, SPEC_SHAPE),
+      putOnce(specKey(spec.id, hash), spec, `spec ${hash} of group "${spec.id}"`, REQUIRED_SPEC_ATTRIBUTES),
     spec: async (id, hash) => {
       const item = await table.get(specKey(id, hash), `spec ${hash} of group "${id}"`);
-      return item && (parsed(item, SPEC_SHAPE) as StoredSpec);
+      return item && (parsed(item, REQUIRED_SPEC_ATTRIBUTES) as StoredSpec);
     },
     putLaunch: (id, hash, request) =>
       putOnce(launchItemKey(id, hash), request, `launch ${hash} of group "${id}"`),
@@ -72,9 +83,10 @@ export function dynamoDocuments(table: DynamoTable): Documents {
       const item = await table.get(launchItemKey(id, hash), `launch ${hash} of group "${id}"`);
       return item && (parsed(item) as LaunchRequest);
     },
-    trust: async () => (await table.get(TRUST_KEY, 'the trusted keys'))?.trust as StoredTrust | undefined,
+    trust: async () =>
+      (await table.get(TRUSTED_SIGNERS_KEY, 'the trusted keys'))?.trust as StoredTrust | undefined,
     putTrust: async (trust) => {
-      await table.put(TRUST_KEY, { trust });
+      await table.put(TRUSTED_SIGNERS_KEY, { trust });
     },
     fleet: async () => {
       const item = (await table.get(FLEET_KEY, 'the fleet')) ?? {};
@@ -93,14 +105,14 @@ export function dynamoDocuments(table: DynamoTable): Documents {
     putShortages: (shortages) => setOfFleet({ shortages: shortages.length === 0 ? undefined : shortages }),
     putQuotaRefusals: (quotaRefusals) => setOfFleet({ quotaRefusals }),
     seenAt: async () => {
-      const item = await table.get(SEEN_KEY, 'what was last seen');
+      const item = await table.get(LAST_SEEN_KEY, 'what was last seen');
       return typeof item?.at === 'number' ? item.at : undefined;
     },
     putSeenAt: async (at, failure) => {
-      await table.put(SEEN_KEY, { at, ...(failure && { failure }) });
+      await table.put(LAST_SEEN_KEY, { at, ...(failure && { failure }) });
     },
     sweepFailure: async () =>
-      (await table.get(SEEN_KEY, 'what was last seen'))?.failure as SweepFailure | undefined,
+      (await table.get(LAST_SEEN_KEY, 'what was last seen'))?.failure as SweepFailure | undefined,
   };
 }
 
@@ -108,15 +120,15 @@ const ABSENT = { text: 'attribute_not_exists(#pk)', names: { '#pk': TABLE_KEYS.p
 
 const EVACUATED = 'evacuated_';
 
-const evacuationsOf = (item: Item): readonly Evacuation[] =>
+const evacuationsOf = (item: TableItem): readonly Evacuation[] =>
   Object.keys(item)
     .filter((name) => name.startsWith(EVACUATED))
     .sort()
     .map((name) => item[name] as Evacuation);
 
-const parsed = (item: Item, shape = {}): unknown => {
-  const document = jsonIn(item.document);
-  const damage = damageOf(item, shape, document);
+const parsed = (item: TableItem, shape = {}): unknown => {
+  const document = parseJsonAttribute(item.document);
+  const damage = damagedItemErrorOf(item, shape, document);
   if (damage) throw damage;
   return document;
 };

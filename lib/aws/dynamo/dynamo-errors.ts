@@ -1,23 +1,23 @@
 import { HoldfastError, NewerSchemaError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
 import { isThrottling } from '../is-throttling.js';
-import { isUnanswered } from '../lost-answer.js';
+import { isOutcomeUnknownError } from '../lost-answer.js';
 
-export const conditionFailed = (error: unknown): boolean =>
+export const isConditionFailure = (error: unknown): boolean =>
   error instanceof Error && error.name === 'ConditionalCheckFailedException';
 
 /** Translates a DynamoDB error to the port's errors. Other errors are returned unchanged. */
-export function tableError(error: unknown): unknown {
+export function translateDynamoError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if (isThrottling(error))
     return new ThrottledError(`the table is throttled: ${error.message}`, { cause: error });
-  if (isUnanswered(error)) {
+  if (isOutcomeUnknownError(error)) {
     return new UnansweredError(`the table did not answer: ${error.name}: ${error.message}`, { cause: error });
   }
   return error;
 }
 
 /** DynamoDB's own message for a missing table does not name it. */
-export const missingTable = (error: unknown, table: string): HoldfastError | undefined =>
+export const missingTableError = (error: unknown, table: string): HoldfastError | undefined =>
   error instanceof Error && error.name === 'ResourceNotFoundException'
     ? new HoldfastError(
         'Internal',
@@ -26,7 +26,7 @@ export const missingTable = (error: unknown, table: string): HoldfastError | und
       )
     : undefined;
 
-export const newerSchema = (what: string, version: unknown, known: number): NewerSchemaError =>
+export const newerSchemaError = (what: string, version: unknown, known: number): NewerSchemaError =>
   new NewerSchemaError(
     `${what} has schema version ${String(version)}, this code knows ${known}: deploy the newer release`,
   );

@@ -1,19 +1,19 @@
 import { TABLE_KEYS } from '../../core/deployment.js';
 import type { GroupEvent } from '../../core/group/group-event.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { conditionFailed } from './dynamo-errors.js';
-import { AFTER_EVENTS, EVENT_PREFIX, eventKey, groupKey } from './dynamo-keys.js';
-import type { DynamoTable, Item } from './dynamo-table.js';
+import { isConditionFailure } from './dynamo-errors.js';
+import { EVENT_KEY_PREFIX, eventKey, groupKey, SORT_KEY_AFTER_EVENTS } from './dynamo-keys.js';
+import type { DynamoTable, TableItem } from './dynamo-table.js';
 
 /** How long an event can be read; DynamoDB removes it some days after. */
-const KEPT_SECONDS = 30 * 24 * 3600;
+const EVENT_TTL_SECONDS = 30 * 24 * 3600;
 
 /** The most events that one query reads. */
-const LARGEST_PAGE = 1000;
+const MAX_EVENTS_PER_QUERY = 1000;
 
-const itemOf = (event: GroupEvent): Item => ({
+const itemOf = (event: GroupEvent): TableItem => ({
   ...event,
-  [TABLE_KEYS.ttl]: Math.ceil(event.time / 1000) + KEPT_SECONDS,
+  [TABLE_KEYS.ttl]: Math.ceil(event.time / 1000) + EVENT_TTL_SECONDS,
 });
 
 /** The `EVENT#` items. A key always identifies the same event, so unconditional batch writes are safe. */
@@ -38,7 +38,7 @@ export function dynamoEvents(
         await table.put(key, { ...itemOf(event), write }, ABSENT);
         return true;
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         // The item is ours if an earlier SDK attempt succeeded and its response was lost.
         return (await table.get(key, `an event of group "${event.group}"`))?.write === write;
       }
@@ -50,13 +50,13 @@ export function dynamoEvents(
         {
           ...range('#sk BETWEEN :from AND :to', {
             ':pk': pk,
-            ':from': `${EVENT_PREFIX}${after ?? ''}`,
-            ':to': before === undefined ? AFTER_EVENTS : `${EVENT_PREFIX}${before}`,
+            ':from': `${EVENT_KEY_PREFIX}${after ?? ''}`,
+            ':to': before === undefined ? SORT_KEY_AFTER_EVENTS : `${EVENT_KEY_PREFIX}${before}`,
           }),
           ConsistentRead: true,
           ScanIndexForward: after !== undefined,
           // Two extra items are read, because BETWEEN includes `after` and `before`.
-          Limit: Math.min(limit, LARGEST_PAGE) + 2,
+          Limit: Math.min(limit, MAX_EVENTS_PER_QUERY) + 2,
         },
         `an event of group "${id}"`,
       );
@@ -75,13 +75,13 @@ export function dynamoEvents(
 
 const ABSENT = { text: 'attribute_not_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
 
-const range = (condition: string, values: Item) => ({
+const range = (condition: string, values: TableItem) => ({
   KeyConditionExpression: `#pk = :pk AND ${condition}`,
   ExpressionAttributeNames: { '#pk': TABLE_KEYS.partition, '#sk': TABLE_KEYS.sort },
   ExpressionAttributeValues: { ...values },
 });
 
-const eventFromItem = (item: Item): GroupEvent => {
+const eventFromItem = (item: TableItem): GroupEvent => {
   const { key, time, event, group, instance, reason, by, facts } = item;
   return {
     key,

@@ -1,22 +1,22 @@
 import { FAILURES_PARTITION } from '../../core/deployment.js';
-import type { FailureRecord } from '../../core/state/failure.js';
+import type { ControlPlaneFailureSeries } from '../../core/state/failure.js';
 import type { FailureStore } from '../../ports/group-store.js';
-import { conditionFailed, newerSchema } from './dynamo-errors.js';
+import { isConditionFailure, newerSchemaError } from './dynamo-errors.js';
 import type { DynamoTable } from './dynamo-table.js';
-import { understoodOrAbsent } from './schema-version-condition.js';
+import { absentOrSupportedSchema } from './schema-version-condition.js';
 
 const KEY = { pk: FAILURES_PARTITION, sk: FAILURES_PARTITION };
 const PREFIX = 'of_';
 const WHAT = 'the record of failures';
 
-const nameOf = (record: FailureRecord): string =>
+const nameOf = (record: ControlPlaneFailureSeries): string =>
   `${PREFIX}${record.function}_${record.action}`.replace(/\W/g, '_');
 
 /** Each series is an attribute of one item, so that one call reads all, and functions do not overwrite each other. */
-export const dynamoFailures = (table: DynamoTable): FailureStore => ({
+export const dynamoFailureStore = (table: DynamoTable): FailureStore => ({
   failures: async () =>
     Object.entries((await table.get(KEY, WHAT)) ?? {}).flatMap(([name, value]) =>
-      name.startsWith(PREFIX) ? [value as FailureRecord] : [],
+      name.startsWith(PREFIX) ? [value as ControlPlaneFailureSeries] : [],
     ),
   putFailures: async (changed, ended) => {
     const { schemaVersion } = table;
@@ -25,9 +25,9 @@ export const dynamoFailures = (table: DynamoTable): FailureStore => ({
       ...changed.map((it) => [nameOf(it), it]),
     ]);
     try {
-      await table.update(KEY, { set: { ...set, schemaVersion } }, understoodOrAbsent(schemaVersion));
+      await table.update(KEY, { set: { ...set, schemaVersion } }, absentOrSupportedSchema(schemaVersion));
     } catch (error) {
-      throw conditionFailed(error) ? newerSchema(WHAT, 'newer', schemaVersion) : error;
+      throw isConditionFailure(error) ? newerSchemaError(WHAT, 'newer', schemaVersion) : error;
     }
   },
 });

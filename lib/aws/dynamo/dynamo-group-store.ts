@@ -5,16 +5,16 @@ import type { GroupStore } from '../../ports/group-store.js';
 import { dynamoCheckLog } from './dynamo-check-log.js';
 import { dynamoDocuments } from './dynamo-documents.js';
 import { dynamoEvents } from './dynamo-events.js';
-import { dynamoFailures } from './dynamo-failures.js';
+import { dynamoFailureStore } from './dynamo-failures.js';
 import { dynamoGroups } from './dynamo-groups.js';
 import { dynamoInstances } from './dynamo-instances.js';
 import { dynamoLateCommands } from './dynamo-late-commands.js';
-import { dynamoLines } from './dynamo-lines.js';
+import { dynamoRateLimits } from './dynamo-lines.js';
 import { dynamoOpenCommits } from './dynamo-open-commits.js';
-import { dynamoProfiles } from './dynamo-profiles.js';
+import { dynamoLoadProfiles } from './dynamo-profiles.js';
 import { dynamoRollouts } from './dynamo-rollouts.js';
 import { dynamoTable } from './dynamo-table.js';
-import { dynamoUploads } from './dynamo-uploads.js';
+import { dynamoOpenUploads } from './dynamo-uploads.js';
 
 export interface DynamoGroupStoreOptions {
   /** The client must have `removeUndefinedValues`; see `documentClient`. */
@@ -32,15 +32,15 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
   return {
     ...dynamoGroups(table, writeId),
     ...dynamoDocuments(table),
-    ...dynamoFailures(table),
+    ...dynamoFailureStore(table),
     ...dynamoCheckLog(table),
     ...dynamoInstances(table),
     ...dynamoRollouts(table),
-    ...dynamoProfiles(table),
+    ...dynamoLoadProfiles(table),
     ...dynamoEvents(table, writeId),
     ...dynamoOpenCommits(table),
-    ...dynamoUploads(table),
+    ...dynamoOpenUploads(table),
     ...dynamoLateCommands(table),
-    ...dynamoLines(table),
+    ...dynamoRateLimits(table),
   };
 }

@@ -1,23 +1,23 @@
 import { ConflictError } from '../../core/base/errors.js';
 import type { GroupId } from '../../core/base/ids.js';
 import { TABLE_KEYS } from '../../core/deployment.js';
-import { isShared } from '../../core/group/fields.js';
+import { changesSharedField } from '../../core/group/fields.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { withinBounds } from '../../core/group/item-size.js';
-import type { GroupStore, Guard } from '../../ports/group-store.js';
-import { damageOf, SUMMARY_SHAPE } from './dynamo-damage.js';
-import { conditionFailed } from './dynamo-errors.js';
+import { trimToItemLimits } from '../../core/group/item-size.js';
+import type { GroupStore, WriteGuard } from '../../ports/group-store.js';
+import { damagedItemErrorOf, REQUIRED_SUMMARY_ATTRIBUTES } from './dynamo-damage.js';
+import { isConditionFailure } from './dynamo-errors.js';
 import {
   groupAttributes,
   groupFromItem,
   SUMMARY_PROJECTION,
   summaryFromItem,
-  WRITE_IDS,
+  WRITE_ID_ATTRIBUTES,
 } from './dynamo-items.js';
 import { groupKey, LIST_SHARDS } from './dynamo-keys.js';
-import type { Attributes, Condition, DynamoTable, Item } from './dynamo-table.js';
+import type { AttributeUpdate, DynamoTable, TableItem, WriteCondition } from './dynamo-table.js';
 
-type Expected = Guard & { readonly revision?: number };
+type Expected = WriteGuard & { readonly revision?: number };
 
 type Groups = Pick<GroupStore, 'read' | 'list' | 'create' | 'takeLease' | 'update' | 'command' | 'wake'>;
 
@@ -33,15 +33,15 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
   const written = async (
     id: GroupId,
     idAttribute: string,
-    attributes: Attributes,
-    condition: Condition,
-  ): Promise<{ readonly won: boolean; readonly item: Item | undefined }> => {
+    attributes: AttributeUpdate,
+    condition: WriteCondition,
+  ): Promise<{ readonly won: boolean; readonly item: TableItem | undefined }> => {
     const own = writeId();
     const withId = { ...attributes, set: { ...attributes.set, [idAttribute]: own } };
     try {
       return { won: true, item: await table.update(groupKey(id), withId, present(condition, table)) };
     } catch (error) {
-      if (!conditionFailed(error)) throw error;
+      if (!isConditionFailure(error)) throw error;
       const item = await table.get(groupKey(id), what(id));
       return { won: item?.[idAttribute] === own, item };
     }
@@ -50,7 +50,7 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
   const guarded = async (
     id: GroupId,
     idAttribute: string,
-    attributes: Attributes,
+    attributes: AttributeUpdate,
     guard: Expected,
   ): Promise<GroupRecord> => {
     const { won, item } = await written(id, idAttribute, attributes, guardCondition(guard));
@@ -66,7 +66,7 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
     list: async (onDamaged) => {
       const shards = await Promise.all(
         LIST_SHARDS.map(async (shard) => {
-          const items: Item[] = [];
+          const items: TableItem[] = [];
           const pages = table.query(
             {
               IndexName: TABLE_KEYS.listIndex,
@@ -86,7 +86,7 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
         .flat()
         .filter((item) => {
           const id = item[TABLE_KEYS.listId] as GroupId;
-          const damage = damageOf({ ...groupKey(id) }, SUMMARY_SHAPE, item);
+          const damage = damagedItemErrorOf({ ...groupKey(id) }, REQUIRED_SUMMARY_ATTRIBUTES, item);
           if (damage) onDamaged?.(id, damage);
           return damage === undefined;
         })
@@ -95,19 +95,24 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
     },
     create: async (record) => {
       const own = writeId();
-      const item = { ...record, ...groupAttributes(record.id, withinBounds(record)), [WRITE_IDS.user]: own };
+      const item = {
+        ...record,
+        ...groupAttributes(record.id, trimToItemLimits(record)),
+        [WRITE_ID_ATTRIBUTES.user]: own,
+      };
       try {
         await table.put(groupKey(record.id), item, ABSENT);
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         const stored = await table.get(groupKey(record.id), what(record.id));
-        if (stored?.[WRITE_IDS.user] !== own) throw new ConflictError(`${what(record.id)} is there already`);
+        if (stored?.[WRITE_ID_ATTRIBUTES.user] !== own)
+          throw new ConflictError(`${what(record.id)} is there already`);
       }
     },
     takeLease: async (id, lease, now) => {
       const { won, item } = await written(
         id,
-        WRITE_IDS.holder,
+        WRITE_ID_ATTRIBUTES.holder,
         { set: { lease }, raise: ['fence'], copy: { seen: 'wake' } },
         {
           text: '(attribute_not_exists(#lease) OR #lease.#until <= :now)',
@@ -117,25 +122,28 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
       );
       return won && item ? groupFromItem(item) : undefined;
     },
-    update: (id, change, guard) => guarded(id, WRITE_IDS.holder, changing(id, change, []), guard),
+    update: (id, change, guard) => guarded(id, WRITE_ID_ATTRIBUTES.holder, changing(id, change, []), guard),
     command: (id, { basedOn, ...change }, guard) =>
-      guarded(id, WRITE_IDS.user, changing(id, change, ['intent', 'wake']), { ...guard, revision: basedOn }),
+      guarded(id, WRITE_ID_ATTRIBUTES.user, changing(id, change, ['intent', 'wake']), {
+        ...guard,
+        revision: basedOn,
+      }),
     wake: async (id) => {
-      const unseen: Condition = { text: '#wake = #seen', names: { '#wake': 'wake', '#seen': 'seen' } };
-      return (await written(id, WRITE_IDS.waker, { raise: ['wake'] }, unseen)).won;
+      const unseen: WriteCondition = { text: '#wake = #seen', names: { '#wake': 'wake', '#seen': 'seen' } };
+      return (await written(id, WRITE_ID_ATTRIBUTES.waker, { raise: ['wake'] }, unseen)).won;
     },
   };
 }
 
-const changing = (id: GroupId, change: Partial<GroupRecord>, raise: readonly string[]): Attributes => ({
-  set: groupAttributes(id, withinBounds(change)),
-  raise: isShared(change) ? [...raise, 'edition'] : raise,
+const changing = (id: GroupId, change: Partial<GroupRecord>, raise: readonly string[]): AttributeUpdate => ({
+  set: groupAttributes(id, trimToItemLimits(change)),
+  raise: changesSharedField(change) ? [...raise, 'edition'] : raise,
 });
 
-const ABSENT: Condition = { text: 'attribute_not_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
+const ABSENT: WriteCondition = { text: 'attribute_not_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
 
 /** Adds the condition that the item exists, with a schema version that this code supports. */
-const present = (condition: Condition, table: DynamoTable): Condition => ({
+const present = (condition: WriteCondition, table: DynamoTable): WriteCondition => ({
   text: [`#schemaVersion <= :schemaVersion`, condition.text].filter(Boolean).join(' AND '),
   names: { ...condition.names, '#schemaVersion': 'schemaVersion' },
   values: { ...condition.values, ':schemaVersion': table.schemaVersion },
@@ -143,7 +151,7 @@ const present = (condition: Condition, table: DynamoTable): Condition => ({
 
 const COUNTERS = ['fence', 'intent', 'wake', 'edition', 'revision'] as const;
 
-const guardCondition = (guard: Expected): Condition => {
+const guardCondition = (guard: Expected): WriteCondition => {
   const asked = COUNTERS.filter((counter) => guard[counter] !== undefined);
   const holds = (counter: keyof Expected): string => {
     const isEqual = `#${counter} = :${counter}`;
@@ -156,7 +164,7 @@ const guardCondition = (guard: Expected): Condition => {
   };
 };
 
-const changed = (id: GroupId, guard: Expected, item: Item): string => {
+const changed = (id: GroupId, guard: Expected, item: TableItem): string => {
   const differing = COUNTERS.filter(
     (counter) => guard[counter] !== undefined && (item[counter] ?? 0) !== guard[counter],
   );

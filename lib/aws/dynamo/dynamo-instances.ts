@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
-import { inFlight } from '../../core/base/in-flight.js';
+import { forEachConcurrently } from '../../core/base/in-flight.js';
 import { TABLE_KEYS } from '../../core/deployment.js';
 import { HOOK_FIELDS } from '../../core/member/hooks.js';
-import type { HealthChecks, InstanceRecord, StateEvent } from '../../core/member/instance.js';
+import type { InstanceRecord, InstanceStateEvent, RolloutHealthChecks } from '../../core/member/instance.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { conditionFailed } from './dynamo-errors.js';
+import { isConditionFailure } from './dynamo-errors.js';
 import { instanceAttributes, instanceFromItem } from './dynamo-items.js';
-import { groupKey, INSTANCE_PREFIX, instanceKey } from './dynamo-keys.js';
-import type { Condition, DynamoTable, Item } from './dynamo-table.js';
+import { groupKey, INSTANCE_KEY_PREFIX, instanceKey } from './dynamo-keys.js';
+import type { DynamoTable, TableItem, WriteCondition } from './dynamo-table.js';
 
 type Instances = Pick<
   GroupStore,
@@ -48,7 +48,7 @@ export function dynamoInstances(table: DynamoTable): Instances {
     try {
       await table.update(key, { set, setOnce }, notNewerThan(fence, schemaVersion));
     } catch (error) {
-      if (!conditionFailed(error)) throw error;
+      if (!isConditionFailure(error)) throw error;
       // A record with a higher fencing number is kept. If the cause is a newer schema, this read throws.
       await table.get(key, what(record.id));
     }
@@ -58,18 +58,18 @@ export function dynamoInstances(table: DynamoTable): Instances {
     try {
       await table.delete(key, notNewerThan(fence, table.schemaVersion));
     } catch (error) {
-      if (!conditionFailed(error)) throw error;
+      if (!isConditionFailure(error)) throw error;
       await table.get(key, what(id));
     }
   };
   return {
     instances: async (id) => {
-      const items: Item[] = [];
+      const items: TableItem[] = [];
       const pages = table.query(
         {
           KeyConditionExpression: '#pk = :pk AND begins_with(#sk, :prefix)',
           ExpressionAttributeNames: { '#pk': TABLE_KEYS.partition, '#sk': TABLE_KEYS.sort },
-          ExpressionAttributeValues: { ':pk': groupKey(id).pk, ':prefix': INSTANCE_PREFIX },
+          ExpressionAttributeValues: { ':pk': groupKey(id).pk, ':prefix': INSTANCE_KEY_PREFIX },
           ConsistentRead: true,
         },
         `an instance of group "${id}"`,
@@ -77,10 +77,12 @@ export function dynamoInstances(table: DynamoTable): Instances {
       for await (const page of pages) items.push(...page);
       return items.map(instanceFromItem);
     },
-    putInstances: (id, records, fence) => inFlight(AT_ONCE, records, (record) => put(id, record, fence)),
-    dropInstances: (id, ids, fence) => inFlight(AT_ONCE, ids, (instance) => drop(id, instance, fence)),
+    putInstances: (id, records, fence) =>
+      forEachConcurrently(AT_ONCE, records, (record) => put(id, record, fence)),
+    dropInstances: (id, ids, fence) =>
+      forEachConcurrently(AT_ONCE, ids, (instance) => drop(id, instance, fence)),
     findInstance: async (id) => {
-      const items: Item[] = [];
+      const items: TableItem[] = [];
       const pages = table.query(
         {
           IndexName: TABLE_KEYS.instanceIndex,
@@ -98,7 +100,7 @@ export function dynamoInstances(table: DynamoTable): Instances {
       try {
         await table.update(instanceKey(group, id), { set: { leavingBy } }, mayLeave(leavingBy.kind));
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         await table.get(instanceKey(group, id), what(id));
       }
     },
@@ -106,7 +108,7 @@ export function dynamoInstances(table: DynamoTable): Instances {
       try {
         await table.update(instanceKey(group, id), { set: { told } }, isNewer(told));
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         await table.get(instanceKey(group, id), what(id));
       }
     },
@@ -116,7 +118,7 @@ export function dynamoInstances(table: DynamoTable): Instances {
         await table.update(key, { set: { checks } }, checkedAs(before, table.schemaVersion));
         return true;
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         const item = await table.get(key, what(id));
         return isDeepStrictEqual(item?.checks, withoutUndefined(checks));
       }
@@ -127,7 +129,7 @@ export function dynamoInstances(table: DynamoTable): Instances {
         await table.update(key, { set: { [field]: value } }, hookedAs(field, before, table.schemaVersion));
         return true;
       } catch (error) {
-        if (!conditionFailed(error)) throw error;
+        if (!isConditionFailure(error)) throw error;
         const item = await table.get(key, what(id));
         return isDeepStrictEqual(item?.[field], withoutUndefined(value));
       }
@@ -136,14 +138,14 @@ export function dynamoInstances(table: DynamoTable): Instances {
 }
 
 /** Every record has a `fence`, so the condition needs no case for an item without one. */
-const notNewerThan = (fence: number, schemaVersion: number): Condition => ({
+const notNewerThan = (fence: number, schemaVersion: number): WriteCondition => ({
   text: 'attribute_not_exists(#pk) OR (#fence <= :fence AND #schemaVersion <= :schemaVersion)',
   names: { '#pk': TABLE_KEYS.partition, '#fence': 'fence', '#schemaVersion': 'schemaVersion' },
   values: { ':fence': fence, ':schemaVersion': schemaVersion },
 });
 
 /** The record exists and has no later event. Events arrive in any order. */
-const isNewer = ({ at }: StateEvent): Condition => ({
+const isNewer = ({ at }: InstanceStateEvent): WriteCondition => ({
   text: 'attribute_exists(#pk) AND (attribute_not_exists(#told) OR #told.#at <= :at)',
   names: { '#pk': TABLE_KEYS.partition, '#told': 'told', '#at': 'at' },
   values: { ':at': at },
@@ -152,7 +154,7 @@ const isNewer = ({ at }: StateEvent): Condition => ({
 /**
  * The record exists, and a rebalance recommendation never overwrites an interruption, in whichever order they arrive.
  */
-const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): Condition => {
+const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): WriteCondition => {
   const onRecord = { text: 'attribute_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
   if (kind === 'interruption') return onRecord;
   return {
@@ -163,8 +165,8 @@ const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): Condi
 };
 
 /** The record is `proving`, and its last check still has the timestamp of `before`. */
-const checkedAs = (before: HealthChecks | undefined, schemaVersion: number): Condition => {
-  const isProving: Condition = {
+const checkedAs = (before: RolloutHealthChecks | undefined, schemaVersion: number): WriteCondition => {
+  const isProving: WriteCondition = {
     text: 'attribute_exists(#proving) AND #schemaVersion <= :schemaVersion',
     names: { '#proving': 'proving', '#schemaVersion': 'schemaVersion', '#checks': 'checks' },
     values: { ':schemaVersion': schemaVersion },
@@ -183,7 +185,7 @@ const hookedAs = (
   name: string,
   before: { readonly at?: Instant } | undefined,
   schemaVersion: number,
-): Condition => {
+): WriteCondition => {
   const names = { '#fence': 'fence', '#schemaVersion': 'schemaVersion', [`#${name}`]: name };
   const text = 'attribute_exists(#fence) AND #schemaVersion <= :schemaVersion';
   const values = { ':schemaVersion': schemaVersion };

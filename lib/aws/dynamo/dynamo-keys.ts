@@ -2,49 +2,55 @@ import type { GroupId } from '../../core/base/ids.js';
 import type { RateLimit } from '../../core/base/rate-limit.js';
 import { TABLE_KEYS } from '../../core/deployment.js';
 
-export interface Key {
+export interface TableKey {
   readonly pk: string;
   readonly sk: string;
 }
 
 const partition = (id: GroupId): string => `GROUP#${id}`;
 
-export const GROUP_SORT = 'GROUP';
-export const INSTANCE_PREFIX = 'INSTANCE#';
-export const ROLLOUT_PREFIX = 'ROLLOUT#';
-export const EVENT_PREFIX = 'EVENT#';
+export const GROUP_SORT_KEY = 'GROUP';
+export const INSTANCE_KEY_PREFIX = 'INSTANCE#';
+export const ROLLOUT_KEY_PREFIX = 'ROLLOUT#';
+export const EVENT_KEY_PREFIX = 'EVENT#';
 /** Sorts after every event and before everything else: `$` follows `#`. */
-export const AFTER_EVENTS = 'EVENT$';
+export const SORT_KEY_AFTER_EVENTS = 'EVENT$';
 
-export const groupKey = (id: GroupId): Key => ({ pk: partition(id), sk: GROUP_SORT });
-export const specKey = (id: GroupId, hash: string): Key => ({ pk: partition(id), sk: `SPEC#${hash}` });
-export const launchItemKey = (id: GroupId, hash: string): Key => ({
+export const groupKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: GROUP_SORT_KEY });
+export const specKey = (id: GroupId, hash: string): TableKey => ({ pk: partition(id), sk: `SPEC#${hash}` });
+export const launchItemKey = (id: GroupId, hash: string): TableKey => ({
   pk: partition(id),
   sk: `LAUNCH#${hash}`,
 });
-export const instanceKey = (id: GroupId, instance: string): Key => ({
+export const instanceKey = (id: GroupId, instance: string): TableKey => ({
   pk: partition(id),
-  sk: `${INSTANCE_PREFIX}${instance}`,
+  sk: `${INSTANCE_KEY_PREFIX}${instance}`,
 });
 /** The number is padded, so that keys sort numerically. */
-export const rolloutKey = (id: GroupId, number: number): Key => ({
+export const rolloutKey = (id: GroupId, number: number): TableKey => ({
   pk: partition(id),
-  sk: `${ROLLOUT_PREFIX}${String(number).padStart(10, '0')}`,
+  sk: `${ROLLOUT_KEY_PREFIX}${String(number).padStart(10, '0')}`,
 });
-export const profileKey = (id: GroupId, key: string): Key => ({ pk: partition(id), sk: `PROFILE#${key}` });
-export const lateKey = (id: GroupId): Key => ({ pk: partition(id), sk: 'LATE' });
-export const eventKey = (id: GroupId, key: string): Key => ({
+export const loadProfileItemKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
-  sk: `${EVENT_PREFIX}${key}`,
+  sk: `PROFILE#${key}`,
+});
+export const lateCommandsKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: 'LATE' });
+export const eventKey = (id: GroupId, key: string): TableKey => ({
+  pk: partition(id),
+  sk: `${EVENT_KEY_PREFIX}${key}`,
 });
 /** Turns are counted in units of `everyMs`, so each rate needs its own item. */
-export const lineKey = ({ name, everyMs }: RateLimit): Key => ({ pk: `LINE#${name}`, sk: `LINE#${everyMs}` });
-export const FLEET_KEY: Key = { pk: 'FLEET', sk: 'FLEET' };
+export const rateLimitItemKey = ({ name, everyMs }: RateLimit): TableKey => ({
+  pk: `LINE#${name}`,
+  sk: `LINE#${everyMs}`,
+});
+export const FLEET_KEY: TableKey = { pk: 'FLEET', sk: 'FLEET' };
 /** This item is written every minute, so it is separate from the one that users' commands change. */
-export const SEEN_KEY: Key = { pk: 'FLEET', sk: 'SEEN' };
-export const TRUST_KEY: Key = { pk: 'FLEET', sk: 'TRUST' };
-export const CHECKS_KEY: Key = { pk: 'FLEET', sk: 'CHECKS' };
-export const OPEN_COMMITS_KEY: Key = { pk: 'COMMITS', sk: 'COMMITS' };
+export const LAST_SEEN_KEY: TableKey = { pk: 'FLEET', sk: 'SEEN' };
+export const TRUSTED_SIGNERS_KEY: TableKey = { pk: 'FLEET', sk: 'TRUST' };
+export const CHECK_LOG_KEY: TableKey = { pk: 'FLEET', sk: 'CHECKS' };
+export const OPEN_COMMITS_KEY: TableKey = { pk: 'COMMITS', sk: 'COMMITS' };
 
 export const LIST_SHARDS: readonly string[] = Array.from(
   { length: TABLE_KEYS.listShards },
@@ -52,7 +58,7 @@ export const LIST_SHARDS: readonly string[] = Array.from(
 );
 
 /** Spreads groups over the list's shards: FNV-1a of the id. Never change it: the shard is stored. */
-export function listShard(id: GroupId): string {
+export function listShardOfGroup(id: GroupId): string {
   let hash = 0x811c9dc5;
   for (const character of Buffer.from(id)) hash = Math.imul(hash ^ character, 0x01000193) >>> 0;
   return `LIST#${hash % TABLE_KEYS.listShards}`;

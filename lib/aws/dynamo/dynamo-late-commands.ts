@@ -1,9 +1,9 @@
 import { TABLE_KEYS } from '../../core/deployment.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { lateKey } from './dynamo-keys.js';
+import { lateCommandsKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 
-const KEPT_SECONDS = 3_600;
+const LATE_COMMANDS_TTL_SECONDS = 3_600;
 
 /** The `LATE` item of a group, which only exists after a health check was slow or lost. */
 export function dynamoLateCommands(table: DynamoTable): Pick<GroupStore, 'putLateCommands' | 'lateCommands'> {
@@ -11,11 +11,15 @@ export function dynamoLateCommands(table: DynamoTable): Pick<GroupStore, 'putLat
     putLateCommands: (group, commands) => {
       const newest = Math.max(0, ...commands.map(({ sentAt }) => sentAt));
       return table.putAll([
-        { ...lateKey(group), commands, [TABLE_KEYS.ttl]: Math.ceil(newest / 1000) + KEPT_SECONDS },
+        {
+          ...lateCommandsKey(group),
+          commands,
+          [TABLE_KEYS.ttl]: Math.ceil(newest / 1000) + LATE_COMMANDS_TTL_SECONDS,
+        },
       ]);
     },
     lateCommands: async (group) => {
-      const item = await table.get(lateKey(group), `the unfinished checks of group "${group}"`);
+      const item = await table.get(lateCommandsKey(group), `the unfinished checks of group "${group}"`);
       return Array.isArray(item?.commands) ? item.commands : [];
     },
   };

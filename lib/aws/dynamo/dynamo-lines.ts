@@ -1,8 +1,8 @@
-import { placesOf } from '../../core/base/rate-limit.js';
+import { availableRateSlots } from '../../core/base/rate-limit.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { conditionFailed } from './dynamo-errors.js';
-import { lineKey } from './dynamo-keys.js';
-import type { Attributes, Condition, DynamoTable } from './dynamo-table.js';
+import { isConditionFailure } from './dynamo-errors.js';
+import { rateLimitItemKey } from './dynamo-keys.js';
+import type { AttributeUpdate, DynamoTable, WriteCondition } from './dynamo-table.js';
 
 const names = { '#place': 'place' };
 
@@ -10,16 +10,19 @@ const names = { '#place': 'place' };
  * The `LINE#` items hold the last turn taken under each rate limit. A caller needs one write, or two after an idle
  * period.
  */
-export function dynamoLines(table: DynamoTable): Pick<GroupStore, 'joinLine'> {
+export function dynamoRateLimits(table: DynamoTable): Pick<GroupStore, 'joinLine'> {
   return {
     joinLine: async (line, now, count = 1) => {
-      const { first, last } = placesOf(line, now);
+      const { first, last } = availableRateSlots(line, now);
       if (first + count - 1 > last) return undefined;
-      const take = async (attributes: Attributes, condition: Condition): Promise<number | undefined> => {
+      const take = async (
+        attributes: AttributeUpdate,
+        condition: WriteCondition,
+      ): Promise<number | undefined> => {
         try {
-          return Number((await table.update(lineKey(line), attributes, condition)).place);
+          return Number((await table.update(rateLimitItemKey(line), attributes, condition)).place);
         } catch (error) {
-          if (conditionFailed(error)) return undefined;
+          if (isConditionFailure(error)) return undefined;
           throw error;
         }
       };

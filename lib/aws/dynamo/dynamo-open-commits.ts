@@ -1,8 +1,8 @@
 import type { GroupStore, OpenCommit } from '../../ports/group-store.js';
-import { conditionFailed, newerSchema } from './dynamo-errors.js';
+import { isConditionFailure, newerSchemaError } from './dynamo-errors.js';
 import { OPEN_COMMITS_KEY } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
-import { understoodOrAbsent } from './schema-version-condition.js';
+import { absentOrSupportedSchema } from './schema-version-condition.js';
 
 const PREFIX = 'open_';
 const WHAT = 'the open commits';
@@ -19,9 +19,9 @@ export function dynamoOpenCommits(table: DynamoTable): Pick<GroupStore, 'openCom
       const text = commit === undefined ? undefined : JSON.stringify(commit);
       const set = { schemaVersion, [`${PREFIX}${id.replace(/\W/g, '')}`]: text };
       try {
-        await table.update(OPEN_COMMITS_KEY, { set }, understoodOrAbsent(schemaVersion));
+        await table.update(OPEN_COMMITS_KEY, { set }, absentOrSupportedSchema(schemaVersion));
       } catch (error) {
-        if (conditionFailed(error)) throw newerSchema(WHAT, 'newer', schemaVersion);
+        if (isConditionFailure(error)) throw newerSchemaError(WHAT, 'newer', schemaVersion);
         throw error;
       }
     },

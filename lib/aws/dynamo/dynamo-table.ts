@@ -9,20 +9,20 @@ import {
   UpdateCommand,
 } from '@aws-sdk/lib-dynamodb';
 import { DamagedItemError, ThrottledError } from '../../core/base/errors.js';
-import { chunks } from '../../core/base/in-flight.js';
-import { missingTable, newerSchema, tableError } from './dynamo-errors.js';
-import type { Key } from './dynamo-keys.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
+import { missingTableError, newerSchemaError, translateDynamoError } from './dynamo-errors.js';
+import type { TableKey } from './dynamo-keys.js';
 
-export type Item = Readonly<Record<string, unknown>>;
+export type TableItem = Readonly<Record<string, unknown>>;
 
 /**
  * An update of named attributes. `undefined` removes one, `raise` increments one (from 0 if absent), and `copy` takes
  * another attribute's previous value.
  */
-export interface Attributes {
-  readonly set?: Item;
+export interface AttributeUpdate {
+  readonly set?: TableItem;
   /** Sets attributes only if the item lacks them. */
-  readonly setOnce?: Item;
+  readonly setOnce?: TableItem;
   readonly raise?: readonly string[];
   /** Adds to numbers that the item has. */
   readonly add?: Readonly<Record<string, number>>;
@@ -30,10 +30,10 @@ export interface Attributes {
 }
 
 /** A condition expression with its placeholders. */
-export interface Condition {
+export interface WriteCondition {
   readonly text: string;
   readonly names: Readonly<Record<string, string>>;
-  readonly values?: Item;
+  readonly values?: TableItem;
 }
 
 /** BatchWriteItem's limit, and the attempts for unprocessed items before the table counts as throttled. */
@@ -44,19 +44,19 @@ const BATCH_TRIES = 4;
 export interface DynamoTable {
   readonly schemaVersion: number;
   /** Strongly consistent. */
-  get(key: Key, what: string): Promise<Item | undefined>;
-  put(key: Key, item: Item, condition?: Condition): Promise<void>;
+  get(key: TableKey, what: string): Promise<TableItem | undefined>;
+  put(key: TableKey, item: TableItem, condition?: WriteCondition): Promise<void>;
   /** @returns the item as it is after the update. */
-  update(key: Key, attributes: Attributes, condition: Condition): Promise<Item>;
-  delete(key: Key, condition: Condition): Promise<void>;
+  update(key: TableKey, attributes: AttributeUpdate, condition: WriteCondition): Promise<TableItem>;
+  delete(key: TableKey, condition: WriteCondition): Promise<void>;
   /** Writes unconditionally, in batches. The keys must be unique. */
-  putAll(items: readonly (Item & Key)[]): Promise<void>;
+  putAll(items: readonly (TableItem & TableKey)[]): Promise<void>;
   /** Reads pages on demand. `newer` decides whether an item with a newer schema throws or is skipped. */
   query(
     input: Omit<QueryCommandInput, 'TableName'>,
     what: string,
     newer?: 'refuse' | 'skip',
-  ): AsyncGenerator<readonly Item[]>;
+  ): AsyncGenerator<readonly TableItem[]>;
 }
 
 export function dynamoTable(
@@ -64,19 +64,19 @@ export function dynamoTable(
   table: string,
   schemaVersion: number,
 ): DynamoTable {
-  const isUnderstood = (item: Item): boolean =>
+  const isUnderstood = (item: TableItem): boolean =>
     typeof item.schemaVersion === 'number' && item.schemaVersion <= schemaVersion;
-  const understood = (item: Item, what: string): Item => {
+  const understood = (item: TableItem, what: string): TableItem => {
     if (isUnderstood(item)) return item;
     if (typeof item.schemaVersion !== 'number' && String(item.pk).startsWith('GROUP#'))
       throw new DamagedItemError(item, 'it has no schema version');
-    throw newerSchema(what, item.schemaVersion, schemaVersion);
+    throw newerSchemaError(what, item.schemaVersion, schemaVersion);
   };
   const translated = async <T>(call: Promise<T>): Promise<T> => {
     try {
       return await call;
     } catch (error) {
-      throw missingTable(error, table) ?? tableError(error);
+      throw missingTableError(error, table) ?? translateDynamoError(error);
     }
   };
 
@@ -104,7 +104,7 @@ export function dynamoTable(
       );
     },
     putAll: async (items) => {
-      for (const batch of chunks(items, BATCH)) {
+      for (const batch of splitIntoChunks(items, BATCH)) {
         let left: { PutRequest: { Item: Record<string, unknown> } }[] = batch.map((item) => ({
           PutRequest: { Item: { schemaVersion, ...item } },
         }));
@@ -124,19 +124,19 @@ export function dynamoTable(
       const pages = paginateQuery({ client: documents }, { TableName: table, ...input });
       try {
         for await (const page of pages) {
-          const items: readonly Item[] = page.Items ?? [];
+          const items: readonly TableItem[] = page.Items ?? [];
           yield items
             .filter((item) => newer === 'refuse' || isUnderstood(item))
             .map((item) => understood(item, what));
         }
       } catch (error) {
-        throw missingTable(error, table) ?? tableError(error);
+        throw missingTableError(error, table) ?? translateDynamoError(error);
       }
     },
   };
 }
 
-const conditional = (condition: Condition | undefined) =>
+const conditional = (condition: WriteCondition | undefined) =>
   condition
     ? {
         ConditionExpression: condition.text,
@@ -146,7 +146,7 @@ const conditional = (condition: Condition | undefined) =>
     : {};
 
 /** Uses a placeholder for every name and value, because many attribute names are reserved words. */
-function updating(attributes: Attributes, condition: Condition) {
+function updating(attributes: AttributeUpdate, condition: WriteCondition) {
   const names: Record<string, string> = { ...condition.names };
   const values: Record<string, unknown> = { ...condition.values };
   const set: string[] = [];

@@ -2,9 +2,9 @@ import { contentHash } from '../../core/base/content-hash.js';
 import { PROPOSED_PREFIX, TABLE_KEYS } from '../../core/deployment.js';
 import type { OpenUpload } from '../../core/state/open-upload.js';
 import { type GroupStore, MAX_OPEN_UPLOADS } from '../../ports/group-store.js';
-import type { Key } from './dynamo-keys.js';
+import type { TableKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
-import { understoodOrAbsent } from './schema-version-condition.js';
+import { absentOrSupportedSchema } from './schema-version-condition.js';
 
 const PARTITION = 'UPLOADS';
 
@@ -12,13 +12,13 @@ const PARTITION = 'UPLOADS';
 const prefixOf = (key: string | undefined): string =>
   key === undefined ? 'UPLOAD#' : `UPLOAD#${Number(key.startsWith(PROPOSED_PREFIX))}#${contentHash(key)}#`;
 
-const keyOf = ({ key, version }: OpenUpload): Key => ({
+const keyOf = ({ key, version }: OpenUpload): TableKey => ({
   pk: PARTITION,
   sk: `${prefixOf(key)}${contentHash(version)}`,
 });
 
 /** Each version of a file has its own item, so the late event of one version cannot overwrite the error of another. */
-export function dynamoUploads(
+export function dynamoOpenUploads(
   table: DynamoTable,
 ): Pick<GroupStore, 'openUploads' | 'putOpenUpload' | 'dropOpenUpload'> {
   return {
@@ -38,6 +38,6 @@ export function dynamoUploads(
       return found.slice(0, MAX_OPEN_UPLOADS);
     },
     putOpenUpload: (upload) => table.put(keyOf(upload), { upload }),
-    dropOpenUpload: (upload) => table.delete(keyOf(upload), understoodOrAbsent(table.schemaVersion)),
+    dropOpenUpload: (upload) => table.delete(keyOf(upload), absentOrSupportedSchema(table.schemaVersion)),
   };
 }

@@ -1,11 +1,11 @@
 import { CreateTagsCommand, type EC2Client, type Tag } from '@aws-sdk/client-ec2';
 import { RefusedError } from '../../core/base/errors.js';
 import type { ConfigHash, InstanceId } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
-import { type InstanceDescription, isLive } from '../../core/member/instance.js';
-import { BOOTSTRAP_HASH, CONFIG_HASH_TAG, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
+import { type InstanceDescription, isLiveState } from '../../core/member/instance.js';
+import { BOOTSTRAP_CONFIG_HASH, CONFIG_HASH_TAG, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
 import type { InstanceProvider } from '../../ports/instance-provider.js';
-import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
+import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 
 /** Resources per call: half the limit of CreateTags. */
 const AT_ONCE = 500;
@@ -17,7 +17,7 @@ const AT_ONCE = 500;
  * The whole call is refused if an instance has another owner or has left its group. IAM refuses too, if an instance
  * gains an owner after the read. InfraKit's config hash `bootstrap` is replaced with the current hash.
  */
-export async function adopt(
+export async function adoptEc2Instances(
   client: EC2Client,
   stack: string,
   byIds: InstanceProvider['byIds'],
@@ -25,12 +25,12 @@ export async function adopt(
   configHash: ConfigHash | undefined,
 ): Promise<readonly InstanceDescription[]> {
   const shown = await byIds(ids);
-  const live = shown.filter((instance) => isLive(instance.state));
+  const live = shown.filter((instance) => isLiveState(instance.state));
   const mistakes = live.flatMap((instance) => objection(instance, stack));
   if (mistakes.length > 0) throw new RefusedError(`cannot adopt: ${mistakes.join('; ')}`);
   const ownerless = live.filter((instance) => instance.tags[STACK_TAG] === undefined);
   const isLabelled = ({ tags }: InstanceDescription) =>
-    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_HASH;
+    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_CONFIG_HASH;
   const owner = { Key: STACK_TAG, Value: stack };
   await tag(client, ownerless.filter(isLabelled), [owner]);
   const bootstrap = ownerless.filter((instance) => !isLabelled(instance));
@@ -49,12 +49,12 @@ const tag = async (
   instances: readonly InstanceDescription[],
   Tags: Tag[],
 ): Promise<void> => {
-  for (const some of chunks(instances, AT_ONCE)) {
+  for (const some of splitIntoChunks(instances, AT_ONCE)) {
     try {
       await client.send(new CreateTagsCommand({ Resources: some.map(({ id }) => id), Tags }));
     } catch (error) {
-      if (ec2Meaning(error) !== 'unauthorised') throw ec2Error(error);
-      throw new RefusedError(`cannot adopt ${some.map(({ id }) => id).join(', ')}: ${ec2Words(error)}`, {
+      if (ec2ErrorKindOf(error) !== 'unauthorised') throw translateEc2Error(error);
+      throw new RefusedError(`cannot adopt ${some.map(({ id }) => id).join(', ')}: ${ec2ErrorText(error)}`, {
         cause: error,
       });
     }

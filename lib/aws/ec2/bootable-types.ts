@@ -1,11 +1,11 @@
 import type { Image } from '@aws-sdk/client-ec2';
-import type { TypeFacts } from './find-types.js';
+import type { InstanceTypeFacts } from './find-types.js';
 
 /**
  * An image without a boot mode, or with `uefi-preferred`, boots in a mode of the type (EC2 User Guide, "Instance launch behavior with
  * Amazon EC2 boot modes"). Nitro types need an image with the attribute `enaSupport` ("Enable enhanced networking with ENA").
  */
-const canBoot = ({ bootModes, needsEna }: TypeFacts, { BootMode, EnaSupport }: Image): boolean => {
+const canBoot = ({ bootModes, needsEna }: InstanceTypeFacts, { BootMode, EnaSupport }: Image): boolean => {
   const lacksMode =
     (BootMode === 'uefi' || BootMode === 'legacy-bios') &&
     bootModes.length > 0 &&
@@ -18,9 +18,9 @@ const canBoot = ({ bootModes, needsEna }: TypeFacts, { BootMode, EnaSupport }: I
  * its pinned image and must not fail, and any other commit gets a dry run.
  */
 export async function bootableTypes(
-  types: readonly TypeFacts[],
-  imageOf: (type: TypeFacts) => Promise<Image | undefined>,
-): Promise<readonly TypeFacts[]> {
+  types: readonly InstanceTypeFacts[],
+  imageOf: (type: InstanceTypeFacts) => Promise<Image | undefined>,
+): Promise<readonly InstanceTypeFacts[]> {
   const images = new Map<string, Image | undefined>();
   for (const type of types)
     if (!images.has(type.architecture)) images.set(type.architecture, await imageOf(type));

@@ -6,7 +6,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import type { TagChange } from '../../core/tags/tag-changes.js';
 import type { TagOutcome } from '../../ports/instance-provider.js';
-import { ec2Meaning, ec2Words } from './ec2-errors.js';
+import { ec2ErrorKindOf, ec2ErrorText } from './ec2-errors.js';
 
 /** Makes one call of CreateTags or DeleteTags. Without tags, DeleteTags would remove all of them (EC2 API Reference), so no call is made. */
 export const changeTags = async (
@@ -25,8 +25,8 @@ export const changeTags = async (
     else await client.send(new DeleteTagsCommand({ Resources, Tags }));
     return { kind: 'done' };
   } catch (error) {
-    const meaning = ec2Meaning(error);
-    const reason = ec2Words(error);
+    const meaning = ec2ErrorKindOf(error);
+    const reason = ec2ErrorText(error);
     if (meaning === 'throttled' || meaning === 'unanswered') return { kind: 'later', reason };
     if (!(error instanceof EC2ServiceException)) throw error;
     return { kind: error.name.endsWith('.NotFound') ? 'not-found' : 'refused', reason };

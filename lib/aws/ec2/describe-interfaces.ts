@@ -1,10 +1,10 @@
 import { type EC2Client, type Filter, paginateDescribeNetworkInterfaces } from '@aws-sdk/client-ec2';
 import { InvalidInputError, RefusedError } from '../../core/base/errors.js';
 import { instanceId } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { InterfaceDescription, NetworkInterface } from '../../core/spec/network-interface.js';
 import { pathText } from '../../core/text/issue-path.js';
-import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
+import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 
 /** EC2's limit on the values of one filter. */
 const FILTER_VALUES = 200;
@@ -15,7 +15,7 @@ export const describeInterfaces = async (
   ids: readonly string[],
 ): Promise<readonly InterfaceDescription[]> => {
   const found: InterfaceDescription[] = [];
-  for (const some of chunks([...new Set(ids)], FILTER_VALUES)) {
+  for (const some of splitIntoChunks([...new Set(ids)], FILTER_VALUES)) {
     const Filters: Filter[] = [{ Name: 'network-interface-id', Values: [...some] }];
     try {
       for await (const page of paginateDescribeNetworkInterfaces({ client }, { Filters }))
@@ -37,9 +37,9 @@ export const describeInterfaces = async (
           found.push({ id, subnet, zone, address, ...(isHeld ? { attachment: held } : {}) });
         }
     } catch (error) {
-      throw ec2Meaning(error) === 'unauthorised'
-        ? new RefusedError(ec2Words(error), { cause: error })
-        : ec2Error(error);
+      throw ec2ErrorKindOf(error) === 'unauthorised'
+        ? new RefusedError(ec2ErrorText(error), { cause: error })
+        : translateEc2Error(error);
     }
   }
   return found;

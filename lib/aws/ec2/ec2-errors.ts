@@ -9,11 +9,11 @@ import {
   UnansweredError,
 } from '../../core/base/errors.js';
 import { isThrottling } from '../is-throttling.js';
-import { isUnanswered } from '../lost-answer.js';
-import { refusalOf } from './refusal-of.js';
+import { isOutcomeUnknownError } from '../lost-answer.js';
+import { launchRefusalDetailsOf } from './refusal-of.js';
 
 /** The classes of EC2's error codes. */
-export type Ec2Meaning =
+export type Ec2ErrorKind =
   /** Capacity is insufficient. Another zone or type may have some. */
   | 'no-room'
   /** The region's quota for this market and these instance families is used up. */
@@ -40,7 +40,7 @@ export type Ec2Meaning =
  * refusal. The code takes precedence over the HTTP status, because EC2 reports insufficient capacity with 500. The
  * quota on volumes is not listed, because neither another zone nor another market helps.
  */
-const MEANINGS: ReadonlyMap<string, Ec2Meaning> = new Map([
+const MEANINGS: ReadonlyMap<string, Ec2ErrorKind> = new Map([
   ['InsufficientInstanceCapacity', 'no-room'],
   // These two are under "Server error codes". An unlisted server error proves nothing, and counts as unanswered.
   ['InsufficientAddressCapacity', 'no-room'],
@@ -77,26 +77,26 @@ const MEANINGS: ReadonlyMap<string, Ec2Meaning> = new Map([
 /** The other codes for insufficient capacity concern one subnet, host, reservation or price. */
 const TYPE_IS_SHORT = 'InsufficientInstanceCapacity';
 
-export const ec2Meaning = (error: unknown): Ec2Meaning | undefined => {
+export const ec2ErrorKindOf = (error: unknown): Ec2ErrorKind | undefined => {
   if (isThrottling(error)) return 'throttled';
   const known = error instanceof Error ? MEANINGS.get(error.name) : undefined;
-  return known ?? (isUnanswered(error) ? 'unanswered' : undefined);
+  return known ?? (isOutcomeUnknownError(error) ? 'unanswered' : undefined);
 };
 
 /** An authorization error ends with a kilobyte of encoded details, which users cannot read. */
 const ENCODED = /\s?Encoded authorization failure message:.*/s;
 
 /** Formats an error as `<code>: <message>`. */
-export const ec2Words = (error: unknown): string => {
+export const ec2ErrorText = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error);
   return `${error.name}: ${error.message.replace(ENCODED, '')}`;
 };
 
 /** Translates throttling and lost responses. Other errors are returned unchanged. */
-export function ec2Error(error: unknown): unknown {
-  const meaning = ec2Meaning(error);
-  if (meaning === 'throttled') return new ThrottledError(ec2Words(error), { cause: error });
-  if (meaning === 'unanswered') return new UnansweredError(ec2Words(error), { cause: error });
+export function translateEc2Error(error: unknown): unknown {
+  const meaning = ec2ErrorKindOf(error);
+  if (meaning === 'throttled') return new ThrottledError(ec2ErrorText(error), { cause: error });
+  if (meaning === 'unanswered') return new UnansweredError(ec2ErrorText(error), { cause: error });
   return error;
 }
 
@@ -104,15 +104,15 @@ export function ec2Error(error: unknown): unknown {
  * Translates the error of a launch. An error that did not come from EC2 is returned unchanged, because it proves
  * nothing.
  */
-export function launchError(error: unknown): unknown {
-  const words = ec2Words(error);
+export function translateLaunchError(error: unknown): unknown {
+  const words = ec2ErrorText(error);
   const options = { cause: error };
-  switch (ec2Meaning(error)) {
+  switch (ec2ErrorKindOf(error)) {
     case 'no-room':
       return new InsufficientCapacityError(words, {
         ...options,
         forAll: error instanceof Error && error.name === TYPE_IS_SHORT,
-        refusal: error instanceof Error ? refusalOf(error) : {},
+        refusal: error instanceof Error ? launchRefusalDetailsOf(error) : {},
       });
     case 'no-quota':
       return new QuotaUsedUpError(error instanceof Error ? error.name : '', words, options);
@@ -124,10 +124,10 @@ export function launchError(error: unknown): unknown {
       return new TokenMismatchError(words, { ...options, ended: true });
     case 'throttled':
     case 'unanswered':
-      return ec2Error(error);
+      return translateEc2Error(error);
     default:
       return error instanceof EC2ServiceException
-        ? new LaunchRefusedError(error.name, words, { ...options, refusal: refusalOf(error) })
+        ? new LaunchRefusedError(error.name, words, { ...options, refusal: launchRefusalDetailsOf(error) })
         : error;
   }
 }

@@ -5,21 +5,21 @@ import {
   paginateDescribeSnapshots,
   type Snapshot,
 } from '@aws-sdk/client-ec2';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import {
   GROUP_TAG,
-  SET_GROUP_TAG,
-  SET_PET_TAG,
-  SET_TAG,
+  SNAPSHOT_GROUP_TAG,
+  SNAPSHOT_PET_TAG,
+  SNAPSHOT_SET_TAG,
   STACK_TAG,
-  YOUNG_SET_TAG,
+  YOUNG_SNAPSHOT_TAG,
 } from '../../core/member/tags.js';
 import type { SnapshotDescription } from '../../core/volumes/snapshots.js';
-import type { NewSet, Snapshots } from '../../ports/snapshots.js';
-import { sentOnce } from '../calls/sent-once.js';
-import { literal } from './describe.js';
-import { ec2Error } from './ec2-errors.js';
-import { volumeError } from './ec2-volumes.js';
+import type { NewSnapshotSet, SnapshotProvider } from '../../ports/snapshots.js';
+import { withoutTimeoutRetry } from '../calls/sent-once.js';
+import { escapeFilterValue } from './describe.js';
+import { translateEc2Error } from './ec2-errors.js';
+import { translateVolumeError } from './ec2-volumes.js';
 
 const PAGE = 1_000;
 /** A request may have 200 values in all its filters (EC2 API Reference, "Filter"). */
@@ -34,15 +34,15 @@ export const ec2Snapshots = ({
 }: {
   readonly client: EC2Client;
   readonly stack: string;
-}): Snapshots => {
-  const create = async (set: NewSet, { copiesTags }: { readonly copiesTags: boolean }) => {
+}): SnapshotProvider => {
+  const create = async (set: NewSnapshotSet, { copiesTags }: { readonly copiesTags: boolean }) => {
     const { group, slot, instance, name, hasVolumes, others, isYoung } = set;
     const tags = {
-      [SET_TAG]: name,
-      [SET_GROUP_TAG]: `${stack}/${group}`,
-      [SET_PET_TAG]: slot,
+      [SNAPSHOT_SET_TAG]: name,
+      [SNAPSHOT_GROUP_TAG]: `${stack}/${group}`,
+      [SNAPSHOT_PET_TAG]: slot,
       // Only the copied tags tell a volume of `Volumes` from a disk that is as young as its instance.
-      ...(isYoung && (copiesTags || !hasVolumes) && { [YOUNG_SET_TAG]: 'true' }),
+      ...(isYoung && (copiesTags || !hasVolumes) && { [YOUNG_SNAPSHOT_TAG]: 'true' }),
     };
     const command = new CreateSnapshotsCommand({
       InstanceSpecification: {
@@ -56,13 +56,16 @@ export const ec2Snapshots = ({
         { ResourceType: 'snapshot', Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) },
       ],
     });
-    const { Snapshots: taken = [] } = await client.send(sentOnce(command));
+    const { Snapshots: taken = [] } = await client.send(withoutTimeoutRetry(command));
     return { kind: 'taken', ids: taken.flatMap(({ SnapshotId }) => SnapshotId ?? []) } as const;
   };
 
   /** Without `OwnerIds`, EC2 also lists the public snapshots of other accounts (EC2 API Reference, DescribeSnapshots). */
   const describe = async (filters: Readonly<Record<string, readonly string[]>>) => {
-    const Filters = Object.entries(filters).map(([Name, values]) => ({ Name, Values: values.map(literal) }));
+    const Filters = Object.entries(filters).map(([Name, values]) => ({
+      Name,
+      Values: values.map(escapeFilterValue),
+    }));
     const found: SnapshotDescription[] = [];
     try {
       for await (const page of paginateDescribeSnapshots(
@@ -71,7 +74,7 @@ export const ec2Snapshots = ({
       ))
         found.push(...(page.Snapshots ?? []).map(describedSnapshot));
     } catch (error) {
-      throw ec2Error(error);
+      throw translateEc2Error(error);
     }
     return found;
   };
@@ -90,31 +93,31 @@ export const ec2Snapshots = ({
         .catch((error: unknown) =>
           isNamed(error, 'TagLimitExceeded') ? create(set, { copiesTags: false }) : Promise.reject(error),
         )
-        .catch(volumeError),
+        .catch(translateVolumeError),
     ofGroup: async (group) => {
-      const own = await tagged({ [SET_GROUP_TAG]: [`${stack}/${group}`] });
+      const own = await tagged({ [SNAPSHOT_GROUP_TAG]: [`${stack}/${group}`] });
       const copied = await tagged({ [STACK_TAG]: [stack], [GROUP_TAG]: [group] });
       // An adopted disk can still have the tags of its earlier group.
-      return [...own, ...copied.filter(({ tags }) => tags[SET_GROUP_TAG] === undefined)];
+      return [...own, ...copied.filter(({ tags }) => tags[SNAPSHOT_GROUP_TAG] === undefined)];
     },
     ofSets: async (group, which) => {
-      const own = { [SET_GROUP_TAG]: [`${stack}/${group}`] };
-      if ('name' in which) return tagged({ ...own, [SET_TAG]: [which.name] });
+      const own = { [SNAPSHOT_GROUP_TAG]: [`${stack}/${group}`] };
+      if ('name' in which) return tagged({ ...own, [SNAPSHOT_SET_TAG]: [which.name] });
       const found: SnapshotDescription[] = [];
-      for (const slots of chunks(which.slots, PETS_AT_ONCE))
-        found.push(...(await tagged({ ...own, [SET_PET_TAG]: slots })));
+      for (const slots of splitIntoChunks(which.slots, PETS_AT_ONCE))
+        found.push(...(await tagged({ ...own, [SNAPSHOT_PET_TAG]: slots })));
       return found;
     },
     groupOf: async (id) => {
       const { tags = {} } = (await describe({ 'snapshot-id': [id] })).find((it) => it.id === id) ?? {};
-      const owner = tags[SET_GROUP_TAG] ?? `${tags[STACK_TAG]}/${tags[GROUP_TAG] ?? ''}`;
+      const owner = tags[SNAPSHOT_GROUP_TAG] ?? `${tags[STACK_TAG]}/${tags[GROUP_TAG] ?? ''}`;
       return (owner.startsWith(`${stack}/`) && owner.slice(stack.length + 1)) || undefined;
     },
     remove: async (SnapshotId) => {
       try {
         await client.send(new DeleteSnapshotCommand({ SnapshotId }));
       } catch (error) {
-        if (!isNamed(error, 'InvalidSnapshot.NotFound')) return volumeError(error);
+        if (!isNamed(error, 'InvalidSnapshot.NotFound')) return translateVolumeError(error);
       }
       return { kind: 'taken' };
     },

@@ -55,7 +55,7 @@ const LOOKUPS: Readonly<
   },
 };
 
-export const missingResources = async (
+export const findMissingLaunchResources = async (
   ec2: EC2Client,
   kind: LaunchResource,
   ids: readonly string[],

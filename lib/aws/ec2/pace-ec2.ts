@@ -1,7 +1,7 @@
 import { type EC2Client, EC2ServiceException } from '@aws-sdk/client-ec2';
 import type { Instant } from '../../core/base/ids.js';
 import type { RateLimit } from '../../core/base/rate-limit.js';
-import { DEFAULT_SHARE, RUN_INSTANCES_PER_SECOND } from '../../core/deployment.js';
+import { DEFAULT_EC2_RATE_SHARE, RUN_INSTANCES_PER_SECOND } from '../../core/deployment.js';
 import type { Clock } from '../../ports/clock.js';
 import type { GroupStore } from '../../ports/group-store.js';
 import type { LaunchPacer } from '../../ports/instance-provider.js';
@@ -43,7 +43,7 @@ interface Paced {
 
 const callLine = (
   operation: string,
-  { share = DEFAULT_SHARE, ...perSecond }: Paced['perSecond'],
+  { share = DEFAULT_EC2_RATE_SHARE, ...perSecond }: Paced['perSecond'],
 ): RateLimit => {
   const bucket = bucketOf(operation);
   return {
@@ -56,7 +56,7 @@ const callLine = (
 
 /** Each call launches an instance at least, so a raised rate of calls raises the default for instances too. */
 const instanceLine = ({
-  share = DEFAULT_SHARE,
+  share = DEFAULT_EC2_RATE_SHARE,
   instances,
   RunInstances = 0,
 }: Paced['perSecond']): RateLimit => ({
@@ -85,7 +85,7 @@ export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => 
 const turns = new WeakMap<object, Instant>();
 
 /** Marks a command's input as having its turn from the `LaunchPacer` already. */
-export const withTurn = <Input extends object>(input: Input, turn: Instant | undefined): Input => {
+export const withReservedSlot = <Input extends object>(input: Input, turn: Instant | undefined): Input => {
   if (turn !== undefined) turns.set(input, turn);
   return input;
 };
@@ -94,7 +94,7 @@ export const withTurn = <Input extends object>(input: Input, turn: Instant | und
  * Makes the client's calls queue with those of every other paced process. A call that would wait too long fails as if EC2 had
  * throttled it, so that its group comes back later.
  */
-export const paceEc2 = (client: EC2Client, { store, clock, perSecond }: Paced): EC2Client => {
+export const rateLimitEc2Client = (client: EC2Client, { store, clock, perSecond }: Paced): EC2Client => {
   client.middlewareStack.add(
     (next, context) => async (called) => {
       const operation = (context.commandName ?? '').replace(/Command$/, '');

@@ -1,10 +1,10 @@
-import type { Refusal, RefusalClass } from '../../core/base/errors.js';
+import type { LaunchRefusalClass, LaunchRefusalDetails } from '../../core/base/errors.js';
 
 /**
  * By the code's part before its dot (EC2 Developer Guide, "Error codes for the Amazon EC2 API"). A new security group can be unknown
  * for a while (same guide, "Eventual consistency").
  */
-const SUBJECTS: ReadonlyMap<string, NonNullable<Refusal['subject']>> = new Map([
+const SUBJECTS: ReadonlyMap<string, NonNullable<LaunchRefusalDetails['subject']>> = new Map([
   ['InvalidAMIID', 'image'],
   ['InvalidSubnetID', 'subnet'],
   ['InvalidKeyPair', 'key-pair'],
@@ -14,7 +14,7 @@ const SUBJECTS: ReadonlyMap<string, NonNullable<Refusal['subject']>> = new Map([
 ]);
 
 /** By the code's part before its dot, from the same list. */
-const CLASSES: ReadonlyMap<string, RefusalClass> = new Map([
+const CLASSES: ReadonlyMap<string, LaunchRefusalClass> = new Map([
   ['UnauthorizedOperation', 'launch-denied'],
   ['AccessDenied', 'launch-denied'],
   ['Blocked', 'account-restricted'],
@@ -32,7 +32,7 @@ const CLASSES: ReadonlyMap<string, RefusalClass> = new Map([
 const PROFILE_MESSAGES = ['Invalid IAM Instance Profile', 'has no associated IAM Roles'];
 
 /** Which part of a launch EC2 has refused. An unknown error names none, and counts only against the pool that was tried. */
-export const refusalOf = ({ name, message }: Error): Refusal => {
+export const launchRefusalDetailsOf = ({ name, message }: Error): LaunchRefusalDetails => {
   const [code = ''] = name.split('.');
   const known = CLASSES.get(code) ?? (code.endsWith('LimitExceeded') ? 'resource-quota-full' : undefined);
   if (known !== undefined) return { class: known };

@@ -1,10 +1,10 @@
 import { DeleteTagsCommand, type EC2Client } from '@aws-sdk/client-ec2';
 import { RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
-import { isLive } from '../../core/member/instance.js';
+import { isLiveState } from '../../core/member/instance.js';
 import { STACK_TAG } from '../../core/member/tags.js';
 import type { InstanceProvider } from '../../ports/instance-provider.js';
-import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
+import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 
 /**
  * Removes only our stack tag. With a value, EC2 removes the tag only if it has that value; without `Tags` it would
@@ -12,7 +12,7 @@ import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
  * predate its adoption. The reference does not say that removing an absent tag succeeds, so the port's contract tests
  * it.
  */
-export const release = async (
+export const releaseEc2Instances = async (
   client: EC2Client,
   stack: string,
   byIds: InstanceProvider['byIds'],
@@ -20,14 +20,14 @@ export const release = async (
 ): Promise<readonly InstanceId[]> => {
   const shown = await byIds(ids);
   const done = shown.map(({ id }) => id);
-  const ours = shown.filter(({ state, tags }) => isLive(state) && (tags[STACK_TAG] ?? stack) === stack);
+  const ours = shown.filter(({ state, tags }) => isLiveState(state) && (tags[STACK_TAG] ?? stack) === stack);
   if (ours.length === 0) return done;
   const Resources = ours.map(({ id }) => id);
   try {
     await client.send(new DeleteTagsCommand({ Resources, Tags: [{ Key: STACK_TAG, Value: stack }] }));
     return done;
   } catch (error) {
-    if (ec2Meaning(error) !== 'unauthorised') throw ec2Error(error);
-    throw new RefusedError(`cannot detach ${Resources.join(', ')}: ${ec2Words(error)}`, { cause: error });
+    if (ec2ErrorKindOf(error) !== 'unauthorised') throw translateEc2Error(error);
+    throw new RefusedError(`cannot detach ${Resources.join(', ')}: ${ec2ErrorText(error)}`, { cause: error });
   }
 };

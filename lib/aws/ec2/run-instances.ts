@@ -7,11 +7,11 @@ import {
 } from '../../core/base/errors.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import type { LaunchCall } from '../../ports/instance-provider.js';
-import { describedInstance } from './describe.js';
-import { ec2Words, launchError } from './ec2-errors.js';
-import { launchInput } from './launch-input.js';
-import { withTurn } from './pace-ec2.js';
-import { EACH_TRY, trackUnansweredTries } from './track-unanswered-tries.js';
+import { toInstanceDescription } from './describe.js';
+import { ec2ErrorText, translateLaunchError } from './ec2-errors.js';
+import { toRunInstancesInput } from './launch-input.js';
+import { withReservedSlot } from './pace-ec2.js';
+import { PER_ATTEMPT_MIDDLEWARE, trackUnansweredAttempts } from './track-unanswered-tries.js';
 
 /**
  * Calls RunInstances with the order's token, for 1 to `count` instances. The SDK retries an unanswered attempt. A
@@ -22,20 +22,22 @@ export async function runInstances(
   call: LaunchCall,
 ): Promise<readonly InstanceDescription[]> {
   const input = {
-    ...launchInput(call.request, call),
+    ...toRunInstancesInput(call.request, call),
     MinCount: 1,
     MaxCount: call.count,
     ClientToken: call.token,
   };
-  const command = new RunInstancesCommand(withTurn(input, call.turn));
-  const { note, isInDoubt } = trackUnansweredTries();
-  command.middlewareStack.add((next) => (args) => note(next(args)), EACH_TRY);
+  const command = new RunInstancesCommand(withReservedSlot(input, call.turn));
+  const { note, isInDoubt } = trackUnansweredAttempts();
+  command.middlewareStack.add((next) => (args) => note(next(args)), PER_ATTEMPT_MIDDLEWARE);
   try {
     const { Instances } = await client.send(command);
-    return (Instances ?? []).map(describedInstance);
+    return (Instances ?? []).map(toInstanceDescription);
   } catch (error) {
-    const known = launchError(error);
-    throw isInDoubt() && isRefusal(known) ? new UnansweredError(ec2Words(error), { cause: error }) : known;
+    const known = translateLaunchError(error);
+    throw isInDoubt() && isRefusal(known)
+      ? new UnansweredError(ec2ErrorText(error), { cause: error })
+      : known;
   }
 }
 

@@ -9,7 +9,7 @@ import { RefusedError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { SpotPrice } from '../../core/spec/markets.js';
 import type { InstanceProvider } from '../../ports/instance-provider.js';
-import { ec2Error, ec2Words } from './ec2-errors.js';
+import { ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 
 /** Prices depend on the operating system, and nearly all groups run Linux without a licence fee. */
 const PRODUCT = 'Linux/UNIX';
@@ -18,7 +18,7 @@ const PRODUCT = 'Linux/UNIX';
  * With the current time as its start, the price history returns each zone's current price (API Reference,
  * DescribeSpotPriceHistory). vCPU counts never change, and are cached.
  */
-export function spotPrices(client: EC2Client): InstanceProvider['spotPrices'] {
+export function spotPriceReader(client: EC2Client): InstanceProvider['spotPrices'] {
   const vcpus = new Map<string, number>();
 
   const learn = async (types: readonly string[]): Promise<void> => {
@@ -62,9 +62,9 @@ export function spotPrices(client: EC2Client): InstanceProvider['spotPrices'] {
         }
       }
     } catch (error) {
-      const known = ec2Error(error);
+      const known = translateEc2Error(error);
       throw known === error && error instanceof EC2ServiceException
-        ? new RefusedError(ec2Words(error), { cause: error })
+        ? new RefusedError(ec2ErrorText(error), { cause: error })
         : known;
     }
     return [...found.values()].map(({ since: _, ...price }) => price);

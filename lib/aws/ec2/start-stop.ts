@@ -5,25 +5,29 @@ import {
   StartInstancesCommand,
   StopInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { failedCall } from '../../core/base/failed-call.js';
+import { failedCallField } from '../../core/base/failed-call.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import { WARM_TAG } from '../../core/member/tags.js';
-import type { StartOutcome } from '../../ports/instance-provider.js';
-import { askForEach } from './batch-call.js';
-import { ec2Meaning, ec2Words } from './ec2-errors.js';
-import { refusalOf } from './refusal-of.js';
+import type { StartOrStopOutcome } from '../../ports/instance-provider.js';
+import { callEc2InBatches } from './batch-call.js';
+import { ec2ErrorKindOf, ec2ErrorText } from './ec2-errors.js';
+import { launchRefusalDetailsOf } from './refusal-of.js';
 
 /** IDs per call. A failed batch is retried one ID at a time, so large batches are costly. */
 const AT_ONCE = 50;
 
-const done = (ids: readonly InstanceId[]): readonly StartOutcome[] => ids.map((id) => ({ id, kind: 'done' }));
+const done = (ids: readonly InstanceId[]): readonly StartOrStopOutcome[] =>
+  ids.map((id) => ({ id, kind: 'done' }));
 
 /**
  * Starts instances and removes their warm tag. Both calls are repeated after a lost response. The API Reference does
  * not say that starting a running instance succeeds, so the port's contract tests it.
  */
-export const startWarm = (client: EC2Client, ids: readonly InstanceId[]): Promise<readonly StartOutcome[]> =>
-  askForEach(
+export const startWarmEc2Instances = (
+  client: EC2Client,
+  ids: readonly InstanceId[],
+): Promise<readonly StartOrStopOutcome[]> =>
+  callEc2InBatches(
     ids,
     AT_ONCE,
     async (some) => {
@@ -38,8 +42,8 @@ export const startWarm = (client: EC2Client, ids: readonly InstanceId[]): Promis
 export const stopInstances = (
   client: EC2Client,
   ids: readonly InstanceId[],
-): Promise<readonly StartOutcome[]> =>
-  askForEach(
+): Promise<readonly StartOrStopOutcome[]> =>
+  callEc2InBatches(
     ids,
     AT_ONCE,
     async (some) => {
@@ -49,11 +53,11 @@ export const stopInstances = (
     outcomeOf,
   );
 
-const outcomeOf = (id: InstanceId, error: unknown): StartOutcome => {
-  const reason = ec2Words(error);
+const outcomeOf = (id: InstanceId, error: unknown): StartOrStopOutcome => {
+  const reason = ec2ErrorText(error);
   // The instance is between states or terminated. A later read shows which.
   if (error instanceof Error && error.name === 'IncorrectInstanceState') return { id, kind: 'later', reason };
-  switch (ec2Meaning(error)) {
+  switch (ec2ErrorKindOf(error)) {
     case 'throttled':
     case 'unanswered':
       return { id, kind: 'later', reason };
@@ -63,8 +67,8 @@ const outcomeOf = (id: InstanceId, error: unknown): StartOutcome => {
       return { id, kind: 'no-quota', reason };
     default:
       if (!(error instanceof EC2ServiceException)) throw error;
-      return ['launch-denied', 'account-restricted'].includes(refusalOf(error).class ?? '')
-        ? { id, kind: 'denied', reason, ...failedCall(error) }
+      return ['launch-denied', 'account-restricted'].includes(launchRefusalDetailsOf(error).class ?? '')
+        ? { id, kind: 'denied', reason, ...failedCallField(error) }
         : { id, kind: 'refused', reason };
   }
 };

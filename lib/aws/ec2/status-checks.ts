@@ -5,15 +5,15 @@ import {
   paginateDescribeInstanceStatus,
 } from '@aws-sdk/client-ec2';
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { ScheduledEvent } from '../../core/member/scheduled-event.js';
 import {
+  areStatusChecksUndecided,
   type CheckStatus,
   type ImpairedInstances,
-  isUndecided,
   type StatusChecks,
 } from '../../ports/instance-provider.js';
-import { ec2Error, ec2Meaning } from './ec2-errors.js';
+import { ec2ErrorKindOf, translateEc2Error } from './ec2-errors.js';
 
 /** The DescribeInstanceStatus limit on IDs per call. A call with IDs cannot set a page size. */
 const AT_ONCE = 100;
@@ -23,12 +23,12 @@ const PAGE = 1000;
  * The status checks of running instances. The action has no ID filter, so a failed call is retried without the unknown
  * IDs.
  */
-export async function statusChecks(
+export async function describeStatusChecks(
   client: EC2Client,
   ids: readonly InstanceId[],
 ): Promise<ReadonlyMap<InstanceId, StatusChecks>> {
   const found = new Map<InstanceId, StatusChecks>();
-  for (const some of chunks([...new Set(ids)], AT_ONCE)) {
+  for (const some of splitIntoChunks([...new Set(ids)], AT_ONCE)) {
     for (const status of await known(client, some)) {
       if (!status.InstanceId) continue;
       found.set(instanceId(status.InstanceId), checksOf(status));
@@ -41,7 +41,7 @@ export async function statusChecks(
  * The account's instances that fail either check, or have no verdict on it. This takes two calls, because EC2 combines filters
  * with AND (EC2 API Reference, DescribeInstanceStatus, which lists `insufficient-data` for both filters).
  */
-export async function impaired(client: EC2Client): Promise<ImpairedInstances> {
+export async function findImpairedInstances(client: EC2Client): Promise<ImpairedInstances> {
   const found = new Map<InstanceId, StatusChecks>();
   for (const name of ['instance-status.status', 'system-status.status']) {
     const filters = { Filters: [{ Name: name, Values: ['impaired', 'insufficient-data'] }] };
@@ -50,10 +50,12 @@ export async function impaired(client: EC2Client): Promise<ImpairedInstances> {
         if (status.InstanceId) found.set(instanceId(status.InstanceId), checksOf(status));
       }
     } catch (error) {
-      throw ec2Error(error);
+      throw translateEc2Error(error);
     }
   }
-  const undecided = new Set([...found].flatMap(([id, checks]) => (isUndecided(checks) ? id : [])));
+  const undecided = new Set(
+    [...found].flatMap(([id, checks]) => (areStatusChecksUndecided(checks) ? id : [])),
+  );
   return Object.assign(new Set(found.keys()), { undecided });
 }
 
@@ -61,7 +63,7 @@ export async function impaired(client: EC2Client): Promise<ImpairedInstances> {
  * The third status check fails if any attached volume is unable to complete I/O (EC2 User Guide, "Attached EBS status checks"). For
  * more instances than one call can name, the account's failing ones are listed instead.
  */
-export async function withImpairedVolumes(
+export async function instancesWithImpairedVolumes(
   client: EC2Client,
   ids: readonly InstanceId[],
 ): Promise<ReadonlySet<InstanceId>> {
@@ -69,7 +71,7 @@ export async function withImpairedVolumes(
   const found =
     ids.length <= AT_ONCE
       ? await known(client, ids)
-      : await statuses(client, failing, PAGE).catch((error) => Promise.reject(ec2Error(error)));
+      : await statuses(client, failing, PAGE).catch((error) => Promise.reject(translateEc2Error(error)));
   const impaired = new Set(found.map((it) => it.AttachedEbsStatus?.Status === 'impaired' && it.InstanceId));
   return new Set(ids.filter((id) => impaired.has(id)));
 }
@@ -90,16 +92,16 @@ const EVENT_CODES = [
 const CLOSED = /^\[(?:completed|cancell?ed)\]/i;
 
 /** The open scheduled events of some running instances, or of all in the account. */
-export async function scheduledEvents(
+export async function describeScheduledEvents(
   client: EC2Client,
   ids?: readonly InstanceId[],
 ): Promise<ReadonlyMap<InstanceId, readonly ScheduledEvent[]>> {
   const byCode = { Filters: [{ Name: 'event.code', Values: EVENT_CODES }] };
   const all =
     ids === undefined
-      ? [...(await statuses(client, byCode, PAGE).catch((error) => Promise.reject(ec2Error(error))))]
+      ? [...(await statuses(client, byCode, PAGE).catch((error) => Promise.reject(translateEc2Error(error))))]
       : [];
-  for (const some of chunks(ids ?? [], AT_ONCE)) all.push(...(await known(client, some)));
+  for (const some of splitIntoChunks(ids ?? [], AT_ONCE)) all.push(...(await known(client, some)));
   const found = new Map<InstanceId, readonly ScheduledEvent[]>();
   for (const { InstanceId, Events = [] } of all) {
     const open = Events.flatMap(({ Code: code, NotBefore, NotAfter, Description = '' }) => {
@@ -125,7 +127,7 @@ const known = async (client: EC2Client, ids: readonly InstanceId[]): Promise<rea
   try {
     return await statuses(client, { InstanceIds: [...ids] });
   } catch (error) {
-    if (ec2Meaning(error) !== 'unknown-instance') throw ec2Error(error);
+    if (ec2ErrorKindOf(error) !== 'unknown-instance') throw translateEc2Error(error);
     const named = new Set(error instanceof Error ? (error.message.match(/i-[0-9a-z]+/g) ?? []) : []);
     const others = ids.filter((id) => !named.has(id));
     if (others.length < ids.length) return known(client, others);

@@ -1,14 +1,14 @@
-import { ec2Meaning } from './ec2-errors.js';
+import { ec2ErrorKindOf } from './ec2-errors.js';
 
 /** The middleware position that sees each attempt of a command. */
-export const EACH_TRY = {
+export const PER_ATTEMPT_MIDDLEWARE = {
   step: 'finalizeRequest',
   priority: 'low',
   name: 'noteUnansweredTries',
 } as const;
 
 /** Tracks the attempts of one command. After an unanswered attempt, the refusal of a later one proves nothing. */
-export const trackUnansweredTries = () => {
+export const trackUnansweredAttempts = () => {
   let isInDoubt = false;
   return {
     isInDoubt: (): boolean => isInDoubt,
@@ -16,7 +16,7 @@ export const trackUnansweredTries = () => {
       try {
         return await tried;
       } catch (error) {
-        if (ec2Meaning(error) === 'unanswered') isInDoubt = true;
+        if (ec2ErrorKindOf(error) === 'unanswered') isInDoubt = true;
         throw error;
       }
     },

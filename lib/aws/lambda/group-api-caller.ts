@@ -1,10 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { requestDigest } from '../../core/access/caller-proof.js';
-import { HoldfastError, NOT_PROPAGATED, ThrottledError, UnansweredError } from '../../core/base/errors.js';
-import { FUNCTIONS } from '../../core/base/patience.js';
-import { type ApiAlias, FUNCTION_SHAPES } from '../../core/deployment.js';
-import { clientConfig } from '../client-config.js';
+import {
+  HoldfastError,
+  NOT_PROPAGATED_ERROR_NAME,
+  ThrottledError,
+  UnansweredError,
+} from '../../core/base/errors.js';
+import { LAMBDA_TIMEOUTS } from '../../core/base/patience.js';
+import { type ApiAlias, FUNCTION_SETTINGS } from '../../core/deployment.js';
+import { awsClientConfig } from '../client-config.js';
 import { isThrottling } from '../is-throttling.js';
 import { proveCaller } from '../prove-caller.js';
 
@@ -22,11 +27,11 @@ export interface GroupApiCaller {
 const CLOSED: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceNotFoundException']);
 
 /** The longest wait for one call: the API's timeout, and time for its cold start and its response. */
-export const API_CALL_MS = (FUNCTION_SHAPES['group-api'].timeoutSeconds + 5) * 1000;
+export const GROUP_API_TIMEOUT_MS = (FUNCTION_SETTINGS['group-api'].timeoutSeconds + 5) * 1000;
 
 /** An unanswered call may still be running, so the SDK must not retry it. */
 export const groupApiClient = (): LambdaClient =>
-  new LambdaClient(clientConfig({}, { ...FUNCTIONS, answerMs: API_CALL_MS }));
+  new LambdaClient(awsClientConfig({}, { ...LAMBDA_TIMEOUTS, answerMs: GROUP_API_TIMEOUT_MS }));
 
 export const groupApiCaller = (options: {
   readonly client: LambdaClient;
@@ -39,7 +44,7 @@ export const groupApiCaller = (options: {
     const request = { id: randomUUID(), method, params };
     const caller = alias === 'read' ? {} : { caller: await callerOf(options, request) };
     const answer = await invoke(options, qualifier, { jsonrpc: '2.0', ...request, ...caller });
-    if (Object.hasOwn(answer, 'error')) throw errorOf(Object(answer).error);
+    if (Object.hasOwn(answer, 'error')) throw errorFromRpcFailure(Object(answer).error);
     return Object(answer).result;
   },
 });
@@ -78,20 +83,20 @@ const invoke = async (
 };
 
 /** The error of a JSON-RPC failure. The issues replace the message, which repeats one of them. */
-export const errorOf = (failure: unknown): HoldfastError => {
+export const errorFromRpcFailure = (failure: unknown): HoldfastError => {
   const { message, data } = Object(failure);
   const { name, issues, transient } = Object(data);
   const mistakes: readonly string[] = (Array.isArray(issues) ? issues : []).map(
     (issue) => `${issue.path ? `${issue.path}: ` : ''}${issue.message}`,
   );
   return new HoldfastError(
-    transient === true ? NOT_PROPAGATED : String(name),
+    transient === true ? NOT_PROPAGATED_ERROR_NAME : String(name),
     mistakes.length > 0 ? mistakes.join('; ') : String(message),
   );
 };
 
 /** Starts a function and does not wait for it. */
-export const invokeLater = async (
+export const invokeAsynchronously = async (
   client: LambdaClient,
   functionArn: string,
   event: object,

@@ -1,10 +1,10 @@
 import { InvokeCommand, type LambdaClient } from '@aws-sdk/client-lambda';
 import { NotFoundError, RefusedError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import { plainText } from '../../core/text/plain-text.js';
+import { sanitizedLine } from '../../core/text/plain-text.js';
 import { isThrottling } from '../is-throttling.js';
 
-export interface Limit {
+export interface PluginCallLimits {
   readonly ms: number;
   readonly signal: AbortSignal;
   /** The maximum size of the response. */
@@ -17,7 +17,7 @@ export const invokePlugin = async (
   plugin: string,
   arn: string,
   request: object,
-  { ms, signal, bytes }: Limit,
+  { ms, signal, bytes }: PluginCallLimits,
 ): Promise<Json> => {
   const answer = await client
     .send(new InvokeCommand({ FunctionName: arn, Payload: Buffer.from(JSON.stringify(request)) }), {
@@ -48,7 +48,7 @@ const parsed = (payload: Uint8Array): Json | undefined => {
 const whyFailed = (said: Json | undefined): string => {
   const { errorType, errorMessage } = isJsonObject(said) ? said : {};
   return (
-    plainText([errorType, errorMessage].filter((it) => typeof it === 'string').join(': ')) || 'no reason'
+    sanitizedLine([errorType, errorMessage].filter((it) => typeof it === 'string').join(': ')) || 'no reason'
   );
 };
 

@@ -1,23 +1,23 @@
 import type { LambdaClient } from '@aws-sdk/client-lambda';
 import { NotFoundError, RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
-import { chunks, inFlight } from '../../core/base/in-flight.js';
+import { forEachConcurrently, splitIntoChunks } from '../../core/base/in-flight.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import {
   type FlavorMethod,
-  type GivenSpec,
   NoSuchMethodError,
   parseHealthAnswer,
+  parsePreparedSpec,
   rpcResult,
-  specPrepared,
+  type SpecToPrepare,
 } from '../../core/spec/flavor-rpc.js';
 import type { Allocation, PluginSpec } from '../../core/spec/group-spec.js';
 import type { FlavorPlugins, PluginInstance } from '../../ports/flavor-plugins.js';
-import { invokePlugin, type Limit } from './invoke-plugin.js';
+import { invokePlugin, type PluginCallLimits } from './invoke-plugin.js';
 
 /** The timeout of each method. */
-const MOST_MS: Readonly<Record<FlavorMethod, number>> = {
+const FLAVOR_METHOD_TIMEOUTS_MS: Readonly<Record<FlavorMethod, number>> = {
   'Flavor.Validate': 5_000,
   'Flavor.Prepare': 10_000,
   'Flavor.Healthy': 10_000,
@@ -26,10 +26,10 @@ const MOST_MS: Readonly<Record<FlavorMethod, number>> = {
 };
 
 /** The maximum size of a response. A 16 KB boot script, or a thousand health reports, needs much less. */
-const MOST_BYTES = 500_000;
+const MAX_FLAVOR_RESPONSE_BYTES = 500_000;
 
 /** Instances per request, which keeps it far below Lambda's 6 MB. */
-const MOST_ASKED = 1_000;
+const MAX_INSTANCES_PER_REQUEST = 1_000;
 
 /** The number of concurrent calls to a plugin without `HealthyMany`. */
 const AT_ONCE = 10;
@@ -40,7 +40,7 @@ export interface FlavorPluginOptions {
   /** The function ARNs, by plugin name. */
   readonly functions: Readonly<Record<string, string>>;
   /** Overrides the timeouts in tests. */
-  readonly mostMs?: Partial<typeof MOST_MS>;
+  readonly mostMs?: Partial<typeof FLAVOR_METHOD_TIMEOUTS_MS>;
 }
 
 /** Flavors behind Lambda functions: each invocation is one JSON-RPC request. */
@@ -49,9 +49,9 @@ export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginO
   /** The plugins that lack `HealthyMany`, remembered for the life of the process. */
   const oneByOne = new Set<string>();
 
-  const limitOf = (method: FlavorMethod): Limit => {
-    const ms = mostMs?.[method] ?? MOST_MS[method];
-    return { ms, signal: AbortSignal.timeout(ms), bytes: MOST_BYTES };
+  const limitOf = (method: FlavorMethod): PluginCallLimits => {
+    const ms = mostMs?.[method] ?? FLAVOR_METHOD_TIMEOUTS_MS[method];
+    return { ms, signal: AbortSignal.timeout(ms), bytes: MAX_FLAVOR_RESPONSE_BYTES };
   };
 
   const call = async (
@@ -70,7 +70,7 @@ export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginO
   const askEach = async (flavor: PluginSpec, instances: readonly PluginInstance[]) => {
     const limit = limitOf('Flavor.Healthy');
     const reports = new Map<InstanceId, HealthReport>();
-    await inFlight(AT_ONCE, instances, async (instance) => {
+    await forEachConcurrently(AT_ONCE, instances, async (instance) => {
       const params = { Properties: flavor.properties, Instance: json(instance) };
       const report = await call(flavor.plugin, 'Flavor.Healthy', params, limit)
         .then((said) => parseHealthAnswer(flavor.plugin, said))
@@ -104,7 +104,7 @@ export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginO
     },
 
     prepare: async ({ plugin, properties }, { group, allocation, slot, instance }) => {
-      const given: GivenSpec = {
+      const given: SpecToPrepare = {
         Properties: instance,
         Tags: tagsOf(instance),
         Init: '',
@@ -117,12 +117,12 @@ export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginO
         Allocation: allocationOf(allocation),
         Index: { Group: group, Sequence: slot === undefined ? 0 : places.indexOf(slot) },
       });
-      return specPrepared(plugin, result, given);
+      return parsePreparedSpec(plugin, result, given);
     },
 
     healthy: async (flavor, instances) => {
       const reports = new Map<InstanceId, HealthReport>();
-      for (const some of chunks(instances, MOST_ASKED)) {
+      for (const some of splitIntoChunks(instances, MAX_INSTANCES_PER_REQUEST)) {
         const said = await (oneByOne.has(flavor.plugin) ? askEach : askMany)(flavor, some).catch((error) => {
           if (!(error instanceof NoSuchMethodError) || oneByOne.has(flavor.plugin)) throw error;
           oneByOne.add(flavor.plugin);

@@ -1,7 +1,7 @@
 import type { LambdaClient } from '@aws-sdk/client-lambda';
 import { NotFoundError } from '../../core/base/errors.js';
 import { missingPluginText } from '../../core/spec/instance-plugin.js';
-import { INSTANCE_CALL_MS, instanceResult } from '../../core/spec/instance-rpc.js';
+import { INSTANCE_CALL_TIMEOUT_MS, instanceRpcResult } from '../../core/spec/instance-rpc.js';
 import type { InstancePlugins } from '../../ports/instance-plugins.js';
 import { invokePlugin } from './invoke-plugin.js';
 
@@ -18,8 +18,8 @@ export const lambdaInstancePlugins = (
     const arn = Object.hasOwn(functions, plugin) ? functions[plugin] : undefined;
     if (arn === undefined) throw new NotFoundError(missingPluginText(plugin));
     const request = { jsonrpc: '2.0', id: 1, method, params: { Type: '', ...params } };
-    const ms = INSTANCE_CALL_MS[method];
+    const ms = INSTANCE_CALL_TIMEOUT_MS[method];
     const limit = { ms, signal: AbortSignal.timeout(ms), bytes: MAX_ANSWER_BYTES };
-    return instanceResult(plugin, await invokePlugin(client, plugin, arn, request, limit));
+    return instanceRpcResult(plugin, await invokePlugin(client, plugin, arn, request, limit));
   },
 });

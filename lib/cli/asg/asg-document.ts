@@ -1,44 +1,49 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { JsonObject } from '../../core/base/json.js';
-import { claimsAtBoot, controllersOf } from './asg-controllers.js';
+import { attachesResourcesAtBoot, findAsgControllers } from './asg-controllers.js';
 import type { AsgFacts } from './asg-facts.js';
-import { hooksOf } from './asg-hooks.js';
-import { instanceOf } from './asg-instance.js';
-import { policiesOf } from './asg-policies.js';
-import { schedulesOf } from './asg-schedules.js';
-import { settingsOf } from './asg-settings.js';
-import { inInstances } from './asg-units.js';
-import { warmOf } from './asg-warm.js';
-import { type Leftover, leftWhere, pruned, set } from './leftover.js';
-import { namedFields } from './named-fields.js';
+import { translateLifecycleHooks } from './asg-hooks.js';
+import { translateInstanceSettings } from './asg-instance.js';
+import { translateScalingPolicies } from './asg-policies.js';
+import { translateScheduledActions } from './asg-schedules.js';
+import { translateGroupSettings } from './asg-settings.js';
+import { convertUnitsToInstances } from './asg-units.js';
+import { translateWarmPool } from './asg-warm.js';
+import {
+  type OmittedSetting,
+  omittedSettingsWhere,
+  withoutEmptyValues,
+  withoutUndefinedKeys,
+} from './leftover.js';
+import { unsupportedFieldNotes } from './named-fields.js';
 
 export interface AsgDocument {
   /** A group's Properties that do what the Auto Scaling group does. */
   readonly properties: JsonObject;
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 }
 
 /** Translates an Auto Scaling group into a group's Properties, and names each setting that has no place there. Pure. */
-export function asgDocument(read: AsgFacts, now: Instant): AsgDocument {
-  const { facts, left: units } = inInstances(read);
-  const policies = policiesOf(facts);
-  const scheduled = schedulesOf(facts, policies, now);
-  const settings = settingsOf(facts);
-  const instance = instanceOf(facts);
-  const controllers = controllersOf(facts);
-  const hooks = hooksOf(controllers.userHooks);
-  const warm = warmOf(facts, settings.keys.Spot !== undefined);
+export function translateAsg(read: AsgFacts, now: Instant): AsgDocument {
+  const { facts, left: units } = convertUnitsToInstances(read);
+  const policies = translateScalingPolicies(facts);
+  const scheduled = translateScheduledActions(facts, policies, now);
+  const settings = translateGroupSettings(facts);
+  const instance = translateInstanceSettings(facts);
+  const controllers = findAsgControllers(facts);
+  const hooks = translateLifecycleHooks(controllers.userHooks);
+  const warm = translateWarmPool(facts, settings.keys.Spot !== undefined);
   const { Min, Max, Schedules } = scheduled.keys;
   // A commit refuses CPU or requests as the only load of a group whose minimum is 0.
   const load = Max === 0 && policies.needsInstance ? {} : policies.keys;
   const isFixed = Min === Max && Object.keys(load).length === 0 && Schedules === undefined;
   const { Updating, Repair, ...others } = settings.keys;
   return {
-    properties: set({
+    properties: withoutUndefinedKeys({
       Allocation: { Size: scheduled.size },
       Updating,
       Repair,
-      Scaling: isFixed ? undefined : pruned({ Min, Max, ...load, Schedules }),
+      Scaling: isFixed ? undefined : withoutEmptyValues({ Min, Max, ...load, Schedules }),
       ...others,
       ...hooks.keys,
       ...warm.keys,
@@ -51,7 +56,7 @@ export function asgDocument(read: AsgFacts, now: Instant): AsgDocument {
       ...units,
       ...policies.left,
       ...scheduled.left,
-      ...leftWhere(
+      ...omittedSettingsWhere(
         [
           Max === 0,
           'MaxSize 0',
@@ -63,7 +68,7 @@ export function asgDocument(read: AsgFacts, now: Instant): AsgDocument {
           'nothing in the document grows the group; if another program sets the desired capacity, let it call `holdfast group scale`, or add Scaling.Track',
         ],
         [
-          scheduled.size === 1 && !claimsAtBoot(facts),
+          scheduled.size === 1 && !attachesResourcesAtBoot(facts),
           'repair of a single instance',
           'a failed instance is replaced only after Repair.UnhealthyTimeout, by default 10 minutes; a stopped instance is never terminated, so it keeps any network interface or volume that its stand-in attaches at boot',
         ],
@@ -76,7 +81,7 @@ export function asgDocument(read: AsgFacts, now: Instant): AsgDocument {
       ...hooks.left,
       ...warm.left,
       ...settings.left,
-      ...namedFields(facts),
+      ...unsupportedFieldNotes(facts),
     ],
   };
 }

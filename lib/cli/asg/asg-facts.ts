@@ -47,12 +47,14 @@ export interface AsgFacts {
 }
 
 /** The launch template that all instance types share. */
-export const templateOf = (group: AutoScalingGroup): LaunchTemplateSpecification | undefined =>
+export const asgLaunchTemplateOf = (group: AutoScalingGroup): LaunchTemplateSpecification | undefined =>
   group.LaunchTemplate ?? group.MixedInstancesPolicy?.LaunchTemplate?.LaunchTemplateSpecification;
 
-export const isSuspended = ({ SuspendedProcesses = [] }: AutoScalingGroup, process: string): boolean =>
-  SuspendedProcesses.some(({ ProcessName }) => ProcessName === process);
+export const isAsgProcessSuspended = (
+  { SuspendedProcesses = [] }: AutoScalingGroup,
+  process: string,
+): boolean => SuspendedProcesses.some(({ ProcessName }) => ProcessName === process);
 
-export const subnetsOf = ({ VPCZoneIdentifier = '' }: AutoScalingGroup): readonly string[] => [
+export const asgSubnetsOf = ({ VPCZoneIdentifier = '' }: AutoScalingGroup): readonly string[] => [
   ...new Set(VPCZoneIdentifier.split(',').flatMap((id) => id.trim() || [])),
 ];

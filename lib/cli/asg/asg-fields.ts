@@ -15,7 +15,7 @@ import type { ResponseLaunchTemplateData } from '@aws-sdk/client-ec2';
  */
 
 /** How the import treats a field and everything below it. */
-export type Fate =
+export type FieldTreatment =
   /** The document includes it. The opening comment reports values that cannot be carried over. */
   | { readonly fate: 'carried' }
   /**
@@ -25,15 +25,15 @@ export type Fate =
   | { readonly fate: 'named'; readonly why?: string; readonly usual?: RegExp }
   | { readonly fate: 'no effect'; readonly why: string };
 
-export type Fields = { readonly [field: string]: Fate | Fields };
+export type FieldTreatmentTree = { readonly [field: string]: FieldTreatment | FieldTreatmentTree };
 
 type Item<T> = NonNullable<T extends readonly (infer Element)[] ? Element : T>;
 
 /** A structure that is carried over must list its fields, so that a new one is noticed. */
 type FieldsOf<T> = {
   readonly [Key in keyof T]-?: Item<T[Key]> extends string | number | boolean | Date
-    ? Fate
-    : FieldsOf<Item<T[Key]>> | Exclude<Fate, { fate: 'carried' }>;
+    ? FieldTreatment
+    : FieldsOf<Item<T[Key]>> | Exclude<FieldTreatment, { fate: 'carried' }>;
 };
 
 const CARRIED = { fate: 'carried' } as const;
@@ -328,7 +328,7 @@ const NOTIFICATION: FieldsOf<NotificationConfiguration> = {
 };
 
 /** The keys are those of `AsgFacts`. */
-export const ASG_FIELDS = {
+export const ASG_FIELD_TREATMENTS = {
   group: GROUP,
   template: TEMPLATE,
   configuration: CONFIGURATION,
@@ -336,6 +336,7 @@ export const ASG_FIELDS = {
   schedules: SCHEDULE,
   hooks: HOOK,
   notifications: NOTIFICATION,
-} satisfies Fields;
+} satisfies FieldTreatmentTree;
 
-export const isFate = (entry: Fate | Fields): entry is Fate => 'fate' in entry;
+export const isFieldTreatment = (entry: FieldTreatment | FieldTreatmentTree): entry is FieldTreatment =>
+  'fate' in entry;

@@ -1,11 +1,16 @@
 import type { LifecycleHook } from '@aws-sdk/client-auto-scaling';
-import { type Carried, durationOf, leftWhere, set } from './leftover.js';
+import {
+  omittedSettingsWhere,
+  type TranslatedKeys,
+  toDocumentDuration,
+  withoutUndefinedKeys,
+} from './leftover.js';
 
 /**
  * Translates lifecycle hooks. A group has one for launch and one for termination, and their handlers must call Holdfast
  * instead of Auto Scaling.
  */
-export function hooksOf(hooks: readonly LifecycleHook[]): Carried {
+export function translateLifecycleHooks(hooks: readonly LifecycleHook[]): TranslatedKeys {
   const of = (transition: string) =>
     hooks.filter(({ LifecycleTransition = '' }) => LifecycleTransition.endsWith(transition));
   const [launching, terminating] = [of('LAUNCHING'), of('TERMINATING')];
@@ -15,8 +20,8 @@ export function hooksOf(hooks: readonly LifecycleHook[]): Carried {
     (it) => it.LifecycleHookName ?? [],
   );
   // The defaults of PutLifecycleHook are 3600 seconds and ABANDON.
-  const Timeout = ({ HeartbeatTimeout = 3600 }: LifecycleHook) => durationOf(HeartbeatTimeout);
-  const Hooks = set({
+  const Timeout = ({ HeartbeatTimeout = 3600 }: LifecycleHook) => toDocumentDuration(HeartbeatTimeout);
+  const Hooks = withoutUndefinedKeys({
     BeforeService: starts && {
       Timeout: Timeout(starts),
       OnTimeout: starts.DefaultResult === 'CONTINUE' ? 'continue' : 'fail',
@@ -25,7 +30,7 @@ export function hooksOf(hooks: readonly LifecycleHook[]): Carried {
   });
   return {
     keys: kept.length > 0 ? { Hooks } : {},
-    left: leftWhere(
+    left: omittedSettingsWhere(
       [
         kept.length > 0,
         `handler of ${kept.join(', ')}`,

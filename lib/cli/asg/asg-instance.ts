@@ -1,36 +1,42 @@
-import { type AsgFacts, subnetsOf } from './asg-facts.js';
-import { launchOf } from './asg-launch.js';
-import { tagsOf } from './asg-tags.js';
-import { classicOf, latticeOf, targetGroupsOf } from './asg-traffic.js';
-import { typesOf } from './asg-types.js';
-import { beyond, type Carried, leftWhere, set } from './leftover.js';
+import { type AsgFacts, asgSubnetsOf } from './asg-facts.js';
+import { translateLaunchSource } from './asg-launch.js';
+import { translateAsgTags } from './asg-tags.js';
+import { asgTargetGroupsOf, classicLoadBalancersOf, latticeTargetGroupsOf } from './asg-traffic.js';
+import { translateInstanceTypes } from './asg-types.js';
+import {
+  omittedBeyondLimit,
+  omittedSettingsWhere,
+  type TranslatedKeys,
+  withoutUndefinedKeys,
+} from './leftover.js';
 
 /** The limits of a document. */
-const MOST = { subnets: 16, targetGroups: 5 };
+const MAX_LIST_LENGTHS = { subnets: 16, targetGroups: 5 };
 
 /** The properties of `aws/ec2-instance`: the source of instances, and where they run. */
-export function instanceOf(facts: AsgFacts): Carried {
+export function translateInstanceSettings(facts: AsgFacts): TranslatedKeys {
   const { group, defaultSubnets } = facts;
-  const subnets = subnetsOf(group).length > 0 ? subnetsOf(group) : defaultSubnets;
-  const types = typesOf(facts);
-  const targetGroups = targetGroupsOf(group);
-  const launch = launchOf(facts, types);
-  const tags = tagsOf(facts);
-  const [classic, lattice] = [classicOf(group), latticeOf(group)];
+  const subnets = asgSubnetsOf(group).length > 0 ? asgSubnetsOf(group) : defaultSubnets;
+  const types = translateInstanceTypes(facts);
+  const targetGroups = asgTargetGroupsOf(group);
+  const launch = translateLaunchSource(facts, types);
+  const tags = translateAsgTags(facts);
+  const [classic, lattice] = [classicLoadBalancersOf(group), latticeTargetGroupsOf(group)];
   return {
-    keys: set({
+    keys: withoutUndefinedKeys({
       ...launch.keys,
       ...types.keys,
-      Subnets: subnets.length > 0 ? subnets.slice(0, MOST.subnets) : undefined,
-      TargetGroupARNs: targetGroups.length > 0 ? targetGroups.slice(0, MOST.targetGroups) : undefined,
+      Subnets: subnets.length > 0 ? subnets.slice(0, MAX_LIST_LENGTHS.subnets) : undefined,
+      TargetGroupARNs:
+        targetGroups.length > 0 ? targetGroups.slice(0, MAX_LIST_LENGTHS.targetGroups) : undefined,
       ...tags.keys,
     }),
     left: [
       ...launch.left,
       ...types.left,
-      ...beyond('VPCZoneIdentifier', subnets, MOST.subnets),
-      ...beyond('TargetGroupARNs', targetGroups, MOST.targetGroups),
-      ...leftWhere(
+      ...omittedBeyondLimit('VPCZoneIdentifier', subnets, MAX_LIST_LENGTHS.subnets),
+      ...omittedBeyondLimit('TargetGroupARNs', targetGroups, MAX_LIST_LENGTHS.targetGroups),
+      ...omittedSettingsWhere(
         [subnets.length === 0, 'AvailabilityZones', 'they have no default subnets; add Subnets'],
         [
           classic.length > 0,

@@ -1,19 +1,24 @@
 import type { LaunchConfiguration } from '@aws-sdk/client-auto-scaling';
 import type { ResponseLaunchTemplateData as Template } from '@aws-sdk/client-ec2';
 import type { JsonObject } from '../../core/base/json.js';
-import { type AsgFacts, templateOf } from './asg-facts.js';
-import type { CarriedTypes } from './asg-types.js';
-import { userDataOf } from './asg-user-data.js';
-import { type Carried, type Leftover, leftWhere, pruned } from './leftover.js';
-import { securityGroupsOf } from './security-groups.js';
+import { type AsgFacts, asgLaunchTemplateOf } from './asg-facts.js';
+import type { TranslatedInstanceTypes } from './asg-types.js';
+import { translateUserData } from './asg-user-data.js';
+import {
+  type OmittedSetting,
+  omittedSettingsWhere,
+  type TranslatedKeys,
+  withoutEmptyValues,
+} from './leftover.js';
+import { translateSecurityGroups } from './security-groups.js';
 
 /**
  * `RunInstancesInput`, and `UserDataBase64` where it is needed. `types`: the document's keys for types and images, which take precedence.
  * A launch template is referred to, unless RunInstances cannot use it; then it is written out, like a launch configuration.
  */
-export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
+export function translateLaunchSource(facts: AsgFacts, types: TranslatedInstanceTypes): TranslatedKeys {
   const { configuration, template = {} } = facts;
-  const groups = securityGroupsOf(facts);
+  const groups = translateSecurityGroups(facts);
   const obstacles = obstaclesIn(template);
   const source =
     configuration !== undefined
@@ -24,11 +29,11 @@ export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
   const metadata = metadataOf(facts);
   const network = interfacesOf(template);
   const { InstanceType, ...keys } = source.keys;
-  const userData = 'LaunchTemplate' in keys ? {} : userDataOf((configuration ?? template).UserData);
+  const userData = 'LaunchTemplate' in keys ? {} : translateUserData((configuration ?? template).UserData);
   const mustStop =
     facts.group.WarmPoolConfiguration !== undefined &&
     template.InstanceInitiatedShutdownBehavior === 'terminate';
-  const input = pruned({
+  const input = withoutEmptyValues({
     ...keys,
     ImageId: types.keys.ImageIds ? undefined : (types.image ?? keys.ImageId),
     InstanceType: (types.keys.InstanceTypes ?? types.keys.InstanceRequirements) ? undefined : InstanceType,
@@ -45,7 +50,7 @@ export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
       ...network.left,
       ...metadata.left,
       ...accessOf(facts, input),
-      ...leftWhere([
+      ...omittedSettingsWhere([
         mustStop,
         'InstanceInitiatedShutdownBehavior terminate',
         'an instance from the warm pool stops when it shuts down',
@@ -56,15 +61,15 @@ export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
 
 interface Source {
   readonly keys: Readonly<Record<string, unknown>>;
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 }
 
 const referredTo = ({ group }: AsgFacts): Source => {
-  const { LaunchTemplateId, LaunchTemplateName, Version } = templateOf(group) ?? {};
+  const { LaunchTemplateId, LaunchTemplateName, Version } = asgLaunchTemplateOf(group) ?? {};
   const which = LaunchTemplateName === undefined ? { LaunchTemplateId } : { LaunchTemplateName };
   return {
     keys: { LaunchTemplate: { ...which, Version } },
-    left: leftWhere([
+    left: omittedSettingsWhere([
       !/^\d+$/.test(Version ?? ''),
       `launch template version ${Version || '$Default'}`,
       'a commit pins the version; a newer one is used after `holdfast group restart`, or with Refresh',
@@ -73,10 +78,10 @@ const referredTo = ({ group }: AsgFacts): Source => {
 };
 
 /** Settings of a template that Auto Scaling accepts, and that a launch or a termination by Holdfast would fail on. */
-const obstaclesIn = (template: Template): readonly Leftover[] => {
+const obstaclesIn = (template: Template): readonly OmittedSetting[] => {
   const { SpotOptions: spot = {} } = template.InstanceMarketOptions ?? {};
   const { AvailabilityZone, AvailabilityZoneId } = template.Placement ?? {};
-  return leftWhere(
+  return omittedSettingsWhere(
     // EC2 API Reference, RequestLaunchTemplateData: "with the RunInstances API … you can't specify InstanceRequirements".
     [
       template.InstanceRequirements !== undefined,
@@ -121,7 +126,7 @@ const obstaclesIn = (template: Template): readonly Leftover[] => {
   );
 };
 
-const writtenOut = (template: Template, obstacles: readonly Leftover[]): Source => {
+const writtenOut = (template: Template, obstacles: readonly OmittedSetting[]): Source => {
   const { InstanceRequirements, DisableApiTermination, DisableApiStop, ElasticGpuSpecifications, ...usable } =
     template;
   const { ElasticInferenceAccelerators, Operator, TagSpecifications, UserData, ...request } = usable;
@@ -148,7 +153,7 @@ const writtenOut = (template: Template, obstacles: readonly Leftover[]): Source 
         setting: 'launch template',
         why: 'it is written out without these settings, so later versions of it are not used',
       },
-      ...leftWhere(
+      ...omittedSettingsWhere(
         [market?.MarketType === INTERRUPTIBLE, `MarketType ${INTERRUPTIBLE}`, 'instances are on-demand'],
         [
           (same.SecondaryInterfaces ?? []).some(
@@ -199,7 +204,7 @@ const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   const { NetworkInterfaceId, PrivateIpAddress, PrivateIpAddresses, Ipv6Addresses, ...others } = settings;
   const { Ipv4Prefixes, Ipv6Prefixes, ...kept } = others;
   const fixed = Object.keys(
-    pruned({
+    withoutEmptyValues({
       NetworkInterfaceId,
       PrivateIpAddress,
       PrivateIpAddresses,
@@ -211,7 +216,7 @@ const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   const further = all.length - (primary === undefined ? 0 : 1);
   return {
     keys: { NetworkInterfaces: [{ ...kept, DeviceIndex: 0 }] },
-    left: leftWhere(
+    left: omittedSettingsWhere(
       [
         further > 0,
         `${further} more NetworkInterfaces of the launch template`,
@@ -247,14 +252,14 @@ const placementOf = ({ group, template, configuration }: AsgFacts, isReferredTo:
 /** Holdfast's request always has `MetadataOptions`, with IMDSv2 required by default. So every known option is spelled out. */
 const metadataOf = ({ template, configuration, metadata }: AsgFacts): Source => {
   const known = {
-    ...pruned({ ...metadata }),
-    ...pruned({ ...(configuration ?? template)?.MetadataOptions }),
+    ...withoutEmptyValues({ ...metadata }),
+    ...withoutEmptyValues({ ...(configuration ?? template)?.MetadataOptions }),
   };
   // Auto Scaling API Reference, InstanceMetadataOptions: "the default state is optional".
   const { State, ...options }: JsonObject = configuration ? { HttpTokens: 'optional', ...known } : known;
   return {
     keys: { MetadataOptions: options },
-    left: leftWhere([
+    left: omittedSettingsWhere([
       options.HttpTokens === undefined && options.HttpEndpoint !== 'disabled',
       'MetadataOptions.HttpTokens',
       'neither the template, a running instance nor the defaults of account and image could show it, so new instances require IMDSv2; write "optional" if their software sends no token',
@@ -263,11 +268,11 @@ const metadataOf = ({ template, configuration, metadata }: AsgFacts): Source => 
 };
 
 /** Auto Scaling launches with its service-linked role; the control plane needs permissions of its own. */
-const accessOf = ({ template, configuration }: AsgFacts, input: JsonObject): readonly Leftover[] => {
+const accessOf = ({ template, configuration }: AsgFacts, input: JsonObject): readonly OmittedSetting[] => {
   const { Arn, Name } = template?.IamInstanceProfile ?? {};
   const profile = configuration?.IamInstanceProfile || Arn || Name;
   const keys = new Set((template?.BlockDeviceMappings ?? []).flatMap(({ Ebs }) => Ebs?.KmsKeyId || []));
-  return leftWhere(
+  return omittedSettingsWhere(
     [
       Boolean(profile),
       `IamInstanceProfile ${profile}`,

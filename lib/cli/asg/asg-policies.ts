@@ -1,14 +1,19 @@
 import type { ScalingPolicy } from '@aws-sdk/client-auto-scaling';
 import type { JsonObject } from '../../core/base/json.js';
-import { type AsgFacts, isSuspended } from './asg-facts.js';
-import { rulesOf } from './asg-rules.js';
-import { trackOf } from './asg-track.js';
-import { type Carried, type Leftover, leftWhere, set } from './leftover.js';
+import { type AsgFacts, isAsgProcessSuspended } from './asg-facts.js';
+import { translateStepPolicy } from './asg-rules.js';
+import { translateTargetTracking } from './asg-track.js';
+import {
+  type OmittedSetting,
+  omittedSettingsWhere,
+  type TranslatedKeys,
+  withoutUndefinedKeys,
+} from './leftover.js';
 
 /** The limits of a document. */
-const MOST = { Track: 5, Rules: 20 };
+const MAX_SCALING_ITEMS = { Track: 5, Rules: 20 };
 
-export interface Policies extends Carried {
+export interface TranslatedPolicies extends TranslatedKeys {
   /** Whether the size follows a load or an alarm. */
   readonly followsLoad: boolean;
   /** Whether only CPU and requests can raise the size, which both need a running instance. */
@@ -25,7 +30,7 @@ interface Candidate {
 }
 
 /** Scaling policies as keys of `Scaling`, with their numbers unchanged. */
-export function policiesOf(facts: AsgFacts): Policies {
+export function translateScalingPolicies(facts: AsgFacts): TranslatedPolicies {
   const translated = facts.policies.map((policy) => ({ policy, ...translate(policy, facts) }));
   const track = chosen(
     'Track',
@@ -39,7 +44,7 @@ export function policiesOf(facts: AsgFacts): Policies {
   const neverIn = keepers.length > 0 && keepers.length === track.kept.length;
   const items = (kept: readonly Candidate[]) => (kept.length > 0 ? kept.map(({ item }) => item) : undefined);
   return {
-    keys: set({
+    keys: withoutUndefinedKeys({
       Track: items(track.kept),
       Rules: items(rules.kept),
       ScaleIn: neverIn ? { Enabled: false } : undefined,
@@ -51,11 +56,11 @@ export function policiesOf(facts: AsgFacts): Policies {
       rules.kept.every(({ rank }) => rank < 0),
     left: [
       ...translated.flatMap(({ policy, remarks }) =>
-        leftWhere([remarks.length > 0, `policy ${policy.PolicyName}`, remarks.join('; ')]),
+        omittedSettingsWhere([remarks.length > 0, `policy ${policy.PolicyName}`, remarks.join('; ')]),
       ),
       ...track.left,
       ...rules.left,
-      ...leftWhere(
+      ...omittedSettingsWhere(
         [
           keepers.length > 0 && (!neverIn || rules.kept.some(({ rank }) => rank < 0)),
           `DisableScaleIn of ${keepers.map(({ policy }) => policy.PolicyName).join(', ')}`,
@@ -83,32 +88,32 @@ const translate = (policy: ScalingPolicy, facts: AsgFacts): Translated => {
     return {
       remarks: ['a predictive policy is not imported; Scaling.Short learns daily and weekly patterns'],
     };
-  if (isSuspended(facts.group, 'AlarmNotification'))
+  if (isAsgProcessSuspended(facts.group, 'AlarmNotification'))
     return { remarks: ['it is not in force, as the process AlarmNotification is suspended'] };
   if (policy.PolicyType !== 'TargetTrackingScaling') {
-    const { items, change: rank, remarks } = rulesOf(policy, facts);
+    const { items, change: rank, remarks } = translateStepPolicy(policy, facts);
     return { Rules: items.map((item) => ({ policy, item, source: String(item.Alarm), rank })), remarks };
   }
-  const { item, load: source = '', remarks } = trackOf(policy, facts);
+  const { item, load: source = '', remarks } = translateTargetTracking(policy, facts);
   const rank = -(policy.TargetTrackingConfiguration?.TargetValue ?? 0);
   return { Track: item === undefined ? [] : [{ policy, item, source, rank }], remarks };
 };
 
 /** Keeps the highest rank of each source, and no more items than a document takes. */
-const chosen = (key: keyof typeof MOST, candidates: readonly Candidate[]) => {
+const chosen = (key: keyof typeof MAX_SCALING_ITEMS, candidates: readonly Candidate[]) => {
   const best = new Map<string, Candidate>();
   for (const candidate of candidates)
     if (candidate.rank > (best.get(candidate.source)?.rank ?? Number.NEGATIVE_INFINITY))
       best.set(candidate.source, candidate);
-  const kept = [...best.values()].slice(0, MOST[key]);
-  const left = candidates.flatMap((candidate): readonly Leftover[] => {
+  const kept = [...best.values()].slice(0, MAX_SCALING_ITEMS[key]);
+  const left = candidates.flatMap((candidate): readonly OmittedSetting[] => {
     const { policy, item, source } = candidate;
     const winner = kept.find((it) => it.source === source);
     if (JSON.stringify(winner?.item) === JSON.stringify(item)) return [];
     const what = key === 'Rules' ? `alarm "${source}"` : 'its load';
     const why =
       winner === undefined
-        ? `${what} is left out, as a document takes ${MOST[key]} ${key}`
+        ? `${what} is left out, as a document takes ${MAX_SCALING_ITEMS[key]} ${key}`
         : `${what} is taken from policy ${winner.policy.PolicyName}, which asks for at least as many instances`;
     return [{ setting: `policy ${policy.PolicyName}`, why }];
   });

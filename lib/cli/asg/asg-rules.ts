@@ -1,14 +1,14 @@
 import type { ScalingPolicy, StepAdjustment } from '@aws-sdk/client-auto-scaling';
 import type { JsonObject } from '../../core/base/json.js';
 import type { AsgFacts } from './asg-facts.js';
-import { durationOf, remarksWhere } from './leftover.js';
+import { remarksWhere, toDocumentDuration } from './leftover.js';
 
 /** The largest change that a rule takes. */
-const MOST = 9_999;
+const MAX_RULE_CHANGE = 9_999;
 /** Alarms are read once a minute. */
-const LEAST_COOLDOWN_SECONDS = 60;
+const MIN_COOLDOWN_SECONDS = 60;
 
-export interface Ruled {
+export interface TranslatedRules {
   /** One item of `Scaling.Rules` for each alarm. */
   readonly items: readonly JsonObject[];
   /** Instances or per cent; negative when the policy removes instances. */
@@ -18,8 +18,8 @@ export interface Ruled {
 }
 
 /** A step or simple policy as rules. */
-export function rulesOf(policy: ScalingPolicy, { group }: AsgFacts): Ruled {
-  const none = (why: string): Ruled => ({ items: [], change: 0, remarks: [why] });
+export function translateStepPolicy(policy: ScalingPolicy, { group }: AsgFacts): TranslatedRules {
+  const none = (why: string): TranslatedRules => ({ items: [], change: 0, remarks: [why] });
   const alarms = (policy.Alarms ?? []).flatMap(({ AlarmName }) => AlarmName ?? []);
   if (alarms.length === 0) return none('no alarm starts it; use `holdfast group scale` instead');
   if (policy.AdjustmentType === 'ExactCapacity')
@@ -32,7 +32,7 @@ export function rulesOf(policy: ScalingPolicy, { group }: AsgFacts): Ruled {
   if (first === undefined) return none('it changes nothing');
   const isShare = policy.AdjustmentType === 'PercentChangeInCapacity';
   const text = (by: number) => `${by > 0 ? '+' : ''}${by}${isShare ? '%' : ''}`;
-  const change = Math.max(-MOST, Math.min(MOST, first.by));
+  const change = Math.max(-MAX_RULE_CHANGE, Math.min(MAX_RULE_CHANGE, first.by));
   const further = steps.filter((step) => step !== first).map(({ by }) => text(by));
   const least = policy.MinAdjustmentMagnitude ?? policy.MinAdjustmentStep ?? 1;
   // PutScalingPolicy: a step policy without a warm-up takes the group's, and then the group's cooldown.
@@ -42,7 +42,7 @@ export function rulesOf(policy: ScalingPolicy, { group }: AsgFacts): Ruled {
       : policy.Cooldown) ??
     group.DefaultCooldown ??
     300;
-  const Cooldown = durationOf(Math.max(LEAST_COOLDOWN_SECONDS, pause));
+  const Cooldown = toDocumentDuration(Math.max(MIN_COOLDOWN_SECONDS, pause));
   return {
     items: alarms.map((Alarm) => ({ Alarm, Change: text(change), Cooldown })),
     change,
@@ -55,11 +55,11 @@ export function rulesOf(policy: ScalingPolicy, { group }: AsgFacts): Ruled {
         first.distance > 0,
         `its step ${text(first.by)} begins ${first.distance} from the alarm's threshold, and the rule acts at the threshold: move the threshold`,
       ],
-      [change !== first.by, `a rule changes the size by at most ${MOST}`],
+      [change !== first.by, `a rule changes the size by at most ${MAX_RULE_CHANGE}`],
       // User Guide, "Step and simple scaling policies": "Values greater than 1 are rounded down".
       [isShare && change > 0, 'a share is rounded up here and down there: +10% of 11 adds 2, not 1'],
       [isShare && least > 1, `MinAdjustmentMagnitude ${least}: a share adds at least 1`],
-      [pause < LEAST_COOLDOWN_SECONDS, `its pause of ${pause} seconds became a Cooldown of ${Cooldown}`],
+      [pause < MIN_COOLDOWN_SECONDS, `its pause of ${pause} seconds became a Cooldown of ${Cooldown}`],
     ),
   };
 }

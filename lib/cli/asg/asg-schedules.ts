@@ -2,36 +2,36 @@ import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-
 import { DAY_MS, MINUTE_MS } from '../../app/window/cron-starts.js';
 import type { ScalingProperties } from '../../config/keys/scaling.js';
 import type { Instant } from '../../core/base/ids.js';
-import { withinLimits } from '../../core/scaling/size-limits.js';
-import { type AsgFacts, isSuspended } from './asg-facts.js';
-import type { Policies } from './asg-policies.js';
-import { durationOf, type Leftover, leftWhere } from './leftover.js';
+import { clampToSizeLimits } from '../../core/scaling/size-limits.js';
+import { type AsgFacts, isAsgProcessSuspended } from './asg-facts.js';
+import type { TranslatedPolicies } from './asg-policies.js';
+import { type OmittedSetting, omittedSettingsWhere, toDocumentDuration } from './leftover.js';
 import {
-  after,
-  changesBy,
-  type Firing,
+  type ActionFiring,
+  type AsgSizes,
+  areSizesEqual,
+  DESIRED_AS_MINIMUM_MS,
   firingsOfWeek,
-  highest,
-  isSame,
-  LIFT_MS,
-  limitsOnly,
-  type Sizes,
+  highestSizes,
+  sizeChangesByFirings,
+  sizesAfterAction,
   WEEK_MS,
+  withDesiredAtMinimum,
 } from './scheduled-sizes.js';
-import { weekDifferences } from './week-differences.js';
+import { sizeDifferencesInWeek } from './week-differences.js';
 import { type WeeklyActions, weeklyActions } from './weekly-actions.js';
 
 /** A document's limit on schedules. */
-const MOST_WINDOWS = 50;
+const MAX_SCHEDULE_WINDOWS = 50;
 const DAYS = ['SUN', 'MON', 'TUE', 'WED', 'THU', 'FRI', 'SAT'];
 
-type Load = Pick<Policies, 'followsLoad' | 'needsInstance'>;
+type Load = Pick<TranslatedPolicies, 'followsLoad' | 'needsInstance'>;
 type Window = NonNullable<ScalingProperties['Schedules']>[number];
 
-export interface Scheduled {
+export interface TranslatedSchedules {
   readonly size: number;
   readonly keys: Pick<ScalingProperties, 'Min' | 'Max' | 'Schedules'>;
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 }
 
 /** The time from one change of the sizes to the next. */
@@ -39,7 +39,7 @@ interface Stretch {
   /** The milliseconds since the start of Sunday. */
   readonly from: number;
   readonly length: number;
-  readonly sizes: Sizes;
+  readonly sizes: AsgSizes;
 }
 
 /**
@@ -47,10 +47,14 @@ interface Stretch {
  * limits while it is open. So the sizes that hold longest in a week become the group's, and each other stretch a window. Where windows
  * could keep the group too small, there are none, and the largest sizes hold.
  */
-export function schedulesOf({ group, schedules }: AsgFacts, load: Load, now: Instant): Scheduled {
+export function translateScheduledActions(
+  { group, schedules }: AsgFacts,
+  load: Load,
+  now: Instant,
+): TranslatedSchedules {
   const { MinSize: min = 0, MaxSize: max = 0, DesiredCapacity: desired = min } = group;
-  const today: Sizes = { min, max, desired };
-  const isOff = isSuspended(group, 'ScheduledActions');
+  const today: AsgSizes = { min, max, desired };
+  const isOff = isAsgProcessSuspended(group, 'ScheduledActions');
   const actions = isOff ? [] : schedules;
   const weekly = weeklyActions(actions, now);
   const stretches = stretchesOf(weekly.firings, today, load.followsLoad);
@@ -66,7 +70,7 @@ export function schedulesOf({ group, schedules }: AsgFacts, load: Load, now: Ins
     ...plan,
     left: [
       ...weekly.left,
-      ...leftWhere(
+      ...omittedSettingsWhere(
         [
           isOff && schedules.length > 0,
           `scheduled action ${names(schedules)}`,
@@ -80,7 +84,7 @@ export function schedulesOf({ group, schedules }: AsgFacts, load: Load, now: Ins
         [
           load.followsLoad && whyNot === undefined && lifting.size > 0,
           `DesiredCapacity of ${[...lifting].join(', ')}`,
-          `it is the Min for ${durationOf(LIFT_MS / 1000)}, and lowers nothing; then the load decides between the limits`,
+          `it is the Min for ${toDocumentDuration(DESIRED_AS_MINIMUM_MS / 1000)}, and lowers nothing; then the load decides between the limits`,
         ],
         [
           weekly.hasSummerTime && (plan.keys.Schedules ?? []).length > 0 && cycle?.spansNight === true,
@@ -89,7 +93,7 @@ export function schedulesOf({ group, schedules }: AsgFacts, load: Load, now: Ins
         ],
       ),
       ...plan.left,
-      ...weekDifferences({ actions, today, followsLoad: load.followsLoad }, plan, now),
+      ...sizeDifferencesInWeek({ actions, today, followsLoad: load.followsLoad }, plan, now),
     ],
   };
 }
@@ -100,29 +104,35 @@ const names = (actions: readonly Action[]): string =>
 const whyNoWindows = (
   { omitted, firings }: WeeklyActions,
   stretches: readonly Stretch[],
-  cycle: Scheduled | undefined,
+  cycle: TranslatedSchedules | undefined,
 ): string | undefined => {
   if (firings.length === 0) return undefined;
   const raising = omitted.filter((action) =>
-    stretches.some(({ sizes }) => !isSame(highest([sizes, after(sizes, action)]), sizes)),
+    stretches.some(
+      ({ sizes }) => !areSizesEqual(highestSizes([sizes, sizesAfterAction(sizes, action)]), sizes),
+    ),
   );
   if (raising.length > 0) return `the others would shrink the group without ${names(raising)}`;
   if (cycle === undefined)
     return 'they always set the same sizes, so something else must change them in between';
-  return (cycle.keys.Schedules ?? []).length > MOST_WINDOWS
-    ? `they need more than ${MOST_WINDOWS} windows`
+  return (cycle.keys.Schedules ?? []).length > MAX_SCHEDULE_WINDOWS
+    ? `they need more than ${MAX_SCHEDULE_WINDOWS} windows`
     : undefined;
 };
 
 /** The sizes over a typical week. */
-const stretchesOf = (firings: readonly Firing[], today: Sizes, followsLoad: boolean): readonly Stretch[] => {
+const stretchesOf = (
+  firings: readonly ActionFiring[],
+  today: AsgSizes,
+  followsLoad: boolean,
+): readonly Stretch[] => {
   // An action keeps the sizes that it does not set, so two weeks are simulated first to settle them. The fourth week
   // ends the last stretch.
   const weeks = [-2, -1, 0, 1].flatMap((week) =>
     firings.map(({ at, action }) => ({ at: at + week * WEEK_MS, action })),
   );
-  const week = changesBy(weeks, today, followsLoad).filter(({ at }) => at >= 0 && at < WEEK_MS);
-  const starts = week.filter(({ sizes }, index) => !isSame(sizes, week.at(index - 1)?.sizes ?? sizes));
+  const week = sizeChangesByFirings(weeks, today, followsLoad).filter(({ at }) => at >= 0 && at < WEEK_MS);
+  const starts = week.filter(({ sizes }, index) => !areSizesEqual(sizes, week.at(index - 1)?.sizes ?? sizes));
   if (starts.length === 0) return week.slice(0, 1).map(({ sizes }) => ({ from: 0, length: WEEK_MS, sizes }));
   return starts.map(({ at, sizes }, index) => ({
     from: at,
@@ -132,26 +142,34 @@ const stretchesOf = (firings: readonly Firing[], today: Sizes, followsLoad: bool
 };
 
 /** One size and one pair of limits for all times. An action that happens once does not count. */
-const largest = (actions: readonly Action[], today: Sizes, load: Load, now: Instant): Scheduled => {
+const largest = (
+  actions: readonly Action[],
+  today: AsgSizes,
+  load: Load,
+  now: Instant,
+): TranslatedSchedules => {
   const firings = firingsOfWeek(
     actions.filter(({ Recurrence }) => Recurrence),
     now,
   );
-  const sizes = highest([today, ...changesBy(firings, today, false).map(({ sizes }) => sizes)]);
+  const sizes = highestSizes([
+    today,
+    ...sizeChangesByFirings(firings, today, false).map(({ sizes }) => sizes),
+  ]);
   const { min, max } = awake(sizes, load);
   return {
-    size: withinLimits(sizes.desired, { min, max }),
+    size: clampToSizeLimits(sizes.desired, { min, max }),
     keys: { Min: min, Max: max },
     left: raisedNote(min !== sizes.min),
   };
 };
 
 /** CPU and requests cannot start a group that has no instance. It keeps one, unless it is turned off. */
-const awake = (sizes: Sizes, { needsInstance }: Load): Sizes =>
-  needsInstance && sizes.min === 0 && sizes.max > 0 ? limitsOnly({ ...sizes, min: 1 }) : sizes;
+const awake = (sizes: AsgSizes, { needsInstance }: Load): AsgSizes =>
+  needsInstance && sizes.min === 0 && sizes.max > 0 ? withDesiredAtMinimum({ ...sizes, min: 1 }) : sizes;
 
-const raisedNote = (isRaised: boolean): readonly Leftover[] =>
-  leftWhere([
+const raisedNote = (isRaised: boolean): readonly OmittedSetting[] =>
+  omittedSettingsWhere([
     isRaised,
     'MinSize 0',
     'without an instance in service there are no requests and no CPU, so nothing would start the group again: Min is 1',
@@ -160,12 +178,12 @@ const raisedNote = (isRaised: boolean): readonly Leftover[] =>
 const asWindows = (
   original: readonly Stretch[],
   { timeZone }: WeeklyActions,
-  today: Sizes,
+  today: AsgSizes,
   load: Load,
-): Scheduled & { readonly spansNight: boolean } => {
+): TranslatedSchedules & { readonly spansNight: boolean } => {
   const stretches = original.map((stretch) => ({ ...stretch, sizes: awake(stretch.sizes, load) }));
   const base = longest(stretches) ?? today;
-  const size = withinLimits(load.followsLoad ? today.desired : base.desired, base);
+  const size = clampToSizeLimits(load.followsLoad ? today.desired : base.desired, base);
   const windows = new Map<string, { days: number[]; at: number; length: number; limits: Limits }>();
   for (const { from, length, sizes } of stretches) {
     const limits = limitsOf(sizes, base, size, load);
@@ -180,7 +198,7 @@ const asWindows = (
     const minutes = at / MINUTE_MS;
     return {
       Cron: `${minutes % 60} ${Math.floor(minutes / 60)} * * ${daysText(days)}`,
-      Duration: durationOf(length / 1000),
+      Duration: toDocumentDuration(length / 1000),
       ...(timeZone === 'UTC' ? {} : { TimeZone: timeZone }),
       ...limits,
     };
@@ -198,8 +216,8 @@ const asWindows = (
  * The sizes that hold longest; of two that hold equally long, the smaller. A shutdown always becomes a window, so that the group
  * never has `Max: 0` as its own limit.
  */
-const longest = (stretches: readonly Stretch[]): Sizes | undefined => {
-  const times = new Map<string, { sizes: Sizes; time: number }>();
+const longest = (stretches: readonly Stretch[]): AsgSizes | undefined => {
+  const times = new Map<string, { sizes: AsgSizes; time: number }>();
   for (const { sizes, length } of stretches) {
     const key = `${sizes.min} ${sizes.max} ${sizes.desired}`;
     if (sizes.max > 0) times.set(key, { sizes, time: (times.get(key)?.time ?? 0) + length });
@@ -212,7 +230,12 @@ const longest = (stretches: readonly Stretch[]): Sizes | undefined => {
 type Limits = Pick<Window, 'Min' | 'Max'>;
 
 /** The limits of a window in which the group has these sizes. Without a load the declared size holds, within the limits. */
-const limitsOf = (sizes: Sizes, base: Sizes, size: number, { followsLoad, needsInstance }: Load): Limits => {
+const limitsOf = (
+  sizes: AsgSizes,
+  base: AsgSizes,
+  size: number,
+  { followsLoad, needsInstance }: Load,
+): Limits => {
   const { desired } = sizes;
   const Min = !followsLoad && desired > size ? desired : sizes.min;
   const Max = !followsLoad && desired < size ? desired : sizes.max;

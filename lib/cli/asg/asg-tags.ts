@@ -1,14 +1,14 @@
-import { MAX_TAGS } from '../../config/ec2/ec2-instance.js';
-import { keyProblem } from '../../config/read/key-problem.js';
-import { OWN_TAGS, WARM_TAG } from '../../core/member/tags.js';
+import { MAX_USER_TAGS } from '../../config/ec2/ec2-instance.js';
+import { forbiddenKeyError } from '../../config/read/key-problem.js';
+import { RESERVED_TAGS, WARM_TAG } from '../../core/member/tags.js';
 import type { AsgFacts } from './asg-facts.js';
-import { beyond, type Carried, leftWhere } from './leftover.js';
+import { omittedBeyondLimit, omittedSettingsWhere, type TranslatedKeys } from './leftover.js';
 
 /**
  * The tags of instances. The template's are repeated, because Holdfast's request has tag specifications of its own. The group's take
  * precedence (Auto Scaling User Guide, "Tag Auto Scaling groups and instances").
  */
-export function tagsOf({ group, template }: AsgFacts): Carried {
+export function translateAsgTags({ group, template }: AsgFacts): TranslatedKeys {
   const specified = (template?.TagSpecifications ?? []).flatMap(({ ResourceType, Tags = [] }) =>
     Tags.map(({ Key = '', Value = '' }) => ({ ResourceType, Key, Value })),
   );
@@ -22,7 +22,7 @@ export function tagsOf({ group, template }: AsgFacts): Carried {
   const reserved = [...all.keys()].filter(isReserved);
   const usable = [...all].filter(([key]) => !isReserved(key));
   // A warm instance has one more tag of Holdfast's.
-  const most = MAX_TAGS - (group.WarmPoolConfiguration === undefined ? 0 : 1);
+  const most = MAX_USER_TAGS - (group.WarmPoolConfiguration === undefined ? 0 : 1);
   const ofOthers = specified.filter(
     ({ ResourceType = '', Key, Value }) =>
       ResourceType !== 'instance' && !(TAGGED_ALIKE.includes(ResourceType) && all.get(Key) === Value),
@@ -31,12 +31,12 @@ export function tagsOf({ group, template }: AsgFacts): Carried {
   return {
     keys: usable.length > 0 ? { Tags: Object.fromEntries(usable.slice(0, most)) } : {},
     left: [
-      ...beyond(
+      ...omittedBeyondLimit(
         'Tags',
         usable.map(([key]) => key),
         most,
       ),
-      ...leftWhere(
+      ...omittedSettingsWhere(
         [reserved.length > 0, `Tags: ${reserved.join(', ')}`, 'a document cannot set these keys'],
         [
           ofOthers.length > 0,
@@ -59,4 +59,7 @@ const TAGGED_ALIKE = ['volume', 'network-interface'];
 const isOfAws = (key: string): boolean => key.startsWith('aws:');
 
 const isReserved = (key: string): boolean =>
-  isOfAws(key.toLowerCase()) || key === WARM_TAG || OWN_TAGS.includes(key) || keyProblem(key) !== undefined;
+  isOfAws(key.toLowerCase()) ||
+  key === WARM_TAG ||
+  RESERVED_TAGS.includes(key) ||
+  forbiddenKeyError(key) !== undefined;

@@ -4,12 +4,12 @@ import type {
   ScalingPolicy,
   TargetTrackingMetricStat,
 } from '@aws-sdk/client-auto-scaling';
-import { scaling } from '../../config/keys/scaling.js';
-import { jsonMistake } from '../../config/read/check-json.js';
+import { scalingKeySchema } from '../../config/keys/scaling.js';
+import { firstJsonMistake } from '../../config/read/check-json.js';
 import type { JsonObject } from '../../core/base/json.js';
 import type { AsgFacts } from './asg-facts.js';
-import { targetGroupsOf } from './asg-traffic.js';
-import { remarksWhere, set } from './leftover.js';
+import { asgTargetGroupsOf } from './asg-traffic.js';
+import { remarksWhere, withoutUndefinedKeys } from './leftover.js';
 
 /** A load as `Scaling.Track` names it, without its target. */
 interface Load {
@@ -20,26 +20,26 @@ interface Load {
 }
 
 /** An item of `Scaling.Track` with what differs from the policy, or only why there is none. */
-export interface Tracked {
+export interface TranslatedTracking {
   readonly item?: JsonObject;
   /** Equal for two policies that follow one load. */
   readonly load?: string;
   readonly remarks: readonly string[];
 }
 
-const MOST = { CPU: 100, PerInstance: 1_000_000_000, RequestsPerMinute: 1_000_000_000 };
+const MAX_TRACK_TARGETS = { CPU: 100, PerInstance: 1_000_000_000, RequestsPerMinute: 1_000_000_000 };
 const EACH_MINUTE = 'loads are read once a minute, not more often';
 
 /** API Reference, PredefinedMetricSpecification: the target is an average for each instance, or for each and a minute. */
-export function trackOf(policy: ScalingPolicy, facts: AsgFacts): Tracked {
+export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts): TranslatedTracking {
   const { TargetValue = 0 } = policy.TargetTrackingConfiguration ?? {};
   const load = loadOf(policy, facts);
   if (typeof load === 'string') return { remarks: [load] };
   if (TargetValue < 1)
     return { remarks: [`its target of ${TargetValue} is less than 1; use a metric that counts more`] };
-  const target = Math.min(MOST[load.key], Math.floor(TargetValue));
+  const target = Math.min(MAX_TRACK_TARGETS[load.key], Math.floor(TargetValue));
   const item = { ...load.source, [load.key]: target };
-  const problem = jsonMistake(item) ?? scaling.shape.Track.safeParse([item]).error?.issues[0];
+  const problem = firstJsonMistake(item) ?? scalingKeySchema.shape.Track.safeParse([item]).error?.issues[0];
   if (problem !== undefined)
     return { remarks: [`its ${String(problem.path.at(-1))} ${problem.message}; use an alarm under Rules`] };
   return {
@@ -50,7 +50,7 @@ export function trackOf(policy: ScalingPolicy, facts: AsgFacts): Tracked {
       ...remarksWhere(
         [
           target !== TargetValue,
-          `its target of ${TargetValue} was rounded down, as a document takes whole numbers up to ${MOST[load.key]}`,
+          `its target of ${TargetValue} was rounded down, as a document takes whole numbers up to ${MAX_TRACK_TARGETS[load.key]}`,
         ],
         [
           policy.EstimatedInstanceWarmup !== undefined,
@@ -73,7 +73,7 @@ const loadOf = (policy: ScalingPolicy, facts: AsgFacts): Load | string => {
     case 'ALBRequestCountPerTarget': {
       const label = predefined.ResourceLabel ?? '';
       const suffix = `:${label.slice(label.indexOf('targetgroup/'))}`;
-      const TargetGroup = targetGroupsOf(facts.group).find((arn) => arn.endsWith(suffix));
+      const TargetGroup = asgTargetGroupsOf(facts.group).find((arn) => arn.endsWith(suffix));
       return TargetGroup === undefined
         ? 'the group does not have its target group'
         : { source: { TargetGroup }, key: 'RequestsPerMinute' };
@@ -150,7 +150,12 @@ const metricOf = (
   }
   return {
     source: {
-      Metric: set({ Namespace, Name, Dimensions: Dimensions.length > 0 ? dimensions : undefined, Stat }),
+      Metric: withoutUndefinedKeys({
+        Namespace,
+        Name,
+        Dimensions: Dimensions.length > 0 ? dimensions : undefined,
+        Stat,
+      }),
     },
     key: 'PerInstance',
     remarks: remarksWhere(

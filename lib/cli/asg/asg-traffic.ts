@@ -4,7 +4,7 @@ const sourcesOf = ({ TrafficSources = [] }: AutoScalingGroup, type: string): rea
   TrafficSources.flatMap(({ Identifier, Type }) => (Identifier && Type === type ? [Identifier] : []));
 
 /** Target groups of Elastic Load Balancing, attached in either way. */
-export const targetGroupsOf = (group: AutoScalingGroup): readonly string[] => [
+export const asgTargetGroupsOf = (group: AutoScalingGroup): readonly string[] => [
   ...new Set([
     ...(group.TargetGroupARNs ?? []),
     ...(group.TrafficSources ?? []).flatMap(({ Identifier = '' }) =>
@@ -14,9 +14,10 @@ export const targetGroupsOf = (group: AutoScalingGroup): readonly string[] => [
 ];
 
 /** Classic Load Balancers, attached in either way. */
-export const classicOf = (group: AutoScalingGroup): readonly string[] => [
+export const classicLoadBalancersOf = (group: AutoScalingGroup): readonly string[] => [
   ...new Set([...(group.LoadBalancerNames ?? []), ...sourcesOf(group, 'elb')]),
 ];
 
 /** Target groups of VPC Lattice. */
-export const latticeOf = (group: AutoScalingGroup): readonly string[] => sourcesOf(group, 'vpc-lattice');
+export const latticeTargetGroupsOf = (group: AutoScalingGroup): readonly string[] =>
+  sourcesOf(group, 'vpc-lattice');

@@ -2,23 +2,30 @@ import { isDeepStrictEqual } from 'node:util';
 import type { LaunchTemplateOverrides } from '@aws-sdk/client-auto-scaling';
 import type { JsonObject } from '../../core/base/json.js';
 import {
-  ARCHITECTURES,
+  CPU_ARCHITECTURES,
   effectiveRequirements,
   ignoredRequirements,
-  MAX_TYPES,
+  MAX_INSTANCE_TYPES,
 } from '../../core/spec/instance-types.js';
 import type { AsgFacts } from './asg-facts.js';
-import { beyond, type Carried, type Leftover, leftWhere, pruned, set } from './leftover.js';
+import {
+  type OmittedSetting,
+  omittedBeyondLimit,
+  omittedSettingsWhere,
+  type TranslatedKeys,
+  withoutEmptyValues,
+  withoutUndefinedKeys,
+} from './leftover.js';
 
 const OVERRIDES = 'MixedInstancesPolicy.LaunchTemplate.Overrides';
 
-export interface CarriedTypes extends Carried {
+export interface TranslatedInstanceTypes extends TranslatedKeys {
   /** The one image that all overrides have in place of the template's. */
   readonly image?: string | undefined;
 }
 
 /** `InstanceTypes` or `InstanceRequirements`, and `ImageIds` where the overrides have one image for each architecture. */
-export function typesOf(facts: AsgFacts): CarriedTypes {
+export function translateInstanceTypes(facts: AsgFacts): TranslatedInstanceTypes {
   const { group, template } = facts;
   const overrides = overridesOf(facts);
   const listed = overrides.flatMap(({ InstanceType }) => InstanceType ?? []);
@@ -37,15 +44,16 @@ export function typesOf(facts: AsgFacts): CarriedTypes {
   // A commit cannot resolve an alias inside a launch template.
   const only = images.keys.ImageIds === undefined ? inName(images.image ?? template?.ImageId) : undefined;
   return {
-    keys: set({
-      InstanceTypes: names.length > 0 ? names.slice(0, MAX_TYPES) : undefined,
-      InstanceRequirements: requirements && set({ ...requirements.keys, ArchitectureTypes: only && [only] }),
+    keys: withoutUndefinedKeys({
+      InstanceTypes: names.length > 0 ? names.slice(0, MAX_INSTANCE_TYPES) : undefined,
+      InstanceRequirements:
+        requirements && withoutUndefinedKeys({ ...requirements.keys, ArchitectureTypes: only && [only] }),
       ...images.keys,
     }),
     image: images.image,
     left: [
-      ...beyond(OVERRIDES, names, MAX_TYPES),
-      ...leftWhere(
+      ...omittedBeyondLimit(OVERRIDES, names, MAX_INSTANCE_TYPES),
+      ...omittedSettingsWhere(
         [
           all.length > 0 && requirements === undefined,
           setting,
@@ -54,14 +62,16 @@ export function typesOf(facts: AsgFacts): CarriedTypes {
         [
           requirements !== undefined,
           setting,
-          `a commit pins up to ${MAX_TYPES} types that meet them, the smallest first; its plan lists them`,
+          `a commit pins up to ${MAX_INSTANCE_TYPES} types that meet them, the smallest first; its plan lists them`,
         ],
       ),
       ...(requirements?.left ?? []),
-      ...[...new Set(requirements && all.map(pruned).flatMap(ignoredRequirements))].map((key) => ({
-        setting: `${setting}.${key}`,
-        why: 'EC2 does not support it when it lists types, so the group has no such price protection; limit the cost with AllowedInstanceTypes or Max values',
-      })),
+      ...[...new Set(requirements && all.map(withoutEmptyValues).flatMap(ignoredRequirements))].map(
+        (key) => ({
+          setting: `${setting}.${key}`,
+          why: 'EC2 does not support it when it lists types, so the group has no such price protection; limit the cost with AllowedInstanceTypes or Max values',
+        }),
+      ),
       ...images.left,
     ],
   };
@@ -71,9 +81,9 @@ const overridesOf = ({ group }: AsgFacts): readonly LaunchTemplateOverrides[] =>
   group.MixedInstancesPolicy?.LaunchTemplate?.Overrides ?? [];
 
 /** A document has one set of requirements. Those that differ only in the maker of the CPU, as for two architectures, are merged. */
-const requirementsOf = (all: readonly object[]): Carried | undefined => {
+const requirementsOf = (all: readonly object[]): TranslatedKeys | undefined => {
   const sets = all
-    .map(pruned)
+    .map(withoutEmptyValues)
     .map(effectiveRequirements)
     .map(({ CpuManufacturers: makers, ...rest }) => ({ makers, rest }));
   const [first] = sets;
@@ -84,13 +94,13 @@ const requirementsOf = (all: readonly object[]): Carried | undefined => {
     : undefined;
   const { VCpuCount, MemoryMiB, ...others } = first.rest;
   return {
-    keys: set({
+    keys: withoutUndefinedKeys({
       VCpuCount: { Min: 0, ...Object(VCpuCount) },
       MemoryMiB: { Min: 0, ...Object(MemoryMiB) },
       ...others,
       CpuManufacturers: makers,
     }),
-    left: leftWhere([
+    left: omittedSettingsWhere([
       alike.length < sets.length,
       `${sets.length - alike.length} more InstanceRequirements of the overrides`,
       'a group has one set of requirements, so the document has the first; widen it, or make a group for each',
@@ -102,9 +112,9 @@ const requirementsOf = (all: readonly object[]): Carried | undefined => {
 const inName = (image = ''): string | undefined =>
   image.startsWith('ami-')
     ? undefined
-    : ARCHITECTURES.find((name) => image.replace('amd64', 'x86_64').includes(name));
+    : CPU_ARCHITECTURES.find((name) => image.replace('amd64', 'x86_64').includes(name));
 
-const imagesOf = (facts: AsgFacts, hasTypes: boolean): CarriedTypes => {
+const imagesOf = (facts: AsgFacts, hasTypes: boolean): TranslatedInstanceTypes => {
   const { template, overrideTemplates = [], architectures = {} } = facts;
   const overrides = overridesOf(facts);
   const images = new Set(
@@ -121,7 +131,7 @@ const imagesOf = (facts: AsgFacts, hasTypes: boolean): CarriedTypes => {
   if (!hasOwn || (images.size === 1 && first !== undefined))
     return { keys: {}, left, image: hasOwn && first !== template?.ImageId ? first : undefined };
   const ImageIds: JsonObject = Object.fromEntries(
-    ARCHITECTURES.flatMap((name) =>
+    CPU_ARCHITECTURES.flatMap((name) =>
       [...images].flatMap((image) =>
         (architectures[image ?? ''] ?? inName(image)) === name ? [[name, image]] : [],
       ),
@@ -138,9 +148,9 @@ const imagesOf = (facts: AsgFacts, hasTypes: boolean): CarriedTypes => {
 };
 
 /** Names the settings in which the launch templates of overrides differ from the group's, beside image and type. */
-const otherTemplates = (facts: AsgFacts): readonly Leftover[] => {
+const otherTemplates = (facts: AsgFacts): readonly OmittedSetting[] => {
   const settingsOf = (template: object = {}) => {
-    const { ImageId, InstanceType, InstanceRequirements, ...settings } = pruned(template);
+    const { ImageId, InstanceType, InstanceRequirements, ...settings } = withoutEmptyValues(template);
     return settings;
   };
   const common = settingsOf(facts.template);
@@ -152,7 +162,7 @@ const otherTemplates = (facts: AsgFacts): readonly Leftover[] => {
       (key) => !isDeepStrictEqual(common[key], own[key]),
     );
     const what = read === undefined ? 'all settings, which were not read' : keys.join(', ');
-    return leftWhere([
+    return omittedSettingsWhere([
       what !== '',
       `launch template ${named.LaunchTemplateName ?? named.LaunchTemplateId} of an override`,
       `only its image is used; the group's launch template replaces it in: ${what}`,

@@ -1,23 +1,23 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
-import { MAX_SIZE } from '../../config/keys/allocation.js';
+import { MAX_GROUP_SIZE } from '../../config/keys/allocation.js';
 import type { AsgFacts } from './asg-facts.js';
-import { type Leftover, leftWhere } from './leftover.js';
+import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
 import { smallestWeight } from './smallest-weight.js';
 
 /**
  * The facts with every size counted in instances, within the limit of a document. Sizes in weighted units are
  * divided by the smallest weight, so that no capacity is lost.
  */
-export function inInstances(facts: AsgFacts): {
+export function convertUnitsToInstances(facts: AsgFacts): {
   readonly facts: AsgFacts;
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 } {
   const { group, schedules } = facts;
   const { MixedInstancesPolicy: mixed, DesiredCapacityType: type = 'units' } = group;
   const smallest = smallestWeight(facts);
   const weight = smallest ?? 1;
   const count = (units: number | undefined) =>
-    units === undefined ? undefined : Math.min(MAX_SIZE, Math.ceil(units / weight));
+    units === undefined ? undefined : Math.min(MAX_GROUP_SIZE, Math.ceil(units / weight));
   const sizes = ({ MinSize, MaxSize, DesiredCapacity }: Partial<AutoScalingGroup>) => ({
     MinSize: count(MinSize),
     MaxSize: count(MaxSize),
@@ -42,13 +42,17 @@ export function inInstances(facts: AsgFacts): {
       },
       schedules: schedules.map((action) => ({ ...action, ...sizes(action) })),
     },
-    left: leftWhere(
+    left: omittedSettingsWhere(
       [
         smallest !== undefined,
         type === 'units' ? 'Overrides.WeightedCapacity' : `DesiredCapacityType ${type}`,
         `sizes count instances here, and were divided by the smallest weight, ${weight}: check Size, Min, Max and the Change of rules`,
       ],
-      [largest / weight > MAX_SIZE, `size ${largest}`, `a group has at most ${MAX_SIZE} instances`],
+      [
+        largest / weight > MAX_GROUP_SIZE,
+        `size ${largest}`,
+        `a group has at most ${MAX_GROUP_SIZE} instances`,
+      ],
     ),
   };
 }

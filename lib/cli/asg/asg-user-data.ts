@@ -1,10 +1,13 @@
 import type { JsonObject } from '../../core/base/json.js';
-import { bootText } from '../../core/spec/boot-text.js';
+import { runnableScriptText } from '../../core/spec/boot-text.js';
 import { unpackedUserData } from '../../core/spec/user-data.js';
-import { terminalText } from '../render/terminal-text.js';
+import { escapeForTerminal } from '../render/terminal-text.js';
 
 /** User data as a key of `RunInstancesInput` or beside it, so that instances get the same bytes. */
-export function userDataOf(encoded = ''): { readonly input?: JsonObject; readonly beside?: JsonObject } {
+export function translateUserData(encoded = ''): {
+  readonly input?: JsonObject;
+  readonly beside?: JsonObject;
+} {
   const bytes = Buffer.from(encoded, 'base64');
   if (bytes.length === 0) return {};
   const text = bytes.toString('utf8');
@@ -15,8 +18,8 @@ export function userDataOf(encoded = ''): { readonly input?: JsonObject; readonl
 
 const survivesAsText = (text: string): boolean =>
   // A launch removes a byte order mark and Windows' line ends from text.
-  bootText(text) === text &&
-  terminalText(text) === text &&
+  runnableScriptText(text) === text &&
+  escapeForTerminal(text) === text &&
   // A commit refuses text that looks like base64.
   /[^A-Za-z0-9+/=\s]/.test(text);
 

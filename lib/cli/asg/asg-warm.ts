@@ -1,14 +1,17 @@
 import type { AsgFacts } from './asg-facts.js';
-import { type Carried, leftWhere } from './leftover.js';
+import { omittedSettingsWhere, type TranslatedKeys } from './leftover.js';
 
 /** The maximum of `Warm.Size`. */
-const MOST = 100;
+const MAX_IMPORTED_WARM_SIZE = 100;
 
 /**
  * The warm pool with as many instances as it has at this size. User guide, "Warm pools": the maximum, or `MaxGroupPreparedCapacity`, less the desired capacity,
  * and `MinSize` at least.
  */
-export function warmOf({ group, template, configuration }: AsgFacts, isSpot: boolean): Carried {
+export function translateWarmPool(
+  { group, template, configuration }: AsgFacts,
+  isSpot: boolean,
+): TranslatedKeys {
   const { WarmPoolConfiguration: pool, MaxSize = 0, DesiredCapacity = 0 } = group;
   if (pool === undefined) return { keys: {}, left: [] };
   if (pool.Status === 'PendingDelete')
@@ -21,17 +24,21 @@ export function warmOf({ group, template, configuration }: AsgFacts, isSpot: boo
   const { MaxGroupPreparedCapacity = -1, MinSize = 0 } = pool;
   const most = MaxGroupPreparedCapacity >= 0 ? MaxGroupPreparedCapacity : MaxSize;
   const wanted = Math.max(MinSize, most - DesiredCapacity, 0);
-  const Size = Math.min(MOST, wanted);
+  const Size = Math.min(MAX_IMPORTED_WARM_SIZE, wanted);
   return {
     // The boot script comes from the launch template, so it cannot signal that it has finished.
     keys: { Warm: { Size, Ready: '10m' } },
-    left: leftWhere(
+    left: omittedSettingsWhere(
       [
         true,
         'WarmPoolConfiguration',
         `${Size} wait whatever the size of the group is, and each is stopped when it is ten minutes old: check that it has booted by then`,
       ],
-      [wanted > MOST, `warm pool of ${wanted}`, `a group has at most ${MOST} warm instances`],
+      [
+        wanted > MAX_IMPORTED_WARM_SIZE,
+        `warm pool of ${wanted}`,
+        `a group has at most ${MAX_IMPORTED_WARM_SIZE} warm instances`,
+      ],
     ),
   };
 }

@@ -1,12 +1,12 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
-import { isSuspended } from './asg-facts.js';
-import { classicOf, targetGroupsOf } from './asg-traffic.js';
+import { isAsgProcessSuspended } from './asg-facts.js';
+import { asgTargetGroupsOf, classicLoadBalancersOf } from './asg-traffic.js';
 import { remarksWhere } from './leftover.js';
-import { beforeOf } from './quiet-asg.js';
-import type { Tagged } from './tagged-instances.js';
+import { settingsBeforeMoveOf } from './quiet-asg.js';
+import type { TaggedInstance } from './tagged-instances.js';
 
 /** Facts of EC2 that decide whether instances can be attached; absent where they could not be read. */
-export interface Surroundings {
+export interface AttachFacts {
   /** The images of the instances that still exist. */
   readonly images?: readonly string[] | undefined;
   /** The VPC of the Auto Scaling group's subnets, and so of its load balancers. */
@@ -19,18 +19,18 @@ export interface Surroundings {
  */
 export function attachRefusals(
   group: AutoScalingGroup,
-  instances: readonly Tagged[],
-  { images, vpc }: Surroundings,
+  instances: readonly TaggedInstance[],
+  { images, vpc }: AttachFacts,
 ): readonly string[] {
   const { DesiredCapacity = 0, MaxSize = 0, AvailabilityZones = [], Operator, Status } = group;
-  const coming = instances.filter(({ id }) => !isIn(group, id));
+  const coming = instances.filter(({ id }) => !isInstanceInAsg(group, id));
   const size = coming.reduce((sum, { type }) => sum + (weightOf(group, type) ?? 1), DesiredCapacity);
   const unit = coming.some(({ type }) => weightOf(group, type) !== undefined) ? 'units' : 'instances';
-  const min = beforeOf(group)?.min ?? 0;
-  const isBalanced = targetGroupsOf(group).length + classicOf(group).length > 0;
+  const min = settingsBeforeMoveOf(group)?.min ?? 0;
+  const isBalanced = asgTargetGroupsOf(group).length + classicLoadBalancersOf(group).length > 0;
   const naming = (
-    isRefused: (instance: Tagged) => boolean,
-    detail: keyof Tagged,
+    isRefused: (instance: TaggedInstance) => boolean,
+    detail: keyof TaggedInstance,
     why: (list: string) => string,
   ): readonly [boolean, string] => {
     const refused = coming.filter(isRefused).map((instance) => `${instance.id} (${instance[detail]})`);
@@ -64,11 +64,11 @@ export function attachRefusals(
       'scalingGroup',
       (list) => `another Auto Scaling group has ${list}: detach them there first`,
     ),
-    [isSuspended(group, 'Launch'), 'its process Launch is suspended: resume that first'],
+    [isAsgProcessSuspended(group, 'Launch'), 'its process Launch is suspended: resume that first'],
   );
 }
 
-export const isIn = ({ Instances = [] }: AutoScalingGroup, id: string): boolean =>
+export const isInstanceInAsg = ({ Instances = [] }: AutoScalingGroup, id: string): boolean =>
   Instances.some(({ InstanceId }) => InstanceId === id);
 
 const weightOf = ({ MixedInstancesPolicy }: AutoScalingGroup, type: string): number | undefined =>

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from '../../core/base/json.js';
 
 /** A setting of an Auto Scaling group that the document does not carry over, or not as it was. */
-export interface Leftover {
+export interface OmittedSetting {
   /** AWS's name for the setting. */
   readonly setting: string;
   /** The behaviour that applies instead, or the user's next step. */
@@ -9,15 +9,15 @@ export interface Leftover {
 }
 
 /** A part of a document, and what it leaves out. */
-export interface Carried {
+export interface TranslatedKeys {
   readonly keys: JsonObject;
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 }
 
 /** The leftovers whose condition holds. */
-export const leftWhere = (
+export const omittedSettingsWhere = (
   ...rows: readonly (readonly [isSet: boolean, setting: string, why: string])[]
-): readonly Leftover[] => rows.flatMap(([isSet, setting, why]) => (isSet ? [{ setting, why }] : []));
+): readonly OmittedSetting[] => rows.flatMap(([isSet, setting, why]) => (isSet ? [{ setting, why }] : []));
 
 /** The remarks whose condition holds. */
 export const remarksWhere = (
@@ -25,15 +25,19 @@ export const remarksWhere = (
 ): readonly string[] => rows.flatMap(([holds, remark]) => (holds ? [remark] : []));
 
 /** Names the items of a list that do not fit into a document. */
-export const beyond = (setting: string, all: readonly string[], most: number): readonly Leftover[] =>
-  leftWhere([
+export const omittedBeyondLimit = (
+  setting: string,
+  all: readonly string[],
+  most: number,
+): readonly OmittedSetting[] =>
+  omittedSettingsWhere([
     all.length > most,
     `${setting}: ${all.slice(most).join(', ')}`,
     `a document takes ${most}, so the first ${most} are in it`,
   ]);
 
 /** A structure of the SDK as JSON, without the empty texts, lists and structures that AWS returns for what is not set. */
-export const pruned = (structure: object): JsonObject => {
+export const withoutEmptyValues = (structure: object): JsonObject => {
   const prune = (key: string, value: Json): Json | undefined => {
     // `NoDevice: ""` is how EC2 leaves out a device.
     if (value === '') return key === 'NoDevice' ? value : undefined;
@@ -45,14 +49,14 @@ export const pruned = (structure: object): JsonObject => {
 };
 
 /** Only the keys that have a value. */
-export const set = (keys: JsonObject): JsonObject =>
+export const withoutUndefinedKeys = (keys: JsonObject): JsonObject =>
   Object.fromEntries(Object.entries(keys).filter(([, value]) => value !== undefined));
 
 /** The longest duration that a document takes. */
 const YEAR_SECONDS = 366 * 86_400;
 
 /** Formats a duration for a document, such as `90s` or `1h30m`, up to a year. */
-export const durationOf = (wanted: number): string => {
+export const toDocumentDuration = (wanted: number): string => {
   const seconds = Math.min(YEAR_SECONDS, wanted);
   const parts = [
     [Math.floor(seconds / 3600), 'h'],

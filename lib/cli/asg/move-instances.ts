@@ -3,25 +3,25 @@ import type { SpecDocument } from '../../app/api-types.js';
 import { isJsonObject } from '../../core/base/json.js';
 import { configHashOf } from '../../core/spec/config-hash.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
-import type { Context } from '../command.js';
-import { waitForAll } from '../commands/group-wait.js';
-import { Failure } from '../failure.js';
-import { onAws } from '../target/on-aws.js';
-import type { Target } from '../target/target.js';
+import type { CommandContext } from '../command.js';
+import { waitForGroups } from '../commands/group-wait.js';
+import { CommandFailure } from '../failure.js';
+import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import type { ControlPlaneClient } from '../target/target.js';
 import type { AsgAccount } from './asg-facts.js';
-import { isPassing, nextBatch } from './next-batch.js';
-import { type Before, quieten } from './quiet-asg.js';
+import { isInTransientState, nextBatchToMove } from './next-batch.js';
+import { type AsgSettingsBeforeMove, prepareAsgForMove } from './quiet-asg.js';
 import { findAsg } from './read-asg.js';
-import { livingOf, tagForGroup, taggedInstances } from './tagged-instances.js';
-import { countedOf, groupOf, LONGEST_MS, until } from './waiting.js';
+import { liveInstanceIdsAmong, readTaggedInstances, tagForGroup } from './tagged-instances.js';
+import { countedInstanceIds, describeGroupIfExists, MAX_MOVE_WAIT_MS, waitUntilTrue } from './waiting.js';
 
 /** The freeze expires by itself if the command is interrupted. */
 const FROZEN_FOR = '15m';
 const FREEZE_REASON = 'instances are being moved here';
 
-export interface Move {
+export interface AsgMove {
   readonly account: AsgAccount;
-  readonly target: Target;
+  readonly target: ControlPlaneClient;
   /** The Auto Scaling group's name. */
   readonly name: string;
   /** The group's final spec. */
@@ -37,39 +37,41 @@ export interface Move {
  * @returns the moved instances, and the Auto Scaling group's original settings.
  */
 export async function moveInstances(
-  context: Context,
-  move: Move,
-): Promise<{ readonly moved: readonly string[]; readonly before: Before }> {
+  context: CommandContext,
+  move: AsgMove,
+): Promise<{ readonly moved: readonly string[]; readonly before: AsgSettingsBeforeMove }> {
   const { account, target, name, spec, most } = move;
-  const ask = <T>(work: () => Promise<T>): Promise<T> => onAws(work, context.io.signal);
+  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
   const membersOf = async (): Promise<readonly Instance[]> =>
     (await ask(() => findAsg(account, name))).Instances ?? [];
   const served = () =>
-    waitForAll(context, target, { ids: [spec.ID], wanted: 'converged', timeout: LONGEST_MS });
+    waitForGroups(context, target, { ids: [spec.ID], wanted: 'converged', timeout: MAX_MOVE_WAIT_MS });
   // A read that lags behind the tags shows a batch twice.
   const moved = new Set<string>();
   await prepareGroup(context, move);
   await thaw(context, move);
-  const before = await ask(async () => quieten(account, await findAsg(account, name)));
+  const before = await ask(async () => prepareAsgForMove(account, await findAsg(account, name)));
   for (;;) {
-    const tagged = await ask(() => taggedInstances(account, spec.ID));
+    const tagged = await ask(() => readTaggedInstances(account, spec.ID));
     const begun = tagged.flatMap(({ id, isOwned }) => (isOwned ? [] : [id]));
     // The group cannot converge while a started batch is unfinished.
     if (begun.length === 0) await served();
     const instances = await membersOf();
-    const batch = nextBatch(instances, begun, most);
-    if (batch.length === 0 && !instances.some(isPassing)) return { moved: [...moved], before };
+    const batch = nextBatchToMove(instances, begun, most);
+    if (batch.length === 0 && !instances.some(isInTransientState)) return { moved: [...moved], before };
     if (batch.length === 0) {
-      const names = instances.filter(isPassing).map((it) => `${it.InstanceId} (${it.LifecycleState})`);
-      await until(
+      const names = instances
+        .filter(isInTransientState)
+        .map((it) => `${it.InstanceId} (${it.LifecycleState})`);
+      await waitUntilTrue(
         context,
         `waiting for ${names.join(', ')}`,
-        async () => !(await membersOf()).some(isPassing),
+        async () => !(await membersOf()).some(isInTransientState),
       );
       continue;
     }
     await ask(() => leave(account, name, spec.ID, batch));
-    await until(context, `${batch.join(', ')}: leaving ${name}`, async () =>
+    await waitUntilTrue(context, `${batch.join(', ')}: leaving ${name}`, async () =>
       (await membersOf()).every(({ InstanceId = '' }) => !batch.includes(InstanceId)),
     );
     await adopt(context, move, batch);
@@ -79,13 +81,13 @@ export async function moveInstances(
 
 /** How many instances the group will have: its members, a batch that is on its way, and those that are still to come. */
 export async function countAfterMove(
-  { io }: Context,
-  { account, target, spec }: Move,
+  { io }: CommandContext,
+  { account, target, spec }: AsgMove,
   { Instances = [] }: AutoScalingGroup,
 ): Promise<number> {
-  const tagged = await onAws(() => taggedInstances(account, spec.ID), io.signal);
+  const tagged = await withAwsErrorsAsFailures(() => readTaggedInstances(account, spec.ID), io.signal);
   return new Set([
-    ...countedOf(await groupOf(target, spec.ID)),
+    ...countedInstanceIds(await describeGroupIfExists(target, spec.ID)),
     ...tagged.flatMap(({ id, isOwned }) => (isOwned ? [] : [id])),
     ...Instances.flatMap(({ InstanceId = '', LifecycleState = '' }) =>
       /^(?:InService|Pending)/.test(LifecycleState) ? [InstanceId] : [],
@@ -113,20 +115,23 @@ const leave = async (
 };
 
 /** Creates the group before any instance is tagged, so that no commit adopts more instances than it declares. */
-const prepareGroup = async (context: Context, { target, spec }: Move): Promise<void> => {
-  const before = await groupOf(target, spec.ID);
+const prepareGroup = async (context: CommandContext, { target, spec }: AsgMove): Promise<void> => {
+  const before = await describeGroupIfExists(target, spec.ID);
   if (before?.Watch !== 'watched') return commit(context, target, spec, 0);
   if (before.Freeze !== undefined && before.Freeze.Reason !== FREEZE_REASON)
-    throw new Failure('Frozen', `group "${spec.ID}" is frozen (${before.Freeze.Reason}): thaw it first`);
+    throw new CommandFailure(
+      'Frozen',
+      `group "${spec.ID}" is frozen (${before.Freeze.Reason}): thaw it first`,
+    );
   if (before.ConfigHash !== configHashOf(spec.Properties))
-    throw new Failure(
+    throw new CommandFailure(
       'OtherConfig',
       `group "${spec.ID}" has another Instance or Flavor than the document: commit that first, and move when it has converged`,
     );
 };
 
-const thaw = async ({ world }: Context, { target, spec }: Move): Promise<void> => {
-  if ((await groupOf(target, spec.ID))?.Freeze !== undefined)
+const thaw = async ({ world }: CommandContext, { target, spec }: AsgMove): Promise<void> => {
+  if ((await describeGroupIfExists(target, spec.ID))?.Freeze !== undefined)
     await target.call('Group.Thaw', { ID: spec.ID, RequestId: world.random.id() });
 };
 
@@ -134,18 +139,21 @@ const thaw = async ({ world }: Context, { target, spec }: Move): Promise<void> =
  * Freezes the group during the adoption. While its reads lag behind the tags, it would otherwise launch instances in
  * place of the arriving ones.
  */
-const adopt = async (context: Context, move: Move, batch: readonly string[]): Promise<void> => {
+const adopt = async (context: CommandContext, move: AsgMove, batch: readonly string[]): Promise<void> => {
   const { account, target, spec } = move;
   await target.call('Group.Freeze', {
     ID: spec.ID,
     RequestId: context.world.random.id(),
     ...{ Reason: FREEZE_REASON, For: FROZEN_FOR },
   });
-  await until(context, `${batch.join(', ')}: joining ${spec.ID}`, async () => {
-    const members = countedOf(await groupOf(target, spec.ID));
+  await waitUntilTrue(context, `${batch.join(', ')}: joining ${spec.ID}`, async () => {
+    const members = countedInstanceIds(await describeGroupIfExists(target, spec.ID));
     const absent = batch.filter((id) => !members.includes(id));
     // The group replaces an instance that was terminated during the move.
-    const missing = await onAws(() => livingOf(account, absent), context.io.signal);
+    const missing = await withAwsErrorsAsFailures(
+      () => liveInstanceIdsAmong(account, absent),
+      context.io.signal,
+    );
     if (missing.length === 0) return true;
     await commit(context, target, spec, members.length + missing.length);
     return false;
@@ -154,7 +162,12 @@ const adopt = async (context: Context, move: Move, batch: readonly string[]): Pr
 };
 
 /** Omits the keys that would resize the group or terminate instances before all have moved. */
-const commit = async (context: Context, target: Target, spec: SpecDocument, size: number): Promise<void> => {
+const commit = async (
+  context: CommandContext,
+  target: ControlPlaneClient,
+  spec: SpecDocument,
+  size: number,
+): Promise<void> => {
   const given = isJsonObject(spec.Properties) ? spec.Properties : {};
   const { Scaling, Spot, Lifetime, Refresh, Warm, Repair, ...quiet } = given;
   const { Rebalance, ...repair } = isJsonObject(Repair) ? Repair : {};

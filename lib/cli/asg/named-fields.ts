@@ -1,11 +1,16 @@
 import type { AsgFacts } from './asg-facts.js';
-import { ASG_FIELDS, type Fate, type Fields, isFate } from './asg-fields.js';
-import { type Leftover, leftWhere, pruned } from './leftover.js';
+import {
+  ASG_FIELD_TREATMENTS,
+  type FieldTreatment,
+  type FieldTreatmentTree,
+  isFieldTreatment,
+} from './asg-fields.js';
+import { type OmittedSetting, omittedSettingsWhere, withoutEmptyValues } from './leftover.js';
 
 /** One note for each field in use that `ASG_FIELDS` has a message for. */
-export const namedFields = (facts: AsgFacts): readonly Leftover[] => [
-  ...notesOf(ASG_FIELDS, [facts], []),
-  ...leftWhere([
+export const unsupportedFieldNotes = (facts: AsgFacts): readonly OmittedSetting[] => [
+  ...notesOf(ASG_FIELD_TREATMENTS, [facts], []),
+  ...omittedSettingsWhere([
     facts.notifications === undefined,
     'notifications',
     'they could not be read (autoscaling:DescribeNotificationConfigurations), and none is carried over',
@@ -14,12 +19,12 @@ export const namedFields = (facts: AsgFacts): readonly Leftover[] => [
 
 /** `values`: the values at `path`, of every item of the lists on the way. */
 const notesOf = (
-  entry: Fate | Fields,
+  entry: FieldTreatment | FieldTreatmentTree,
   values: readonly unknown[],
   path: readonly string[],
-): readonly Leftover[] => {
+): readonly OmittedSetting[] => {
   if (values.length === 0) return [];
-  if (!isFate(entry))
+  if (!isFieldTreatment(entry))
     return Object.entries(entry).flatMap(([field, below]) =>
       notesOf(
         below,
@@ -29,10 +34,11 @@ const notesOf = (
     );
   if (entry.fate !== 'named' || entry.why === undefined) return [];
   const used = values.filter(
-    (value) => value !== false && 'value' in pruned({ value }) && !entry.usual?.test(String(value)),
+    (value) =>
+      value !== false && 'value' in withoutEmptyValues({ value }) && !entry.usual?.test(String(value)),
   );
   const texts = new Set(used.filter((value) => typeof value === 'string'));
   // The path starts with a key of the facts, which is not part of AWS's name.
   const setting = [path.slice(1).join('.'), [...texts].join(', ')].join(' ').trim();
-  return leftWhere([used.length > 0, setting, entry.why]);
+  return omittedSettingsWhere([used.length > 0, setting, entry.why]);
 };

@@ -1,21 +1,21 @@
 import type { Instance } from '@aws-sdk/client-auto-scaling';
 
 /** DetachInstances and AttachInstances: "You can specify up to 20 instances." */
-export const MOST_AT_ONCE = 20;
+export const MAX_ATTACH_BATCH = 20;
 
 type Seen = Pick<Instance, 'InstanceId' | 'AvailabilityZone' | 'LifecycleState' | 'HealthStatus'>;
 
 /** States that end by themselves: the instance will be in service, or gone. */
 const PASSING = /^(?:Pending|Detaching|Terminating|EnteringStandby|ReplacingRootVolume)/;
 
-export const isPassing = ({ LifecycleState }: Seen): boolean => PASSING.test(LifecycleState ?? '');
+export const isInTransientState = ({ LifecycleState }: Seen): boolean => PASSING.test(LifecycleState ?? '');
 
 /**
  * The instances that leave the Auto Scaling group next. A batch that an earlier run started comes first. Otherwise it
  * picks up to `most`, each from the zone with the most left, so that the rest stay balanced. Only healthy, in-service
  * instances move; the Auto Scaling group replaces the others.
  */
-export const nextBatch = (
+export const nextBatchToMove = (
   instances: readonly Seen[],
   begun: readonly string[],
   most: number,

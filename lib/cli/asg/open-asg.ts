@@ -1,14 +1,15 @@
-import type { Context, Given } from '../command.js';
-import { Failure } from '../failure.js';
+import type { CommandArguments, CommandContext } from '../command.js';
+import { CommandFailure } from '../failure.js';
 import type { AsgAccount } from './asg-facts.js';
 
 /** The account that is named, or that of the stack; else the local cloud's. */
-export async function openAsg(
-  { world, choice, target }: Context,
-  given: Pick<Given, 'text'>,
+export async function connectToAsgAccount(
+  { world, choice, target }: CommandContext,
+  given: Pick<CommandArguments, 'text'>,
 ): Promise<AsgAccount> {
   const { openAsgAccount } = world;
-  if (openAsgAccount === undefined) throw new Failure('Missing', 'this build reads no Auto Scaling groups');
+  if (openAsgAccount === undefined)
+    throw new CommandFailure('Missing', 'this build reads no Auto Scaling groups');
   const [profile, region] = [given.text('profile'), given.text('region')];
   if (choice.kind === 'stack' || profile !== undefined || region !== undefined)
     return openAsgAccount({ kind: 'aws', ...(profile && { profile }), ...(region && { region }) });

@@ -10,7 +10,7 @@ const BEFORE_TAG = 'holdfast.before';
  */
 const FIGHTING = ['AlarmNotification', 'AZRebalance', 'InstanceRefresh', 'ScheduledActions'];
 
-export interface Before {
+export interface AsgSettingsBeforeMove {
   /** The size in instances. */
   readonly size: number;
   readonly min: number;
@@ -19,11 +19,11 @@ export interface Before {
 }
 
 /** Uses only characters that a tag value allows. */
-const textOf = ({ size, min, suspended }: Before): string =>
+const textOf = ({ size, min, suspended }: AsgSettingsBeforeMove): string =>
   [`size=${size}`, `min=${min}`, `suspended=${suspended.join('+')}`].join(' ');
 
 /** The settings before the move, or `undefined` if no move has changed them. */
-export const beforeOf = ({ Tags = [] }: AutoScalingGroup): Before | undefined => {
+export const settingsBeforeMoveOf = ({ Tags = [] }: AutoScalingGroup): AsgSettingsBeforeMove | undefined => {
   const text = Tags.find(({ Key }) => Key === BEFORE_TAG)?.Value;
   const [, size, min, suspended] = /^size=(\d+) min=(\d+) suspended=(\S*)$/.exec(text ?? '') ?? [];
   if (size === undefined || min === undefined || suspended === undefined) return undefined;
@@ -31,8 +31,8 @@ export const beforeOf = ({ Tags = [] }: AutoScalingGroup): Before | undefined =>
 };
 
 /** The group as it was before `quieten`, so that a document that is written during or after a move has the original sizes. */
-export const asBeforeMove = (group: AutoScalingGroup, weight = 1): AutoScalingGroup => {
-  const before = beforeOf(group);
+export const asgAsBeforeMove = (group: AutoScalingGroup, weight = 1): AutoScalingGroup => {
+  const before = settingsBeforeMoveOf(group);
   if (before === undefined) return group;
   const { MaxSize = 0 } = group;
   // The tag counts instances, and desired capacity counts units.
@@ -56,13 +56,16 @@ const tagOf = (name: string) => ({
 });
 
 /** With weights, desired capacity counts units (API Reference, `LaunchTemplateOverrides.WeightedCapacity`). */
-export const sizeOf = ({ DesiredCapacity = 0, Instances = [] }: AutoScalingGroup): number =>
+export const asgSizeInInstances = ({ DesiredCapacity = 0, Instances = [] }: AutoScalingGroup): number =>
   Instances.some(({ WeightedCapacity }) => WeightedCapacity !== undefined)
     ? Instances.length
     : DesiredCapacity;
 
 /** Records an Auto Scaling group's settings, then lets it shrink to zero. Safe to repeat. */
-export async function quieten({ autoScaling }: AsgAccount, group: AutoScalingGroup): Promise<Before> {
+export async function prepareAsgForMove(
+  { autoScaling }: AsgAccount,
+  group: AutoScalingGroup,
+): Promise<AsgSettingsBeforeMove> {
   const { CreateOrUpdateTagsCommand, SuspendProcessesCommand, UpdateAutoScalingGroupCommand } = await import(
     '@aws-sdk/client-auto-scaling'
   );
@@ -70,8 +73,8 @@ export async function quieten({ autoScaling }: AsgAccount, group: AutoScalingGro
   const suspended = FIGHTING.filter(
     (it) => !SuspendedProcesses.some(({ ProcessName }) => ProcessName === it),
   );
-  const before = beforeOf(group) ?? { size: sizeOf(group), min: MinSize, suspended };
-  if (beforeOf(group) === undefined) {
+  const before = settingsBeforeMoveOf(group) ?? { size: asgSizeInInstances(group), min: MinSize, suspended };
+  if (settingsBeforeMoveOf(group) === undefined) {
     const tag = { ...tagOf(AutoScalingGroupName), Value: textOf(before) };
     await autoScaling.send(new CreateOrUpdateTagsCommand({ Tags: [tag] }));
   }
@@ -89,12 +92,15 @@ export async function quieten({ autoScaling }: AsgAccount, group: AutoScalingGro
  * The Auto Scaling group with the minimum and the processes that it had before `quieten`. AWS launches what is missing to the minimum
  * (API Reference, `UpdateAutoScalingGroup`). Safe to repeat.
  */
-export async function wake({ autoScaling }: AsgAccount, group: AutoScalingGroup): Promise<void> {
+export async function restoreAsgSettings(
+  { autoScaling }: AsgAccount,
+  group: AutoScalingGroup,
+): Promise<void> {
   const { DeleteTagsCommand, ResumeProcessesCommand, UpdateAutoScalingGroupCommand } = await import(
     '@aws-sdk/client-auto-scaling'
   );
   const { AutoScalingGroupName = '' } = group;
-  const before = beforeOf(group);
+  const before = settingsBeforeMoveOf(group);
   if (before === undefined) return;
   await autoScaling.send(new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, MinSize: before.min }));
   if (before.suspended.length > 0)

@@ -7,15 +7,15 @@ import type {
   ScheduledUpdateGroupAction,
 } from '@aws-sdk/client-auto-scaling';
 import type { ResponseLaunchTemplateData } from '@aws-sdk/client-ec2';
-import { nearest } from '../../core/text/nearest.js';
-import { Failure } from '../failure.js';
-import { type AsgAccount, type AsgFacts, subnetsOf, templateOf } from './asg-facts.js';
-import { asBeforeMove } from './quiet-asg.js';
+import { nearestSpelling } from '../../core/text/nearest.js';
+import { CommandFailure } from '../failure.js';
+import { type AsgAccount, type AsgFacts, asgLaunchTemplateOf, asgSubnetsOf } from './asg-facts.js';
+import { asgAsBeforeMove } from './quiet-asg.js';
 import { readMetadataDefaults } from './read-metadata-defaults.js';
 import { readOverrides } from './read-overrides.js';
 import { readSecurityGroups } from './security-groups.js';
 import { smallestWeight } from './smallest-weight.js';
-import { unlessRefused } from './unless-refused.js';
+import { readUnlessRefused } from './unless-refused.js';
 
 /** @throws {Failure} when the group does not exist, with a suggestion of a similar name. */
 export async function findAsg({ autoScaling }: AsgAccount, name: string): Promise<AutoScalingGroup> {
@@ -32,13 +32,13 @@ export async function findAsg({ autoScaling }: AsgAccount, name: string): Promis
     names.push(
       ...(page.AutoScalingGroups ?? []).flatMap(({ AutoScalingGroupName }) => AutoScalingGroupName ?? []),
     );
-  const meant = nearest(name, names);
+  const meant = nearestSpelling(name, names);
   const hint = meant === undefined ? `there are ${names.length}` : `did you mean "${meant}"?`;
-  throw new Failure('NotFound', `no Auto Scaling group "${name}" in this account and region; ${hint}`);
+  throw new CommandFailure('NotFound', `no Auto Scaling group "${name}" in this account and region; ${hint}`);
 }
 
 /** The group with its policies and scheduled actions, which decide its size. */
-export async function readScaling(
+export async function readAsgWithScaling(
   account: AsgAccount,
   name: string,
 ): Promise<Pick<AsgFacts, 'group' | 'policies' | 'schedules'>> {
@@ -59,27 +59,27 @@ export async function readScaling(
 
 /** Reads everything that a document is made from, and changes nothing. A group that `import move` changed is read as it was before. */
 export async function readAsg(account: AsgAccount, name: string): Promise<AsgFacts> {
-  const { group, policies, schedules } = await readScaling(account, name);
-  const hooks = await readHooks(account, name);
+  const { group, policies, schedules } = await readAsgWithScaling(account, name);
+  const hooks = await readLifecycleHooks(account, name);
   const { template, configuration } = await readLaunchSource(account, group);
   if (group.LaunchConfigurationName && configuration === undefined)
-    throw new Failure(
+    throw new CommandFailure(
       'NotFound',
       `no launch configuration "${group.LaunchConfigurationName}"; give the Auto Scaling group one first`,
     );
-  const defaultSubnets = subnetsOf(group).length > 0 ? [] : await readDefaultSubnets(account, group);
+  const defaultSubnets = asgSubnetsOf(group).length > 0 ? [] : await readDefaultSubnets(account, group);
   return {
-    group: asBeforeMove(group, smallestWeight({ group, template })),
+    group: asgAsBeforeMove(group, smallestWeight({ group, template })),
     policies,
     schedules,
     hooks,
-    notifications: await unlessRefused(() => readNotifications(account, name)),
+    notifications: await readUnlessRefused(() => readNotifications(account, name)),
     template,
     ...(await readOverrides(account, group, template, (named) => readTemplate(account, named))),
     configuration,
     defaultSubnets,
-    securityGroups: await unlessRefused(() =>
-      readSecurityGroups(account, { template, configuration }, subnetsOf(group)[0] ?? defaultSubnets[0]),
+    securityGroups: await readUnlessRefused(() =>
+      readSecurityGroups(account, { template, configuration }, asgSubnetsOf(group)[0] ?? defaultSubnets[0]),
     ),
     metadata: await readMetadataDefaults(account, group, (template ?? configuration)?.ImageId),
     dnsSuffix: await readDnsSuffix(account),
@@ -92,11 +92,14 @@ export const readLaunchSource = async (
   account: AsgAccount,
   group: AutoScalingGroup,
 ): Promise<LaunchSource> => ({
-  template: await readTemplate(account, templateOf(group)),
+  template: await readTemplate(account, asgLaunchTemplateOf(group)),
   configuration: await readConfiguration(account, group.LaunchConfigurationName),
 });
 
-export async function readHooks({ autoScaling }: AsgAccount, name: string): Promise<AsgFacts['hooks']> {
+export async function readLifecycleHooks(
+  { autoScaling }: AsgAccount,
+  name: string,
+): Promise<AsgFacts['hooks']> {
   const { DescribeLifecycleHooksCommand } = await import('@aws-sdk/client-auto-scaling');
   const { LifecycleHooks = [] } = await autoScaling.send(
     new DescribeLifecycleHooksCommand({ AutoScalingGroupName: name }),

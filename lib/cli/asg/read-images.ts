@@ -1,5 +1,5 @@
 import type { Image } from '@aws-sdk/client-ec2';
-import { chunks } from '../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { AsgAccount } from './asg-facts.js';
 
 /** EC2's limit on the values of one filter. */
@@ -12,7 +12,7 @@ export async function readImages(
 ): Promise<readonly Image[]> {
   const { paginateDescribeImages } = await import('@aws-sdk/client-ec2');
   const found: Image[] = [];
-  for (const some of chunks([...new Set(ids)], FILTER_VALUES)) {
+  for (const some of splitIntoChunks([...new Set(ids)], FILTER_VALUES)) {
     const Filters = [{ Name: 'image-id', Values: [...some] }];
     const input = { Filters, IncludeDeprecated: true, IncludeDisabled: true };
     for await (const { Images = [] } of paginateDescribeImages({ client }, input)) found.push(...Images);

@@ -1,11 +1,11 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import type { AsgAccount, AsgFacts } from './asg-facts.js';
 import { readImages } from './read-images.js';
-import { describeLiving } from './tagged-instances.js';
-import { unlessRefused } from './unless-refused.js';
+import { describeLiveInstances } from './tagged-instances.js';
+import { readUnlessRefused } from './unless-refused.js';
 
 /** A few instances are enough to find one of the current image. */
-const MOST_INSTANCES = 100;
+const MAX_SAMPLED_INSTANCES = 100;
 
 /**
  * The metadata options that the group's launches get where their template names none. A running instance of the same image shows
@@ -18,21 +18,23 @@ export async function readMetadataDefaults(
   imageId = '',
 ): Promise<AsgFacts['metadata']> {
   const isAlias = !imageId.startsWith('ami-');
-  const Values = Instances.flatMap(({ InstanceId }) => InstanceId ?? []).slice(0, MOST_INSTANCES);
+  const Values = Instances.flatMap(({ InstanceId }) => InstanceId ?? []).slice(0, MAX_SAMPLED_INSTANCES);
   const running =
     Values.length === 0
       ? []
-      : await unlessRefused(() => describeLiving(account, { Name: 'instance-id', Values }));
+      : await readUnlessRefused(() => describeLiveInstances(account, { Name: 'instance-id', Values }));
   const [newest] = (running ?? [])
     .filter(({ ImageId, MetadataOptions }) => MetadataOptions?.HttpTokens && (isAlias || ImageId === imageId))
     .sort((one, other) => +new Date(other.LaunchTime ?? 0) - +new Date(one.LaunchTime ?? 0));
   if (newest !== undefined) return newest.MetadataOptions;
 
   const { GetInstanceMetadataDefaultsCommand } = await import('@aws-sdk/client-ec2');
-  const defaults = await unlessRefused(() => account.ec2.send(new GetInstanceMetadataDefaultsCommand({})));
+  const defaults = await readUnlessRefused(() =>
+    account.ec2.send(new GetInstanceMetadataDefaultsCommand({})),
+  );
   if (defaults === undefined) return undefined;
   const { HttpTokens } = defaults.AccountLevel ?? {};
   if (HttpTokens === 'optional' || HttpTokens === 'required') return { HttpTokens };
-  const [image] = isAlias ? [] : ((await unlessRefused(() => readImages(account, [imageId]))) ?? []);
+  const [image] = isAlias ? [] : ((await readUnlessRefused(() => readImages(account, [imageId]))) ?? []);
   return image && { HttpTokens: image.ImdsSupport === 'v2.0' ? 'required' : 'optional' };
 }

@@ -1,29 +1,34 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
-import { chunks } from '../../core/base/in-flight.js';
-import type { Context } from '../command.js';
-import { Failure } from '../failure.js';
-import { onAws } from '../target/on-aws.js';
-import type { Target } from '../target/target.js';
-import { type AsgAccount, subnetsOf } from './asg-facts.js';
-import { attachRefusals, isIn } from './attach-refusals.js';
+import { splitIntoChunks } from '../../core/base/in-flight.js';
+import type { CommandContext } from '../command.js';
+import { CommandFailure } from '../failure.js';
+import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import { type AsgAccount, asgSubnetsOf } from './asg-facts.js';
+import { attachRefusals, isInstanceInAsg } from './attach-refusals.js';
 import { remarksWhere } from './leftover.js';
-import { MOST_AT_ONCE } from './next-batch.js';
-import { wake } from './quiet-asg.js';
+import { MAX_ATTACH_BATCH } from './next-batch.js';
+import { restoreAsgSettings } from './quiet-asg.js';
 import { findAsg } from './read-asg.js';
 import { readImages } from './read-images.js';
-import { stoppedInstances, type Tagged, taggedInstances, untag } from './tagged-instances.js';
-import { unlessRefused } from './unless-refused.js';
-import { groupOf, until } from './waiting.js';
+import {
+  readTaggedInstances,
+  removeGroupTags,
+  stoppedInstanceIds,
+  type TaggedInstance,
+} from './tagged-instances.js';
+import { readUnlessRefused } from './unless-refused.js';
+import { describeGroupIfExists, waitUntilTrue } from './waiting.js';
 
-export interface Return {
+export interface AsgMoveBack {
   readonly account: AsgAccount;
-  readonly target: Target;
+  readonly target: ControlPlaneClient;
   readonly id: string;
   /** The Auto Scaling group's name. */
   readonly name: string;
 }
 
-export interface Returned {
+export interface MoveBackResult {
   readonly moved: readonly string[];
   /** AWS attaches running instances only. */
   readonly stopped: readonly string[];
@@ -35,40 +40,46 @@ export interface Returned {
  * Unwatches the group and attaches its instances to the Auto Scaling group. They stay in their target groups all the time. Safe to
  * repeat. @throws {Failure} before anything is changed, when AWS would refuse.
  */
-export async function returnInstances(context: Context, way: Return): Promise<Returned> {
+export async function moveInstancesBack(context: CommandContext, way: AsgMoveBack): Promise<MoveBackResult> {
   const { account, target, id, name } = way;
-  const ask = <T>(work: () => Promise<T>): Promise<T> => onAws(work, context.io.signal);
-  const instances = await ask(() => taggedInstances(account, id));
+  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
+  const instances = await ask(() => readTaggedInstances(account, id));
   const group = await ask(() => findAsg(account, name));
-  const there = await groupOf(target, id);
+  const there = await describeGroupIfExists(target, id);
   // Restoring the Auto Scaling group would launch its minimum anew.
-  if (there === undefined && instances.length === 0) throw new Failure('NotFound', `no group "${id}"`);
+  if (there === undefined && instances.length === 0) throw new CommandFailure('NotFound', `no group "${id}"`);
   if (there?.Watch === 'destroying')
-    throw new Failure('Refused', `group "${id}" is being destroyed, and its instances with it`);
-  const images = await ask(() => unlessRefused(() => imagesOf(account, instances)));
-  const vpc = await ask(() => unlessRefused(() => vpcOf(account, group)));
+    throw new CommandFailure('Refused', `group "${id}" is being destroyed, and its instances with it`);
+  const images = await ask(() => readUnlessRefused(() => imagesOf(account, instances)));
+  const vpc = await ask(() => readUnlessRefused(() => vpcOf(account, group)));
   const refusals = attachRefusals(group, instances, { images, vpc: vpc?.id });
   if (refusals.length > 0)
-    throw new Failure('NoRoom', `Auto Scaling group "${name}" cannot take them: ${refusals.join('; ')}`);
+    throw new CommandFailure(
+      'NoRoom',
+      `Auto Scaling group "${name}" cannot take them: ${refusals.join('; ')}`,
+    );
   if (there?.Watch === 'watched')
     await target.call('Group.Unwatch', { ID: id, RequestId: context.world.random.id() });
   try {
     return {
       moved: await handOver(context, way),
-      stopped: await ask(() => stoppedInstances(account, id)),
+      stopped: await ask(() => stoppedInstanceIds(account, id)),
       unchecked: remarksWhere(
         [images === undefined, 'ec2:DescribeImages'],
         [vpc === undefined, 'ec2:DescribeSubnets'],
       ),
     };
   } catch (error) {
-    if (!(error instanceof Failure) || there === undefined) throw error;
+    if (!(error instanceof CommandFailure) || there === undefined) throw error;
     const message = `${error.message}; group "${id}" is unwatched, and its instances are not replaced: run the command again, or take them back with \`holdfast group watch ${id}\``;
-    throw new Failure(error.code, message, { exitCode: error.exitCode, cause: error });
+    throw new CommandFailure(error.code, message, { exitCode: error.exitCode, cause: error });
   }
 }
 
-const imagesOf = async (account: AsgAccount, instances: readonly Tagged[]): Promise<readonly string[]> =>
+const imagesOf = async (
+  account: AsgAccount,
+  instances: readonly TaggedInstance[],
+): Promise<readonly string[]> =>
   (
     await readImages(
       account,
@@ -80,7 +91,7 @@ const vpcOf = async (
   { ec2 }: AsgAccount,
   group: AutoScalingGroup,
 ): Promise<{ readonly id?: string | undefined }> => {
-  const Values = [...subnetsOf(group)];
+  const Values = [...asgSubnetsOf(group)];
   if (Values.length === 0) return {};
   const { DescribeSubnetsCommand } = await import('@aws-sdk/client-ec2');
   const { Subnets = [] } = await ec2.send(
@@ -91,23 +102,23 @@ const vpcOf = async (
 
 /** @returns the instances that were attached. */
 const handOver = async (
-  context: Context,
-  { account, target, id, name }: Return,
+  context: CommandContext,
+  { account, target, id, name }: AsgMoveBack,
 ): Promise<readonly string[]> => {
-  const ask = <T>(work: () => Promise<T>): Promise<T> => onAws(work, context.io.signal);
-  let left: readonly Tagged[] = [];
+  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
+  let left: readonly TaggedInstance[] = [];
   // AWS takes running instances only, and a launch may have been on its way.
-  await until(context, `${id}: unwatching`, async () => {
-    const isFree = (await groupOf(target, id))?.Watch !== 'freeing';
-    left = await ask(() => taggedInstances(account, id));
+  await waitUntilTrue(context, `${id}: unwatching`, async () => {
+    const isFree = (await describeGroupIfExists(target, id))?.Watch !== 'freeing';
+    left = await ask(() => readTaggedInstances(account, id));
     return isFree && left.every(({ isRunning }) => isRunning);
   });
-  for (const some of chunks(left, MOST_AT_ONCE)) {
+  for (const some of splitIntoChunks(left, MAX_ATTACH_BATCH)) {
     const ids = some.map((it) => it.id);
     await ask(() => attach(account, name, ids));
-    await ask(() => untag(account, ids));
+    await ask(() => removeGroupTags(account, ids));
   }
-  await ask(async () => wake(account, await findAsg(account, name)));
+  await ask(async () => restoreAsgSettings(account, await findAsg(account, name)));
   return left.map((it) => it.id);
 };
 
@@ -117,7 +128,7 @@ const attach = async (
   ids: readonly string[],
 ): Promise<void> => {
   const group = await findAsg(account, AutoScalingGroupName);
-  const InstanceIds = ids.filter((id) => !isIn(group, id));
+  const InstanceIds = ids.filter((id) => !isInstanceInAsg(group, id));
   if (InstanceIds.length === 0) return;
   const { AttachInstancesCommand } = await import('@aws-sdk/client-auto-scaling');
   await account.autoScaling.send(new AttachInstancesCommand({ AutoScalingGroupName, InstanceIds }));

@@ -1,7 +1,7 @@
 import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-scaling';
 import { cronStarts, DAY_MS, MINUTE_MS } from '../../app/window/cron-starts.js';
-import { cronProblem } from '../../config/keys/cron.js';
-import { isKnownZone } from '../../config/keys/time-zone.js';
+import { cronExpressionError } from '../../config/keys/cron.js';
+import { isKnownTimeZone } from '../../config/keys/time-zone.js';
 import type { Instant } from '../../core/base/ids.js';
 
 /** The sizes that the scheduled actions of an Auto Scaling group set, over time. */
@@ -9,29 +9,29 @@ import type { Instant } from '../../core/base/ids.js';
 export const WEEK_MS = 7 * DAY_MS;
 
 /** A group that follows a load has the desired capacity of an action as its minimum for this long; then the load decides again. */
-export const LIFT_MS = 15 * MINUTE_MS;
+export const DESIRED_AS_MINIMUM_MS = 15 * MINUTE_MS;
 
-export interface Sizes {
+export interface AsgSizes {
   readonly min: number;
   readonly max: number;
   readonly desired: number;
 }
 
-export interface Firing {
+export interface ActionFiring {
   readonly at: Instant;
   readonly action: Action;
 }
 
 /** Sizes that hold until the next change. */
-export interface Change {
+export interface AsgSizeChange {
   readonly at: Instant;
-  readonly sizes: Sizes;
+  readonly sizes: AsgSizes;
 }
 
-export const isSame = (one: Sizes, other: Sizes): boolean =>
+export const areSizesEqual = (one: AsgSizes, other: AsgSizes): boolean =>
   one.min === other.min && one.max === other.max && one.desired === other.desired;
 
-export const highest = (all: readonly Sizes[]): Sizes =>
+export const highestSizes = (all: readonly AsgSizes[]): AsgSizes =>
   all.reduce((one, other) => ({
     min: Math.max(one.min, other.min),
     max: Math.max(one.max, other.max),
@@ -42,58 +42,64 @@ export const highest = (all: readonly Sizes[]): Sizes =>
  * The sizes after an action. The User Guide ("Scheduled scaling") requires them to be consistent, and does not say what an action does
  * that contradicts the sizes in force. Here such an action lowers nothing.
  */
-export const after = (before: Sizes, { MinSize, MaxSize, DesiredCapacity }: Action): Sizes => {
+export const sizesAfterAction = (
+  before: AsgSizes,
+  { MinSize, MaxSize, DesiredCapacity }: Action,
+): AsgSizes => {
   const [min, max] = [MinSize ?? before.min, MaxSize ?? before.max];
   const desired = Math.min(max, Math.max(min, DesiredCapacity ?? before.desired));
   const isConsistent = min <= max && (DesiredCapacity ?? desired) === desired;
-  return isConsistent ? { min, max, desired } : highest([before, { min: Math.min(min, max), max, desired }]);
+  return isConsistent
+    ? { min, max, desired }
+    : highestSizes([before, { min: Math.min(min, max), max, desired }]);
 };
 
 /**
  * The changes that these firings make, in order and one for each instant. `followsLoad`: only the limits count then, so `desired`
  * is the minimum, lifted for `LIFT_MS` by an action that asks for more.
  */
-export const changesBy = (
-  firings: readonly Firing[],
-  from: Sizes,
+export const sizeChangesByFirings = (
+  firings: readonly ActionFiring[],
+  from: AsgSizes,
   followsLoad: boolean,
-): readonly Change[] => {
-  const changes = new Map<Instant, Sizes>();
+): readonly AsgSizeChange[] => {
+  const changes = new Map<Instant, AsgSizes>();
   let sizes = from;
   firings.forEach(({ at, action }, index) => {
-    sizes = after(sizes, action);
-    changes.set(at, followsLoad ? limitsOnly(sizes) : sizes);
+    sizes = sizesAfterAction(sizes, action);
+    changes.set(at, followsLoad ? withDesiredAtMinimum(sizes) : sizes);
     if (!followsLoad || action.DesiredCapacity === undefined) return;
     const lifted = Math.max(sizes.min, Math.min(sizes.max, action.DesiredCapacity));
-    changes.set(at, limitsOnly({ ...sizes, min: lifted }));
-    if (at + LIFT_MS < (firings[index + 1]?.at ?? Number.POSITIVE_INFINITY))
-      changes.set(at + LIFT_MS, limitsOnly(sizes));
+    changes.set(at, withDesiredAtMinimum({ ...sizes, min: lifted }));
+    if (at + DESIRED_AS_MINIMUM_MS < (firings[index + 1]?.at ?? Number.POSITIVE_INFINITY))
+      changes.set(at + DESIRED_AS_MINIMUM_MS, withDesiredAtMinimum(sizes));
   });
   return [...changes].map(([at, sizes]) => ({ at, sizes }));
 };
 
-export const limitsOnly = ({ min, max }: Sizes): Sizes => ({ min, max, desired: min });
+export const withDesiredAtMinimum = ({ min, max }: AsgSizes): AsgSizes => ({ min, max, desired: min });
 
 /** Dates of the local cloud arrive as text. */
-export const instantOf = (date: Date | undefined): Instant | undefined =>
+export const instantOfDate = (date: Date | undefined): Instant | undefined =>
   date === undefined ? undefined : new Date(date).getTime();
 
-export const startOf = ({ StartTime, Time }: Action): Instant | undefined => instantOf(StartTime ?? Time);
+export const actionStartTime = ({ StartTime, Time }: Action): Instant | undefined =>
+  instantOfDate(StartTime ?? Time);
 
 /** Whether its times can be computed here. */
-export const isReadable = ({ Recurrence, TimeZone }: Action): boolean =>
-  !Recurrence || (cronProblem(Recurrence) === undefined && isKnownZone(TimeZone || 'UTC'));
+export const isScheduleParsable = ({ Recurrence, TimeZone }: Action): boolean =>
+  !Recurrence || (cronExpressionError(Recurrence) === undefined && isKnownTimeZone(TimeZone || 'UTC'));
 
 /**
  * The firings of the week after `now`, in order. API Reference, PutScheduledUpdateGroupAction: an action is performed at its `StartTime`,
  * and then by its `Recurrence` until its `EndTime`; the default time zone is UTC.
  */
-export const firingsOfWeek = (actions: readonly Action[], now: Instant): readonly Firing[] =>
+export const firingsOfWeek = (actions: readonly Action[], now: Instant): readonly ActionFiring[] =>
   actions
-    .filter(isReadable)
+    .filter(isScheduleParsable)
     .flatMap((action) => {
-      const start = startOf(action) ?? now;
-      const end = Math.min(now + WEEK_MS, instantOf(action.EndTime) ?? Number.POSITIVE_INFINITY);
+      const start = actionStartTime(action) ?? now;
+      const end = Math.min(now + WEEK_MS, instantOfDate(action.EndTime) ?? Number.POSITIVE_INFINITY);
       const times = [start, ...recurrences(action, now).filter((at) => at > start)];
       return times.filter((at) => at > now && at <= end).map((at) => ({ at, action }));
     })

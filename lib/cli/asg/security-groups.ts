@@ -1,7 +1,7 @@
 /** EC2 refuses the names of security groups beside a subnet: "The parameter groupName cannot be used with the parameter subnet". */
 
 import type { AsgAccount, AsgFacts } from './asg-facts.js';
-import { type Leftover, leftWhere } from './leftover.js';
+import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
 
 type Source = Pick<AsgFacts, 'template' | 'configuration'>;
 
@@ -33,15 +33,15 @@ export async function readSecurityGroups(
   return found;
 }
 
-export function securityGroupsOf(facts: AsgFacts): {
+export function translateSecurityGroups(facts: AsgFacts): {
   readonly ids: string[];
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 } {
   const all = [...new Set(listed(facts).map((it) => facts.securityGroups?.get(it) ?? it))];
   const names = all.filter((it) => !isId(it));
   return {
     ids: all.filter(isId),
-    left: leftWhere([
+    left: omittedSettingsWhere([
       names.length > 0,
       `SecurityGroups: ${names.join(', ')}`,
       "ec2:DescribeSecurityGroups did not show their IDs; add those to SecurityGroupIds, or to the network interface's Groups",

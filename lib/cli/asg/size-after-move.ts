@@ -1,12 +1,12 @@
-import { limitsInForce } from '../../app/window/limits-in-force.js';
-import { scaling as scalingSchema, toScaling } from '../../config/keys/scaling.js';
+import { sizeLimitsInForce } from '../../app/window/limits-in-force.js';
+import { scalingKeySchema as scalingSchema, toScalingPolicy } from '../../config/keys/scaling.js';
 import type { Instant } from '../../core/base/ids.js';
 import { isJsonObject, type JsonObject } from '../../core/base/json.js';
-import { sizeLimits, withinLimits } from '../../core/scaling/size-limits.js';
+import { clampToSizeLimits, scheduledSizeLimits } from '../../core/scaling/size-limits.js';
 import { plural } from '../../core/text/plural.js';
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 
-export interface Fleet {
+export interface MoveSizeFacts {
   /** The instances that the group has when all have moved. */
   readonly instances: number;
   /** The size of the Auto Scaling group when the move began. */
@@ -22,27 +22,27 @@ export interface Fleet {
  * and otherwise that number. A size that is scheduled, here or there, is never lowered: this may be its night.
  * @throws {Failure} when the document's limits would terminate instances that move.
  */
-export function sizeAfterMove(properties: JsonObject, fleet: Fleet, now: Instant): number {
+export function sizeAfterMove(properties: JsonObject, fleet: MoveSizeFacts, now: Instant): number {
   const declared = Number((isJsonObject(properties.Allocation) && properties.Allocation.Size) || 0);
   const found = Math.max(fleet.instances, fleet.desired);
   const written = scalingSchema.safeParse(properties.Scaling).data;
-  const scaling = written && toScaling(written);
+  const scaling = written && toScalingPolicy(written);
   const schedules = scaling?.schedules ?? [];
   if (scaling !== undefined && schedules.length > 0 && fleet.isResumed) {
     const sizes = [[], ...schedules.map((it) => [it])].map((open) =>
-      withinLimits(declared, sizeLimits(scaling, open)),
+      clampToSizeLimits(declared, scheduledSizeLimits(scaling, open)),
     );
     // The schedule has moved on since, and would have done so to the Auto Scaling group, too.
     if (found === fleet.desired && sizes.includes(found)) return declared;
   }
-  const limits = limitsInForce(scaling, now);
+  const limits = sizeLimitsInForce(scaling, now);
   if (limits !== undefined && limits.max < fleet.instances) {
     const until = limits.changesAt === undefined ? '' : ` until ${new Date(limits.changesAt).toISOString()}`;
-    throw usage(
+    throw usageError(
       `the document allows at most ${plural(limits.max, 'instance')}${until}, so ${fleet.instances - limits.max} of ${fleet.instances} would be terminated: raise Max, or scale the Auto Scaling group in first`,
     );
   }
   if (limits !== undefined && schedules.length > 0)
-    return found <= withinLimits(declared, limits) ? declared : found;
+    return found <= clampToSizeLimits(declared, limits) ? declared : found;
   return fleet.isScheduled ? Math.max(declared, found) : found;
 }

@@ -1,8 +1,8 @@
 import type { Filter, Instance } from '@aws-sdk/client-ec2';
-import { BOOTSTRAP_HASH, CONFIG_HASH_TAG, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { BOOTSTRAP_CONFIG_HASH, CONFIG_HASH_TAG, GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
 import type { AsgAccount } from './asg-facts.js';
 
-export interface Tagged {
+export interface TaggedInstance {
   readonly id: string;
   readonly zone: string;
   readonly vpc: string;
@@ -29,11 +29,11 @@ const describe = async (
 };
 
 /** The matching instances that are pending or running. */
-export const describeLiving = (account: AsgAccount, which: Filter): Promise<readonly Instance[]> =>
+export const describeLiveInstances = (account: AsgAccount, which: Filter): Promise<readonly Instance[]> =>
   describe(account, which, ['pending', 'running']);
 
-const living = async (account: AsgAccount, which: Filter): Promise<readonly Tagged[]> =>
-  (await describeLiving(account, which)).map(({ Placement, State, Tags = [], ...instance }) => ({
+const living = async (account: AsgAccount, which: Filter): Promise<readonly TaggedInstance[]> =>
+  (await describeLiveInstances(account, which)).map(({ Placement, State, Tags = [], ...instance }) => ({
     id: instance.InstanceId ?? '',
     zone: Placement?.AvailabilityZone ?? '',
     vpc: instance.VpcId ?? '',
@@ -45,17 +45,20 @@ const living = async (account: AsgAccount, which: Filter): Promise<readonly Tagg
   }));
 
 /** Ids of a group's stopped instances, such as warm ones. */
-export const stoppedInstances = async (account: AsgAccount, group: string): Promise<readonly string[]> =>
+export const stoppedInstanceIds = async (account: AsgAccount, group: string): Promise<readonly string[]> =>
   (await describe(account, { Name: `tag:${GROUP_TAG}`, Values: [group] }, ['stopping', 'stopped'])).flatMap(
     ({ InstanceId }) => InstanceId ?? [],
   );
 
 /** The live instances with a group's tag, regardless of owner. New tags appear with a delay. */
-export const taggedInstances = (account: AsgAccount, group: string): Promise<readonly Tagged[]> =>
+export const readTaggedInstances = (account: AsgAccount, group: string): Promise<readonly TaggedInstance[]> =>
   living(account, { Name: `tag:${GROUP_TAG}`, Values: [group] });
 
 /** The IDs that are still pending or running. */
-export const livingOf = async (account: AsgAccount, ids: readonly string[]): Promise<readonly string[]> =>
+export const liveInstanceIdsAmong = async (
+  account: AsgAccount,
+  ids: readonly string[],
+): Promise<readonly string[]> =>
   ids.length === 0
     ? []
     : (await living(account, { Name: 'instance-id', Values: [...ids] })).map(({ id }) => id);
@@ -65,13 +68,13 @@ export async function tagForGroup({ ec2 }: AsgAccount, ids: readonly string[], g
   const { CreateTagsCommand } = await import('@aws-sdk/client-ec2');
   const Tags = [
     { Key: GROUP_TAG, Value: group },
-    { Key: CONFIG_HASH_TAG, Value: BOOTSTRAP_HASH },
+    { Key: CONFIG_HASH_TAG, Value: BOOTSTRAP_CONFIG_HASH },
   ];
   await ec2.send(new CreateTagsCommand({ Resources: [...ids], Tags }));
 }
 
 /** Removes Holdfast's tags, so that no control plane owns or adopts the instances. */
-export async function untag({ ec2 }: AsgAccount, ids: readonly string[]): Promise<void> {
+export async function removeGroupTags({ ec2 }: AsgAccount, ids: readonly string[]): Promise<void> {
   const { DeleteTagsCommand } = await import('@aws-sdk/client-ec2');
   const Tags = [STACK_TAG, GROUP_TAG, CONFIG_HASH_TAG].map((Key) => ({ Key }));
   await ec2.send(new DeleteTagsCommand({ Resources: [...ids], Tags }));

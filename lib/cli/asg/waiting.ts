@@ -1,26 +1,30 @@
 import type { GroupView } from '../../app/api-types.js';
-import type { Context } from '../command.js';
-import { Failure } from '../failure.js';
+import type { CommandContext } from '../command.js';
+import { CommandFailure } from '../failure.js';
 import { startProgress } from '../progress.js';
-import type { Target } from '../target/target.js';
+import type { ControlPlaneClient } from '../target/target.js';
 
-const LOOK_EVERY_MS = 5_000;
+const MOVE_POLL_MS = 5_000;
 /** The longest deregistration delay is an hour, so a longer wait means a problem. */
-export const LONGEST_MS = 90 * 60_000;
+export const MAX_MOVE_WAIT_MS = 90 * 60_000;
 
 /**
  * Waits for a condition, and shows `what` as progress.
  * @throws {Failure} after an hour and a half, or when the user interrupts.
  */
-export async function until(context: Context, what: string, holds: () => Promise<boolean>): Promise<void> {
+export async function waitUntilTrue(
+  context: CommandContext,
+  what: string,
+  holds: () => Promise<boolean>,
+): Promise<void> {
   const { clock } = context.world;
   const progress = startProgress(context.io, context.quiet);
   progress.update(what);
   try {
-    for (const end = clock.now() + LONGEST_MS; !(await holds()); await clock.sleep(LOOK_EVERY_MS)) {
-      if (clock.now() > end) throw new Failure('TimedOut', `in vain: ${what}`, { exitCode: 4 });
+    for (const end = clock.now() + MAX_MOVE_WAIT_MS; !(await holds()); await clock.sleep(MOVE_POLL_MS)) {
+      if (clock.now() > end) throw new CommandFailure('TimedOut', `in vain: ${what}`, { exitCode: 4 });
       if (context.io.signal.aborted)
-        throw new Failure('Interrupted', 'interrupted; run the same command again to continue', {
+        throw new CommandFailure('Interrupted', 'interrupted; run the same command again to continue', {
           exitCode: 130,
         });
     }
@@ -29,11 +33,14 @@ export async function until(context: Context, what: string, holds: () => Promise
   }
 }
 
-export async function groupOf(target: Target, ID: string): Promise<GroupView | undefined> {
+export async function describeGroupIfExists(
+  target: ControlPlaneClient,
+  ID: string,
+): Promise<GroupView | undefined> {
   try {
     return await target.call('Group.DescribeGroup', { ID });
   } catch (error) {
-    if (error instanceof Failure && error.code === 'NotFound') return undefined;
+    if (error instanceof CommandFailure && error.code === 'NotFound') return undefined;
     throw error;
   }
 }
@@ -42,5 +49,5 @@ export async function groupOf(target: Target, ID: string): Promise<GroupView | u
 const BESIDE = ['ending', 'gone', 'warm', 'standby', 'stopped'];
 
 /** Ids of the instances that its size counts. */
-export const countedOf = (view: GroupView | undefined): readonly string[] =>
+export const countedInstanceIds = (view: GroupView | undefined): readonly string[] =>
   (view?.Instances ?? []).flatMap(({ ID, Bucket }) => (BESIDE.includes(Bucket) ? [] : [ID]));

@@ -1,17 +1,17 @@
 import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-scaling';
-import { limitsInForce } from '../../app/window/limits-in-force.js';
-import { type ScalingProperties, toScaling } from '../../config/keys/scaling.js';
+import { sizeLimitsInForce } from '../../app/window/limits-in-force.js';
+import { type ScalingProperties, toScalingPolicy } from '../../config/keys/scaling.js';
 import type { Instant } from '../../core/base/ids.js';
-import { type SizeLimits, withinLimits } from '../../core/scaling/size-limits.js';
-import type { Leftover } from './leftover.js';
-import { changesBy, firingsOfWeek, type Sizes, WEEK_MS } from './scheduled-sizes.js';
+import { clampToSizeLimits, type SizeLimits } from '../../core/scaling/size-limits.js';
+import type { OmittedSetting } from './leftover.js';
+import { type AsgSizes, firingsOfWeek, sizeChangesByFirings, WEEK_MS } from './scheduled-sizes.js';
 
 /** Times that are listed for one difference, and differences that are listed. */
-const MOST = { times: 3, differences: 6 };
+const MAX_LISTED_DIFFERENCES = { times: 3, differences: 6 };
 
 interface Original {
   readonly actions: readonly Action[];
-  readonly today: Sizes;
+  readonly today: AsgSizes;
   /** If true, only the limits are compared. */
   readonly followsLoad: boolean;
 }
@@ -25,24 +25,24 @@ interface Document {
  * Simulates the coming week with the scheduled actions and with the document, and lists the times at which their sizes
  * differ. Times at which the document has fewer instances come first.
  */
-export function weekDifferences(
+export function sizeDifferencesInWeek(
   original: Original,
   { size, keys }: Document,
   now: Instant,
-): readonly Leftover[] {
+): readonly OmittedSetting[] {
   const { actions, today, followsLoad } = original;
   if (actions.length === 0) return [];
   const end = now + WEEK_MS;
-  const changes = changesBy(firingsOfWeek(actions, now), today, followsLoad);
-  const scaling = toScaling(keys);
+  const changes = sizeChangesByFirings(firingsOfWeek(actions, now), today, followsLoad);
+  const scaling = toScalingPolicy(keys);
   const differences = new Map<string, { isFewer: boolean; times: { from: Instant; to: Instant }[] }>();
-  let limits = limitsInForce(scaling, now) ?? scaling;
+  let limits = sizeLimitsInForce(scaling, now) ?? scaling;
   let [sizes, next] = [today, 0];
   for (let from = now; from < end; ) {
     const changesAt = ('changesAt' in limits ? limits.changesAt : undefined) ?? end;
     const to = Math.min(end, changesAt, changes[next]?.at ?? end);
     const there = followsLoad ? sizes : exactly(sizes.desired);
-    const here = followsLoad ? limits : exactly(withinLimits(size, limits));
+    const here = followsLoad ? limits : exactly(clampToSizeLimits(size, limits));
     if (there.min !== here.min || there.max !== here.max) {
       const key = `${rangeText(there)} there, ${rangeText(here)} here`;
       const found = differences.get(key) ?? {
@@ -54,17 +54,22 @@ export function weekDifferences(
       else found.times.push({ from, to });
       differences.set(key, found);
     }
-    if (to === changesAt) limits = limitsInForce(scaling, to) ?? scaling;
+    if (to === changesAt) limits = sizeLimitsInForce(scaling, to) ?? scaling;
     if (to === changes[next]?.at) sizes = changes[next++]?.sizes ?? sizes;
     from = to;
   }
   const all = [...differences].sort(([, one], [, other]) => Number(other.isFewer) - Number(one.isFewer));
   const setting = 'sizes in the coming week';
-  const omitted = all.length - MOST.differences;
+  const omitted = all.length - MAX_LISTED_DIFFERENCES.differences;
   return [
-    ...all.slice(0, MOST.differences).map(([sizes, { times }]) => {
-      const listed = times.slice(0, MOST.times).map(({ from, to }) => `${timeText(from)} to ${timeText(to)}`);
-      const more = times.length > MOST.times ? `, and ${times.length - MOST.times} more times` : '';
+    ...all.slice(0, MAX_LISTED_DIFFERENCES.differences).map(([sizes, { times }]) => {
+      const listed = times
+        .slice(0, MAX_LISTED_DIFFERENCES.times)
+        .map(({ from, to }) => `${timeText(from)} to ${timeText(to)}`);
+      const more =
+        times.length > MAX_LISTED_DIFFERENCES.times
+          ? `, and ${times.length - MAX_LISTED_DIFFERENCES.times} more times`
+          : '';
       return { setting, why: `${sizes}: ${listed.join(', ')} UTC${more}` };
     }),
     ...(omitted > 0 ? [{ setting, why: `they differ in ${omitted} more ways` }] : []),

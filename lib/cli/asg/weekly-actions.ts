@@ -1,24 +1,30 @@
 import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-scaling';
 import { DAY_MS, MINUTE_MS } from '../../app/window/cron-starts.js';
 import { zoneOffset } from '../../app/window/zone-offset.js';
-import { cronValues } from '../../config/keys/cron.js';
-import { ianaName } from '../../config/keys/iana-zones.js';
+import { cronFieldValues } from '../../config/keys/cron.js';
+import { ianaTimeZoneName } from '../../config/keys/iana-zones.js';
 import type { Instant } from '../../core/base/ids.js';
-import { type Leftover, leftWhere } from './leftover.js';
-import { type Firing, instantOf, isReadable, startOf, WEEK_MS } from './scheduled-sizes.js';
+import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
+import {
+  type ActionFiring,
+  actionStartTime,
+  instantOfDate,
+  isScheduleParsable,
+  WEEK_MS,
+} from './scheduled-sizes.js';
 
 /** An action that fires more often in a week is not turned into windows. */
-const MOST_FIRINGS = 200;
+const MAX_WEEKLY_FIRINGS = 200;
 const YEAR_MS = 366 * DAY_MS;
 
 export interface WeeklyActions {
   /** In order; `at` counts from the start of Sunday in `timeZone`. */
-  readonly firings: readonly Firing[];
+  readonly firings: readonly ActionFiring[];
   readonly timeZone: string;
   readonly hasSummerTime: boolean;
   /** Recurring actions that have no firing above. */
   readonly omitted: readonly Action[];
-  readonly left: readonly Leftover[];
+  readonly left: readonly OmittedSetting[];
 }
 
 /** The actions that repeat every week, in the first one's time zone. */
@@ -45,7 +51,7 @@ export function weeklyActions(actions: readonly Action[], now: Instant): WeeklyA
     left: [
       ...judged.flatMap(({ action, why }) => (why === undefined ? [] : [{ setting: named(action), why }])),
       ...shifted.flatMap(({ action, drifts }) =>
-        leftWhere(
+        omittedSettingsWhere(
           [
             drifts,
             named(action),
@@ -58,7 +64,7 @@ export function weeklyActions(actions: readonly Action[], now: Instant): WeeklyA
   };
 }
 
-const zoneOf = (action: Action | undefined): string => ianaName(action?.TimeZone || 'UTC') ?? 'UTC';
+const zoneOf = (action: Action | undefined): string => ianaTimeZoneName(action?.TimeZone || 'UTC') ?? 'UTC';
 
 /** A zone's offset now and in each week of the coming year. */
 const offsetsOf = (zone: string, now: Instant): readonly number[] => {
@@ -70,28 +76,28 @@ const dateText = (at: Instant | undefined): string =>
   at === undefined ? 'a time' : new Date(at).toISOString();
 
 const endsText = ({ EndTime }: Action): string =>
-  `it ends at ${dateText(instantOf(EndTime))}; a schedule stays until a commit removes it`;
+  `it ends at ${dateText(instantOfDate(EndTime))}; a schedule stays until a commit removes it`;
 
 const whyNotWeekly = (action: Action, now: Instant): string | undefined => {
   const { Recurrence, TimeZone, EndTime } = action;
-  const start = startOf(action);
+  const start = actionStartTime(action);
   if (!Recurrence) return `it happens once, at ${dateText(start)}; use \`holdfast group scale --for\` then`;
-  if ((instantOf(EndTime) ?? Number.POSITIVE_INFINITY) < now + YEAR_MS) return endsText(action);
+  if ((instantOfDate(EndTime) ?? Number.POSITIVE_INFINITY) < now + YEAR_MS) return endsText(action);
   // The start of a running action may be its next firing: up to a week ahead, and an hour more when the clocks change.
   if (start !== undefined && start > now + WEEK_MS + 60 * MINUTE_MS)
     return `it does not fire before ${dateText(start)}; write a schedule for it then`;
-  if (!isReadable(action) || ianaName(TimeZone || 'UTC') === undefined)
+  if (!isScheduleParsable(action) || ianaTimeZoneName(TimeZone || 'UTC') === undefined)
     return `"${Recurrence}" in ${TimeZone || 'UTC'} cannot be read here; write a schedule for it`;
   const { length } = timesOfWeek(action);
   if (length === 0) return `"${Recurrence}" does not repeat weekly; write a schedule for it`;
-  return length > MOST_FIRINGS
-    ? `"${Recurrence}" comes more than ${MOST_FIRINGS} times a week; write a schedule for it`
+  return length > MAX_WEEKLY_FIRINGS
+    ? `"${Recurrence}" comes more than ${MAX_WEEKLY_FIRINGS} times a week; write a schedule for it`
     : undefined;
 };
 
 /** Times since the start of Sunday at which an action fires; none where it names days of the month or months. */
 const timesOfWeek = ({ Recurrence = '' }: Action): readonly number[] => {
-  const [minutes, hours, dates, months, days] = (cronValues(Recurrence) ?? []).map((all) => [
+  const [minutes, hours, dates, months, days] = (cronFieldValues(Recurrence) ?? []).map((all) => [
     ...new Set(all),
   ]);
   const [, , date, , day] = Recurrence.trim().split(/\s+/);

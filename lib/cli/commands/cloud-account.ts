@@ -1,11 +1,11 @@
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import { camelDocument } from '../camel.js';
-import type { CommandResult, Context } from '../command.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { CommandContext, CommandResult } from '../command.js';
 import { renderTable } from '../render/table.js';
-import type { CloudThing } from '../target/cloud-api.js';
+import type { CloudResource } from '../target/cloud-api.js';
 
 /** Maps the singular that `cloud add` takes to the kind of resource. */
-export const SINGULAR: Readonly<Record<string, string>> = {
+export const RESOURCE_KIND_BY_SINGULAR: Readonly<Record<string, string>> = {
   image: 'images',
   subnet: 'subnets',
   zone: 'zones',
@@ -20,12 +20,15 @@ export const SINGULAR: Readonly<Record<string, string>> = {
   parameter: 'parameters',
 };
 
-export const KINDS: readonly string[] = [...Object.values(SINGULAR), 'instance-types'];
+export const CLOUD_RESOURCE_KINDS: readonly string[] = [
+  ...Object.values(RESOURCE_KIND_BY_SINGULAR),
+  'instance-types',
+];
 
 /** Lists the account's resources of one kind, with a column for each field. */
-export async function listAccount(context: Context, kind: string): Promise<CommandResult> {
+export async function listLocalCloudResources(context: CommandContext, kind: string): Promise<CommandResult> {
   const { Things } = await (await context.target()).cloud('Cloud.Things', { Kind: kind });
-  const json = { things: Things.map(camelDocument) };
+  const json = { things: Things.map(toCamelCaseJson) };
   if (Things.length === 0) return { text: `no ${kind}`, json };
   const fields = [...new Set(Things.flatMap(({ About }) => Object.keys(About)))];
   const columns = ['id', ...fields].map((name) => ({ header: HEADERS[name] ?? name.toUpperCase() }));
@@ -40,7 +43,7 @@ const HEADERS: Readonly<Record<string, string>> = { vcpus: 'VCPUS', memoryMib: '
 const cellOf = (value: Json | undefined): string => (value === undefined ? '' : String(value));
 
 /** Formats a resource, such as `subnet-9 (zone eu-west-1a, cidr 10.0.9.0/24)`. */
-export const thingText = ({ ID, About }: CloudThing): string => {
+export const cloudResourceText = ({ ID, About }: CloudResource): string => {
   const known = Object.entries(About).filter(
     ([, value]) => value !== '' && value !== ID && !isJsonObject(value),
   );

@@ -1,34 +1,44 @@
 import { basename, dirname, join } from 'node:path';
 import type { Json } from '../../core/base/json.js';
-import { addressWarning } from '../address-warning.js';
-import type { Command, Context, ReadTemplate } from '../command.js';
-import { type GroupFile, groupFile, listFolder, placed, readText } from '../documents.js';
-import { Failure, usage } from '../failure.js';
+import { addressInUseWarning } from '../address-warning.js';
+import type { Command, CommandContext, ReadTemplate } from '../command.js';
+import {
+  type GroupFile,
+  groupFileFromText,
+  listFolder,
+  readFileArgument,
+  withIssuePositions,
+} from '../documents.js';
+import { CommandFailure, usageError } from '../failure.js';
 import { addressesInUse } from '../local-addresses.js';
 import type { DeployedGroup } from '../local-stacks.js';
-import { PRETEND, pretends } from '../options/pretend-option.js';
-import { oneLine } from '../render/terminal-text.js';
-import type { Target } from '../target/target.js';
-import { confirmsItself, whyDeploymentFails, withDeploymentWarning } from '../template/deployment-refusal.js';
-import { objectOf, sectionOf } from '../template/template.js';
+import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
+import { escapeToOneLine } from '../render/terminal-text.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import {
+  allowsShrinkInAdvance,
+  whyDeploymentFails,
+  withDeploymentWarning,
+} from '../template/deployment-refusal.js';
+import { asObjectOrEmpty, templateSectionOf } from '../template/template.js';
 import { commitGroups, diffGroups } from './group-commit.js';
-import { TIMEOUT, timeoutOf, waitForAll } from './group-wait.js';
+import { TIMEOUT_FLAG, timeoutOptionMs, waitForGroups } from './group-wait.js';
 
 type Declared = Awaited<ReturnType<ReadTemplate>>;
 
 const TEMPLATE = '.template.json';
 
-export const deployTemplate: Command = {
+export const cloudDeployCommand: Command = {
   name: 'deploy',
   summary: 'deploy the groups of a synthesized CDK stack, with the network that they are in',
   words: [{ name: 'TEMPLATE', help: 'what cdk synth wrote, such as cdk.out/Swarm.template.json' }],
   flags: [
-    ...PRETEND,
+    ...PRETEND_FLAGS,
     {
       flags: '-y, --yes',
       help: 'skip confirmation, even if many instances are launched at once',
     },
-    TIMEOUT,
+    TIMEOUT_FLAG,
   ],
   examples: [
     'holdfast cloud deploy cdk.out/Swarm.template.json',
@@ -37,15 +47,15 @@ export const deployTemplate: Command = {
   exits: { 3: 'an update failed or is paused', 4: 'timed out' },
   run: async (context, given) => {
     if (context.choice.kind === 'stack')
-      throw usage(
+      throw usageError(
         'this command deploys a stack to the local cloud; to deploy it on AWS, run "npx cdk deploy"',
       );
-    const timeout = timeoutOf(given);
+    const timeout = timeoutOptionMs(given);
     const file = given.word(0);
     const { readTemplate } = context.world;
-    if (readTemplate === undefined) throw new Failure('Missing', 'this build has no local cloud');
-    const { text, file: name } = await readText(context, file);
-    const target = await (pretends(given) ? context.target() : context.targetToChange());
+    if (readTemplate === undefined) throw new CommandFailure('Missing', 'this build has no local cloud');
+    const { text, file: name } = await readFileArgument(context, file);
+    const target = await (hasPretendFlag(given) ? context.target() : context.targetToChange());
     const { Zones } = await target.cloud('Cloud.Zones', {});
     const { facts, groups } = await readTemplate(
       text,
@@ -58,35 +68,38 @@ export const deployTemplate: Command = {
           : cause instanceof Error
             ? cause.message
             : String(cause);
-      throw new Failure('InvalidInput', `"${name}" cannot be deployed: ${why}`, { cause, exitCode: 2 });
+      throw new CommandFailure('InvalidInput', `"${name}" cannot be deployed: ${why}`, {
+        cause,
+        exitCode: 2,
+      });
     });
     // Loaded only here: the flavors are slow to load.
-    const { LocalStacks, requireNoneDropped } = await import('../local-stacks.js');
+    const { LocalStacks, requireNoProtectedGroupDropped } = await import('../local-stacks.js');
     const [stack, stacks] = [basename(file, TEMPLATE), await LocalStacks.read(target)];
     // Standard input names no stack, so two templates from there may belong to different ones.
     const lacking = file === '-' ? [] : stacks.removedFrom(stack, groups);
-    if (groups.length + lacking.length === 0) throw usage(`"${file}" declares no group of Holdfast`);
+    if (groups.length + lacking.length === 0) throw usageError(`"${file}" declares no group of Holdfast`);
     const elsewhere = lacking.length === 0 ? [] : groupIdsIn(await otherStacks(context, file));
-    requireNoneDropped(lacking, elsewhere);
+    requireNoProtectedGroupDropped(lacking, elsewhere);
     // A protected group that moves waits for its new stack.
     const removed = lacking.filter(({ isProtected }) => !isProtected);
     const removals = removed.length === 0 ? {} : { removed: removed.map(({ id }) => id) };
     const vpc = facts.map(({ Fields }) => Fields.vpc).find((it) => !String(it ?? 'vpc-').startsWith('vpc-'));
     if (vpc !== undefined)
-      throw new Failure(
+      throw new CommandFailure(
         'InvalidInput',
         `"${name}" imports its VPC as "${vpc}", which no template beside it exports: keep it in the folder that cdk synth wrote`,
         { exitCode: 2 },
       );
     const inUse = await addressesInUse(target, facts);
-    const warnings = inUse.length === 0 ? [] : [oneLine(addressWarning(inUse))];
+    const warnings = inUse.length === 0 ? [] : [escapeToOneLine(addressInUseWarning(inUse))];
     for (const warning of warnings) context.io.stderr.write(`warning: ${warning}\n`);
     const warned = warnings.length === 0 ? {} : { warnings };
     const fileOf = (some: Declared['groups']) => {
       const declared = Object.fromEntries(some.map(({ id, properties }) => [id, { Properties: properties }]));
-      return groupFile(context.world.parseGroups, JSON.stringify({ groups: declared }), name);
+      return groupFileFromText(context.world.parseGroups, JSON.stringify({ groups: declared }), name);
     };
-    if (pretends(given)) {
+    if (hasPretendFlag(given)) {
       for (const fact of await missingFacts(target, facts)) await target.cloud('Cloud.Add', fact);
       const plans =
         groups.length === 0 ? undefined : await diffGroups(context, asDeployment(await fileOf(groups)));
@@ -95,7 +108,7 @@ export const deployTemplate: Command = {
       );
       return {
         text: [plans?.text ?? [], lines].flat().join('\n'),
-        json: { groups: [], ...objectOf(plans?.json), ...removals, ...warned },
+        json: { groups: [], ...asObjectOrEmpty(plans?.json), ...removals, ...warned },
       };
     }
     for (const fact of facts) await target.cloud('Cloud.Add', fact);
@@ -103,13 +116,13 @@ export const deployTemplate: Command = {
     // Groups are committed in sequence, as CloudFormation does with dependent groups.
     for (const group of groups) {
       const written = await fileOf([group]);
-      const isAllowed = confirmsItself(group.properties);
+      const isAllowed = allowsShrinkInAdvance(group.properties);
       if (!isAllowed) await requireNoQuestion(target, written);
       const committed = await commitGroups(context, written, isAllowed || given.flag('yes'));
       context.io.stderr.write(`${committed.text}\n`);
       await stacks.add(stack, group);
       if (!group.waits) continue;
-      const waited = await waitForAll(context, target, { ids: [group.id], wanted: 'converged', timeout });
+      const waited = await waitForGroups(context, target, { ids: [group.id], wanted: 'converged', timeout });
       told.push(waited.json ?? null);
     }
     for (const group of removed) {
@@ -137,21 +150,21 @@ const asDeployment = (written: GroupFile): GroupFile => ({
 });
 
 /** Neither a terminal nor `--yes` answers a question that fails a stack. */
-async function requireNoQuestion(target: Target, written: GroupFile): Promise<void> {
-  const { Groups } = await placed(written, () =>
+async function requireNoQuestion(target: ControlPlaneClient, written: GroupFile): Promise<void> {
+  const { Groups } = await withIssuePositions(written, () =>
     target.call('Group.CommitGroups', { ...written.declares, Pretend: true }),
   );
   for (const plan of Groups) {
     const why = whyDeploymentFails(plan, propertiesOf(written, plan.ID));
     if (why !== undefined)
-      throw new Failure('Refused', `the deployment of group "${plan.ID}" fails, because ${why}`);
+      throw new CommandFailure('Refused', `the deployment of group "${plan.ID}" fails, because ${why}`);
   }
 }
 
 /** Applies the removal policy. A refusal fails nothing, as in CloudFormation's cleanup. */
 async function removeGroup(
-  context: Context,
-  target: Target,
+  context: CommandContext,
+  target: ControlPlaneClient,
   { id: ID, onRemoval }: DeployedGroup,
   timeout: number,
 ): Promise<void> {
@@ -160,16 +173,20 @@ async function removeGroup(
   try {
     await target.call(onRemoval === 'destroy' ? 'Group.Destroy' : 'Group.Unwatch', request);
   } catch (error) {
-    if (!(error instanceof Failure) || !['NotFound', 'Refused'].includes(error.code)) throw error;
+    if (!(error instanceof CommandFailure) || !['NotFound', 'Refused'].includes(error.code)) throw error;
     if (error.code === 'Refused')
-      context.io.stderr.write(`warning: ${ID} stays: ${oneLine(error.message)}\n`);
+      context.io.stderr.write(`warning: ${ID} stays: ${escapeToOneLine(error.message)}\n`);
     return;
   }
-  if (onRemoval === 'destroy') await waitForAll(context, target, { ids: [ID], wanted: 'destroyed', timeout });
+  if (onRemoval === 'destroy')
+    await waitForGroups(context, target, { ids: [ID], wanted: 'destroyed', timeout });
 }
 
 /** A plan needs the resources that its groups name. It must not change one that running groups use. */
-async function missingFacts(target: Target, facts: Declared['facts']): Promise<Declared['facts']> {
+async function missingFacts(
+  target: ControlPlaneClient,
+  facts: Declared['facts'],
+): Promise<Declared['facts']> {
   const known = new Set<string>();
   for (const Kind of new Set(facts.map((it) => it.Kind)))
     for (const { ID } of (await target.cloud('Cloud.Things', { Kind })).Things) known.add(ID);
@@ -177,13 +194,13 @@ async function missingFacts(target: Target, facts: Declared['facts']): Promise<D
 }
 
 /** The texts of the templates in the same folder, by stack. */
-async function otherStacks(context: Context, file: string): Promise<ReadonlyMap<string, string>> {
+async function otherStacks(context: CommandContext, file: string): Promise<ReadonlyMap<string, string>> {
   const texts = new Map<string, string>();
   if (file === '-') return texts;
   const folder = dirname(file);
   for (const name of (await listFolder(context, folder))?.files ?? [])
     if (name.endsWith(TEMPLATE))
-      texts.set(name.slice(0, -TEMPLATE.length), (await readText(context, join(folder, name))).text);
+      texts.set(name.slice(0, -TEMPLATE.length), (await readFileArgument(context, join(folder, name))).text);
   return texts;
 }
 
@@ -191,9 +208,9 @@ async function otherStacks(context: Context, file: string): Promise<ReadonlyMap<
 const groupIdsIn = (templates: ReadonlyMap<string, string>): readonly string[] =>
   [...templates.values()].flatMap((text) => {
     try {
-      return [...sectionOf(objectOf(JSON.parse(text)), 'Resources').values()]
+      return [...templateSectionOf(asObjectOrEmpty(JSON.parse(text)), 'Resources').values()]
         .filter(({ Type }) => Type === 'Custom::HoldfastGroup')
-        .map(({ Properties }) => String(objectOf(Properties).GroupId));
+        .map(({ Properties }) => String(asObjectOrEmpty(Properties).GroupId));
     } catch {
       return [];
     }

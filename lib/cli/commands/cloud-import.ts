@@ -1,37 +1,37 @@
 import type { Command } from '../command.js';
-import { documentPaths, RECURSIVE } from '../document-paths.js';
-import { readGroups, textBudget } from '../documents.js';
-import { Failure, usage } from '../failure.js';
-import { onAws } from '../target/on-aws.js';
+import { documentPaths, RECURSIVE_FLAG } from '../document-paths.js';
+import { createTextBudget, readGroupFile } from '../documents.js';
+import { CommandFailure, usageError } from '../failure.js';
+import { withAwsErrorsAsFailures } from '../target/on-aws.js';
 
-export const importAccount: Command = {
+export const cloudImportCommand: Command = {
   name: 'import',
   summary:
     'copy the resources that documents refer to from an AWS account to the local cloud; the account is only read',
   words: [{ name: 'FILE', help: 'config documents or folders', several: true }],
-  flags: [RECURSIVE],
+  flags: [RECURSIVE_FLAG],
   examples: ['holdfast cloud import web.json --profile work --region eu-west-1'],
   exits: { 1: 'some resources were not found in the account; the rest were copied' },
   readsAccount: true,
   run: async (context, given) => {
     const { io, world } = context;
     if (context.choice.kind === 'stack') {
-      throw usage('the copy goes to the local cloud; leave out --stack and HOLDFAST_STACK');
+      throw usageError('the copy goes to the local cloud; leave out --stack and HOLDFAST_STACK');
     }
     const specs = [];
-    const spend = textBudget();
+    const spend = createTextBudget();
     for (const file of (await documentPaths(context, given)).paths)
-      specs.push(...(await readGroups(context, file, spend)).specs);
+      specs.push(...(await readGroupFile(context, file, spend)).specs);
     const [profile, region] = [given.text('profile'), given.text('region')];
     const { readAccount } = world;
-    if (readAccount === undefined) throw new Failure('Missing', 'this build has no local cloud');
+    if (readAccount === undefined) throw new CommandFailure('Missing', 'this build has no local cloud');
     const from = { ...(profile && { profile }), ...(region && { region }) };
     const documents = specs.map(({ Properties }) => Properties);
-    const sight = await onAws(() => readAccount(from, documents), io.signal);
+    const reading = await withAwsErrorsAsFailures(() => readAccount(from, documents), io.signal);
     const target = await context.targetToChange();
-    for (const fact of sight.found) await target.cloud('Cloud.Add', fact);
-    const copied = sight.found.map(({ Kind, ID }) => ({ kind: Kind, id: ID }));
-    for (const missing of sight.missing) {
+    for (const fact of reading.found) await target.cloud('Cloud.Add', fact);
+    const copied = reading.found.map(({ Kind, ID }) => ({ kind: Kind, id: ID }));
+    for (const missing of reading.missing) {
       if (!context.json)
         io.stderr.write(`${missing} is not in that account and region: EC2 would refuse it\n`);
     }
@@ -40,8 +40,8 @@ export const importAccount: Command = {
         copied.length === 0
           ? 'Copied nothing: the account has nothing that is named'
           : ['Copied from the account:', ...copied.map(({ kind, id }) => `  ${kind}: ${id}`)].join('\n'),
-      json: { copied, missing: sight.missing },
-      exitCode: sight.missing.length > 0 ? 1 : 0,
+      json: { copied, missing: reading.missing },
+      exitCode: reading.missing.length > 0 ? 1 : 0,
     };
   },
 };

@@ -1,23 +1,23 @@
-import type { Command, Context, Given } from '../command.js';
-import { Failure, usage } from '../failure.js';
+import type { Command, CommandArguments, CommandContext } from '../command.js';
+import { CommandFailure, usageError } from '../failure.js';
 
 /** Runs before any connection is opened, because `cloud` commands must never reach a stack. */
-export function localOnly({ choice }: Context): void {
+export function requireLocalCloud({ choice }: CommandContext): void {
   if (choice.kind === 'stack') {
-    throw usage(
+    throw usageError(
       `cloud commands are for the local cloud, not for stack "${choice.stack}"; leave out --stack and HOLDFAST_STACK, or give --url`,
     );
   }
 }
 
 /** The instance that the command line names: by its id, as any running member of a group, or as its leader. */
-const chosen = async (context: Context, given: Given, isSpot: boolean): Promise<string> => {
+const chosen = async (context: CommandContext, given: CommandArguments, isSpot: boolean): Promise<string> => {
   const [id] = given.words;
   const ofGroup = given.text('any');
   const leader = given.text('leader');
   const named = [id, ofGroup, leader].filter((each) => each !== undefined);
   if (named.length !== 1)
-    throw usage('name one instance: by its id, with --any GROUP or with --leader GROUP');
+    throw usageError('name one instance: by its id, with --any GROUP or with --leader GROUP');
   if (id !== undefined) return id;
   const group = ofGroup ?? leader ?? '';
   const { Instances } = await (await context.target()).call('Group.DescribeGroup', { ID: group });
@@ -29,7 +29,10 @@ const chosen = async (context: Context, given: Given, isSpot: boolean): Promise<
   const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : followerFirst;
   if (found !== undefined) return found.ID;
   const lacks = ofGroup === undefined ? 'leader that is known' : `running ${isSpot ? 'Spot ' : ''}instance`;
-  throw new Failure('NotFound', `group "${group}" has no ${lacks}; see: holdfast group describe ${group}`);
+  throw new CommandFailure(
+    'NotFound',
+    `group "${group}" has no ${lacks}; see: holdfast group describe ${group}`,
+  );
 };
 
 const INSTANCE = { name: 'INSTANCE', help: 'id of an instance' } as const;
@@ -42,7 +45,7 @@ const CHOOSING = [
 ] as const;
 
 /** The methods that undo a fault, and so need the instance's ID. */
-const MENDS: ReadonlySet<string> = new Set(['Cloud.Start', 'Cloud.Reconnect']);
+const UNDO_FAULT_METHODS: ReadonlySet<string> = new Set(['Cloud.Start', 'Cloud.Reconnect']);
 
 /** The methods that apply only to Spot instances. */
 const OF_SPOT: ReadonlySet<string> = new Set(['Cloud.Interrupt', 'Cloud.Rebalance']);
@@ -64,16 +67,18 @@ const instanceCommand = (
 ): Command => ({
   name,
   summary,
-  ...(MENDS.has(method)
+  ...(UNDO_FAULT_METHODS.has(method)
     ? { words: [INSTANCE] }
     : { words: [{ ...INSTANCE, optional: true }], flags: CHOOSING }),
   examples: [
     `holdfast cloud ${name} i-0abc`,
-    ...(MENDS.has(method) ? [] : [`holdfast cloud ${name} --any workers`]),
+    ...(UNDO_FAULT_METHODS.has(method) ? [] : [`holdfast cloud ${name} --any workers`]),
   ],
   run: async (context, given) => {
-    localOnly(context);
-    const ID = MENDS.has(method) ? given.word(0) : await chosen(context, given, OF_SPOT.has(method));
+    requireLocalCloud(context);
+    const ID = UNDO_FAULT_METHODS.has(method)
+      ? given.word(0)
+      : await chosen(context, given, OF_SPOT.has(method));
     await (await context.targetToChange()).cloud(method, { ID });
     return { text: `${done} ${ID}`, json: { id: ID } };
   },
@@ -89,7 +94,7 @@ const shutDown: Command = {
   ],
   examples: ['holdfast cloud shut-down i-0abc', 'holdfast cloud shut-down --any runners --job-done'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const ID = await chosen(context, given, false);
     const params = given.flag('jobDone') ? { ID, JobDone: true } : { ID };
     await (await context.targetToChange()).cloud('Cloud.ShutDown', params);
@@ -107,10 +112,10 @@ const fill: Command = {
   ],
   examples: ['holdfast cloud fill --any journal', 'holdfast cloud fill i-0abc --percent 100'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const text = given.text('percent') ?? '95';
     const Percent = Number(/^(\d{1,3})%?$/.exec(text)?.[1]);
-    if (!(Percent <= 100)) throw usage(`--percent must be a whole number from 0 to 100, not "${text}"`);
+    if (!(Percent <= 100)) throw usageError(`--percent must be a whole number from 0 to 100, not "${text}"`);
     const ID = await chosen(context, given, false);
     const { Mount } = await (await context.targetToChange()).cloud('Cloud.Fill', { ID, Percent });
     return {
@@ -120,7 +125,7 @@ const fill: Command = {
   },
 };
 
-export const ABOUT_INSTANCES: readonly Command[] = [
+export const CLOUD_INSTANCE_COMMANDS: readonly Command[] = [
   instanceCommand(
     'terminate',
     'Cloud.Terminate',

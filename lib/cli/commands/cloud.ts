@@ -1,14 +1,19 @@
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Context, Family } from '../command.js';
-import { readText } from '../documents.js';
-import { usage } from '../failure.js';
-import { pairs } from '../options/pairs.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandContext, CommandFamily } from '../command.js';
+import { readFileArgument } from '../documents.js';
+import { usageError } from '../failure.js';
+import { parseKeyValuePairs } from '../options/pairs.js';
 import { instanceListText } from '../render/instances.js';
-import { KINDS, listAccount, SINGULAR, thingText } from './cloud-account.js';
-import { deployTemplate } from './cloud-deploy.js';
-import { importAccount } from './cloud-import.js';
-import { ABOUT_INSTANCES, localOnly } from './cloud-instances.js';
+import {
+  CLOUD_RESOURCE_KINDS,
+  cloudResourceText,
+  listLocalCloudResources,
+  RESOURCE_KIND_BY_SINGULAR,
+} from './cloud-account.js';
+import { cloudDeployCommand } from './cloud-deploy.js';
+import { cloudImportCommand } from './cloud-import.js';
+import { CLOUD_INSTANCE_COMMANDS, requireLocalCloud } from './cloud-instances.js';
 
 const ls: Command = {
   name: 'ls',
@@ -16,16 +21,16 @@ const ls: Command = {
   words: [
     {
       name: 'WHAT',
-      help: `instances, ${KINDS.join(', ')}`,
+      help: `instances, ${CLOUD_RESOURCE_KINDS.join(', ')}`,
       optional: true,
-      choices: ['instances', ...KINDS],
+      choices: ['instances', ...CLOUD_RESOURCE_KINDS],
     },
   ],
   examples: ['holdfast cloud ls', 'holdfast cloud ls subnets'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const what = given.words[0] ?? 'instances';
-    if (what !== 'instances') return listAccount(context, what);
+    if (what !== 'instances') return listLocalCloudResources(context, what);
     const { Instances } = await (await context.target()).cloud('Cloud.List', {});
     const listed = Instances.map(({ ID, State, Tags, PrivateIP, Zone }) => ({
       ID,
@@ -33,7 +38,7 @@ const ls: Command = {
       Tags,
       About: [PrivateIP, Zone].filter(Boolean).join(' '),
     }));
-    return { text: instanceListText(listed, context), json: { instances: Instances.map(camelDocument) } };
+    return { text: instanceListText(listed, context), json: { instances: Instances.map(toCamelCaseJson) } };
   },
 };
 
@@ -45,9 +50,9 @@ const tag: Command = {
   words: [INSTANCE, { name: 'KEY=VALUE', help: 'tags', several: true }],
   examples: ['holdfast cloud tag i-0abc team=blue'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [ID = '', ...tags] = given.words;
-    const params = { ID, Tags: pairs(tags) };
+    const params = { ID, Tags: parseKeyValuePairs(tags) };
     const { Tags } = await (await context.targetToChange()).cloud('Cloud.Tag', params);
     return { text: `Tagged ${ID}`, json: { id: ID, tags: Tags } };
   },
@@ -59,7 +64,7 @@ const untag: Command = {
   words: [INSTANCE, { name: 'KEY', help: 'keys of tags', several: true }],
   examples: ['holdfast cloud untag i-0abc holdfast.stack'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [ID = '', ...Keys] = given.words;
     const { Tags } = await (await context.targetToChange()).cloud('Cloud.Untag', { ID, Keys });
     return { text: `Untagged ${ID}`, json: { id: ID, tags: Tags } };
@@ -70,7 +75,11 @@ const add: Command = {
   name: 'add',
   summary: 'add an image, a subnet or another resource to the account, or a new version of a launch template',
   words: [
-    { name: 'WHAT', help: Object.keys(SINGULAR).join(', '), choices: Object.keys(SINGULAR) },
+    {
+      name: 'WHAT',
+      help: Object.keys(RESOURCE_KIND_BY_SINGULAR).join(', '),
+      choices: Object.keys(RESOURCE_KIND_BY_SINGULAR),
+    },
     { name: 'ID', help: 'its id, or the name where it has none' },
     {
       name: 'KEY=VALUE',
@@ -88,11 +97,11 @@ const add: Command = {
     'holdfast cloud add auto-scaling-group web size=4 min=2 max=10 cpu=60',
   ],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [what = '', ID = '', ...fields] = given.words;
-    const params = { Kind: SINGULAR[what] ?? what, ID, Fields: pairs(fields) };
+    const params = { Kind: RESOURCE_KIND_BY_SINGULAR[what] ?? what, ID, Fields: parseKeyValuePairs(fields) };
     const thing = await (await context.targetToChange()).cloud('Cloud.Add', params);
-    return { text: `Added ${what} ${thingText(thing)}`, json: camelDocument(thing) };
+    return { text: `Added ${what} ${cloudResourceText(thing)}`, json: toCamelCaseJson(thing) };
   },
 };
 
@@ -104,14 +113,14 @@ const put: Command = {
   words: [KEY, { name: 'FILE', help: 'what to upload, or - for standard input' }],
   examples: ['holdfast cloud put groups/web.json examples/quickstart.json'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const Key = given.word(0);
     if (!/^(groups|proposed)\/./.test(Key)) {
-      throw usage(
+      throw usageError(
         `"${Key}" would do nothing; give a key that starts with groups/ to commit, or proposed/ to plan`,
       );
     }
-    const { text } = await readText(context, given.word(1));
+    const { text } = await readFileArgument(context, given.word(1));
     await (await context.targetToChange()).cloud('Cloud.Put', { Key, Text: text });
     return { text: `Uploaded ${Key}; the outcome will be in results/${Key}`, json: { key: Key } };
   },
@@ -123,7 +132,7 @@ const get: Command = {
   words: [KEY],
   examples: ['holdfast cloud get results/groups/web.json'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const { Key, Text } = await (await context.target()).cloud('Cloud.Get', { Key: given.word(0) });
     return { isDocument: true, text: Text.trimEnd(), json: { key: Key, text: Text } };
   },
@@ -147,9 +156,9 @@ const alarm: Command = {
     'holdfast cloud alarm web-down --rule "ALARM(web-errors) AND NOT ALARM(roll)"',
   ],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [state, rule] = [given.words[1], given.text('rule')];
-    if ((state === undefined) === (rule === undefined)) throw usage('give a STATE, or a --rule');
+    if ((state === undefined) === (rule === undefined)) throw usageError('give a STATE, or a --rule');
     const asked = rule === undefined ? { State: given.word(1) } : { Rule: rule };
     const params = { Name: given.word(0), ...asked };
     const { Name, State } = await (await context.targetToChange()).cloud('Cloud.Alarm', params);
@@ -166,16 +175,16 @@ const queue: Command = {
   ],
   examples: ['holdfast cloud queue jobs 500', 'holdfast cloud queue jobs 0'],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [Name = '', wanted] = given.words;
     if (wanted !== undefined && !/^\d{1,6}$/.test(wanted))
-      throw usage(`"${wanted}" is not a number of messages; give a whole number, 0 or more`);
+      throw usageError(`"${wanted}" is not a number of messages; give a whole number, 0 or more`);
     const target = await (wanted === undefined ? context.target() : context.targetToChange());
     const found = await target.cloud('Cloud.Queue', {
       Name,
       ...(wanted === undefined ? {} : { Messages: Number(wanted) }),
     });
-    return { text: `Queue ${found.URL} holds ${found.Messages} messages`, json: camelDocument(found) };
+    return { text: `Queue ${found.URL} holds ${found.Messages} messages`, json: toCamelCaseJson(found) };
   },
 };
 
@@ -195,22 +204,22 @@ const metric: Command = {
     'holdfast cloud metric AWS/EC2 CPUUtilization 240 Group=web',
   ],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [Namespace = '', Name = '', ...rest] = given.words;
     const [wanted, ...others] = rest;
     const isValue = wanted !== undefined && !wanted.includes('=');
     if (isValue && wanted !== 'none' && !/^-?\d+(\.\d+)?$/.test(wanted))
-      throw usage(`"${wanted}" is not a metric value; give a number, or none`);
+      throw usageError(`"${wanted}" is not a metric value; give a number, or none`);
     const target = await (isValue ? context.targetToChange() : context.target());
     const found = await target.cloud('Cloud.Metric', {
       Namespace,
       Name,
-      Dimensions: pairs(isValue ? others : rest),
+      Dimensions: parseKeyValuePairs(isValue ? others : rest),
       ...(isValue ? { Value: wanted === 'none' ? wanted : Number(wanted) } : {}),
     });
     const about = [`${Namespace}/${Name}`, ...Object.values(found.Dimensions)].join(' ');
     const says = found.Value === undefined ? 'is silent' : `reports ${found.Value} each minute`;
-    return { text: `Metric ${about} ${says}`, json: camelDocument(found) };
+    return { text: `Metric ${about} ${says}`, json: toCamelCaseJson(found) };
   },
 };
 
@@ -237,21 +246,21 @@ const fault: Command = {
     'holdfast cloud fault --clear',
   ],
   run: async (context, given) => {
-    localOnly(context);
+    requireLocalCloud(context);
     const [kind, ...fields] = given.words;
     if (given.flag('clear')) {
-      if (kind !== undefined) throw usage(`--clear removes every fault; leave out "${kind}"`);
+      if (kind !== undefined) throw usageError(`--clear removes every fault; leave out "${kind}"`);
       await (await context.targetToChange()).cloud('Cloud.ClearFaults', {});
       return { text: 'Cleared every fault', json: { faults: [] } };
     }
     if (kind === undefined) return listFaults(context);
-    const Rule = { kind, ...valuesOf(pairs(fields)) };
+    const Rule = { kind, ...valuesOf(parseKeyValuePairs(fields)) };
     const { ID } = await (await context.targetToChange()).cloud('Cloud.Fault', { Rule });
     return { text: `Added fault ${ruleText(Rule)}`, json: { id: ID, rule: Rule } };
   },
 };
 
-async function listFaults(context: Context) {
+async function listFaults(context: CommandContext) {
   const { Faults } = await (await context.target()).cloud('Cloud.Faults', {});
   const lines = Faults.map(({ id, rule, usesLeft }) => {
     const left = usesLeft === undefined ? '' : ` (${usesLeft} left)`;
@@ -259,7 +268,7 @@ async function listFaults(context: Context) {
   });
   return {
     text: lines.length === 0 ? 'no faults' : lines.join('\n'),
-    json: { faults: Faults.map(camelDocument) },
+    json: { faults: Faults.map(toCamelCaseJson) },
   };
 }
 
@@ -278,18 +287,18 @@ const valuesOf = (fields: Readonly<Record<string, string>>): Readonly<Record<str
     ]),
   );
 
-export const cloud: Family = {
+export const cloudCommands: CommandFamily = {
   name: 'cloud',
   summary: 'local cloud only: simulate outside changes to the account, and inject faults',
   examples: ['holdfast cloud ls', 'holdfast cloud terminate i-0abc'],
   commands: [
     ls,
-    ...ABOUT_INSTANCES,
+    ...CLOUD_INSTANCE_COMMANDS,
     tag,
     untag,
     add,
-    importAccount,
-    deployTemplate,
+    cloudImportCommand,
+    cloudDeployCommand,
     put,
     get,
     alarm,

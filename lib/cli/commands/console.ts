@@ -1,11 +1,11 @@
 import type { Command } from '../command.js';
-import { Failure } from '../failure.js';
+import { CommandFailure } from '../failure.js';
 import { portOption } from '../options/port-option.js';
 
 /** The port differs from the local cloud's, so that both can run. */
 const PORT = '4581';
 
-export const consolePage: Command = {
+export const consoleCommand: Command = {
   name: 'console',
   summary: 'serve the console of a stack on 127.0.0.1, with your credentials, until stopped',
   flags: [
@@ -20,7 +20,7 @@ export const consolePage: Command = {
   run: async (context, given) => {
     const { io, world, choice } = context;
     const port = portOption(given.text('port') ?? PORT);
-    if (world.runConsole === undefined) throw new Failure('Missing', 'this build has no console');
+    if (world.runConsole === undefined) throw new CommandFailure('Missing', 'this build has no console');
     const target = await context.target();
     // Fails here, in the terminal, when the control plane cannot be reached.
     await target.call('Group.List', {});

@@ -1,7 +1,7 @@
 import type { Command } from '../command.js';
-import { timeText } from '../render/time.js';
+import { utcTimeText } from '../render/time.js';
 
-export const emergency: Command = {
+export const emergencyCommand: Command = {
   name: 'emergency',
   summary: 'let the emergency role commit without signatures for an hour; every topic is notified',
   flags: [
@@ -12,7 +12,7 @@ export const emergency: Command = {
     const target = await context.targetToChange();
     const { Until } = await target.call('Group.DeclareEmergency', { Reason: given.text('reason') ?? '' });
     return {
-      text: `Your commits need no signatures until ${timeText(Until)} UTC`,
+      text: `Your commits need no signatures until ${utcTimeText(Until)} UTC`,
       json: { until: Until },
     };
   },

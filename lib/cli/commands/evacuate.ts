@@ -1,22 +1,22 @@
 import type { EvacuationView } from '../../app/api-types.js';
-import { evacuationProgress } from '../../app/views/attention.js';
+import { evacuationProgressText } from '../../app/views/attention.js';
 import { withReadableTimes } from '../../core/text/readable-times.js';
-import { camelFields } from '../camel.js';
+import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 import { durationOption } from '../options/duration-option.js';
-import { PRETEND, pretends } from '../options/pretend-option.js';
-import { oneLine } from '../render/terminal-text.js';
-import { timeText } from '../render/time.js';
+import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
+import { escapeToOneLine } from '../render/terminal-text.js';
+import { utcTimeText } from '../render/time.js';
 
-export const evacuate: Command = {
+export const evacuateCommand: Command = {
   name: 'evacuate',
   summary: 'move the instances of all groups out of a zone for a time; without --zone, show the progress',
   flags: [
     { flags: '--zone <name>', help: 'the availability zone, such as eu-west-1a' },
     { flags: '--for <duration>', help: 'how long, up to 168h (default: 4h)' },
     { flags: '--reason <text>', help: 'the reason, shown with the groups' },
-    ...PRETEND,
+    ...PRETEND_FLAGS,
     { flags: '--end', help: 'end it now' },
   ],
   examples: [
@@ -27,27 +27,27 @@ export const evacuate: Command = {
   ],
   run: async (context, given) => {
     const [Zone, For, Reason] = [given.text('zone'), given.text('for'), given.text('reason')?.trim()];
-    const [isPretended, ends] = [pretends(given), given.flag('end')];
+    const [isPretended, ends] = [hasPretendFlag(given), given.flag('end')];
     const isAsked = For !== undefined || Reason !== undefined || isPretended;
     if (Zone === undefined) {
-      if (isAsked || ends) throw usage('name the zone: --zone eu-west-1a');
+      if (isAsked || ends) throw usageError('name the zone: --zone eu-west-1a');
       const { Evacuations } = await (await context.target()).call('Group.Evacuations', {});
       return {
         text:
           Evacuations.length === 0
             ? 'No zone is evacuated'
             : Evacuations.map((view) => evacuationText(view, false)).join('\n\n'),
-        json: { evacuations: Evacuations.map(camelFields) },
+        json: { evacuations: Evacuations.map(toCamelCaseObject) },
       };
     }
     if (ends) {
-      if (isAsked) throw usage('--end ends it now: leave --for, --reason and --pretend out');
+      if (isAsked) throw usageError('--end ends it now: leave --for, --reason and --pretend out');
       const asked = { Zone, RequestId: context.world.random.id() };
       const answer = await (await context.targetToChange()).call('Group.EndEvacuation', asked);
       const text = answer.Changed
         ? `${Zone} is not evacuated any more. Instances move back only with Repair.Rebalance; \`holdfast group restart GROUP\` spreads a group again`
         : `${Zone} was not evacuated: nothing changed`;
-      return { text, json: camelFields(answer) };
+      return { text, json: toCamelCaseObject(answer) };
     }
     const wanted = {
       Zone,
@@ -56,21 +56,21 @@ export const evacuate: Command = {
     };
     if (isPretended) {
       const view = await (await context.target()).call('Group.Evacuate', { ...wanted, Pretend: true });
-      return { text: evacuationText(view, true), json: camelFields(view) };
+      return { text: evacuationText(view, true), json: toCamelCaseObject(view) };
     }
     const target = await context.targetToChange();
     const view = await target.call('Group.Evacuate', { ...wanted, RequestId: context.world.random.id() });
     const hint = `\`holdfast evacuate\` shows the progress, \`holdfast evacuate --zone ${Zone} --end\` ends it`;
-    return { text: `${evacuationText(view, false)}\n${hint}`, json: camelFields(view) };
+    return { text: `${evacuationText(view, false)}\n${hint}`, json: toCamelCaseObject(view) };
   },
 };
 
 const evacuationText = (view: EvacuationView, isPretended: boolean): string => {
   const { Zone, Until, Reason, By, Groups, Unreadable = [] } = view;
   const by = By === undefined ? '' : ` by ${By}`;
-  const head = `${Zone} ${isPretended ? 'would be' : evacuationProgress(view) === 'done' ? 'is' : 'is being'} evacuated until ${timeText(Until)} UTC${by}: ${Reason}`;
+  const head = `${Zone} ${isPretended ? 'would be' : evacuationProgressText(view) === 'done' ? 'is' : 'is being'} evacuated until ${utcTimeText(Until)} UTC${by}: ${Reason}`;
   const lines = [...Groups.flatMap(groupLines), ...Unreadable.map((id) => `${id}: cannot be read`)];
-  const progress = evacuationProgress(view);
+  const progress = evacuationProgressText(view);
   const end = isPretended
     ? lines.length === 0 && 'no member of a watched group is in the zone'
     : progress === 'done'
@@ -78,7 +78,7 @@ const evacuationText = (view: EvacuationView, isPretended: boolean): string => {
       : progress;
   return [
     head,
-    ...[...lines, ...(end ? [end] : [])].map((line) => `  ${withReadableTimes(oneLine(line))}`),
+    ...[...lines, ...(end ? [end] : [])].map((line) => `  ${withReadableTimes(escapeToOneLine(line))}`),
   ].join('\n');
 };
 

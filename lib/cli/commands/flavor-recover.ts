@@ -1,23 +1,23 @@
-import type { InstanceView, Result } from '../../app/api-types.js';
-import { DEAD_MEMBERS, withoutCanary } from '../../core/cluster/way-back.js';
-import { camelFields } from '../camel.js';
-import type { Command, Context, Word } from '../command.js';
+import type { ApiResult, InstanceView } from '../../app/api-types.js';
+import { DEAD_MEMBERS_TARGET, resumeWithoutCanaryCommand } from '../../core/cluster/way-back.js';
+import { toCamelCaseObject } from '../camel.js';
+import type { Command, CommandContext, PositionalArgument } from '../command.js';
 import { confirmByName } from '../confirm.js';
-import { Failure, usage } from '../failure.js';
-import { basedOnView, planningAgain } from '../plan-again.js';
-import { clusterText } from '../render/cluster.js';
+import { CommandFailure, usageError } from '../failure.js';
+import { basedOnParamOf, restartIfGroupChanged } from '../plan-again.js';
+import { clusterReportText } from '../render/cluster.js';
 import { stepLines } from '../render/steps.js';
-import { otherGroupsText, silentWarning, survivorsText } from '../render/survivors.js';
-import { hanging, wrap } from '../render/wrap.js';
-import { addressedState } from '../target/address-steps.js';
-import { waitForNode } from '../wait-for-node.js';
-import { timeoutOf } from './group-wait.js';
+import { affectedGroupsText, survivorsText, unreachableMembersWarning } from '../render/survivors.js';
+import { hangingIndentText, wrapText } from '../render/wrap.js';
+import { stateWithTargetOptions } from '../target/address-steps.js';
+import { waitForNodeOperation } from '../wait-for-node.js';
+import { timeoutOptionMs } from './group-wait.js';
 
-const GROUP: Word = { name: 'GROUP', help: 'the group whose members form the cluster' };
+const GROUP: PositionalArgument = { name: 'GROUP', help: 'the group whose members form the cluster' };
 
 /** Names the survivor: the one that was given, the only one that there is, or the one that the user picks. */
 async function pickSurvivor(
-  context: Context,
+  context: CommandContext,
   group: string,
   running: readonly InstanceView[],
   given: string | undefined,
@@ -25,46 +25,48 @@ async function pickSurvivor(
 ): Promise<string> {
   const [first, ...others] = running.map(({ ID }) => ID);
   if (first === undefined)
-    throw new Failure('Refused', `group "${group}" has no running member to recover from`);
+    throw new CommandFailure('Refused', `group "${group}" has no running member to recover from`);
   const listed = [first, ...others].join(', ');
   if (given !== undefined) {
     if ([first, ...others].includes(given)) return given;
-    throw usage(`"${given}" is not a running member of group "${group}"; give one of ${listed}`);
+    throw usageError(`"${given}" is not a running member of group "${group}"; give one of ${listed}`);
   }
   if (others.length === 0) return first;
-  if (!context.io.interactive) throw usage(`name the survivor with --survivor; running: ${listed}`);
+  if (!context.io.interactive) throw usageError(`name the survivor with --survivor; running: ${listed}`);
   const answer = (
     await context.io.ask(`Which of them survives? ${recommended ? `[${recommended}] ` : ''}`)
   ).trim();
   if (answer === '' && recommended !== undefined) return recommended;
   if ([first, ...others].includes(answer)) return answer;
-  throw usage(`"${answer}" is none of ${listed}; nothing was changed`);
+  throw usageError(`"${answer}" is none of ${listed}; nothing was changed`);
 }
 
-function requireLost(group: string, { Cluster }: Result<'Flavor.Healthy'>): void {
-  if (Cluster === undefined) throw new Failure('Refused', `the members of group "${group}" form no cluster`);
+function requireLost(group: string, { Cluster }: ApiResult<'Flavor.Healthy'>): void {
+  if (Cluster === undefined)
+    throw new CommandFailure('Refused', `the members of group "${group}" form no cluster`);
   if (Cluster.Quorum === 'kept') {
-    throw new Failure(
+    throw new CommandFailure(
       'Refused',
       `the cluster of group "${group}" has its quorum: there is nothing to recover`,
     );
   }
-  if (Cluster.NoRecovery !== undefined) throw new Failure('Refused', Cluster.NoRecovery);
+  if (Cluster.NoRecovery !== undefined) throw new CommandFailure('Refused', Cluster.NoRecovery);
   if (Cluster.Quorum === 'lost') return;
-  throw new Failure(
+  throw new CommandFailure(
     'Refused',
     `whether the cluster of group "${group}" has lost its quorum is unknown: ${Cluster.Reason}; it is recovered only when a member itself says so`,
   );
 }
 
 /** Repeats the steps of `status` that restore the quorum without a loss, before the user is asked to choose a survivor. */
-function warnOfSaferWay(context: Context, view: Result<'Group.DescribeGroup'>): void {
-  const lost = addressedState(context, view).Problems.find(({ Name }) => Name === 'quorum lost');
+function warnOfSaferWay(context: CommandContext, view: ApiResult<'Group.DescribeGroup'>): void {
+  const lost = stateWithTargetOptions(context, view).Problems.find(({ Name }) => Name === 'quorum lost');
   const steps = lost?.Steps ?? [];
   const safe = steps.slice(
     0,
     steps.findLastIndex(
-      ({ Target, Command }) => Target === DEAD_MEMBERS || Command?.includes(withoutCanary(view.ID)),
+      ({ Target, Command }) =>
+        Target === DEAD_MEMBERS_TARGET || Command?.includes(resumeWithoutCanaryCommand(view.ID)),
     ) + 1,
   );
   if (safe.length === 0) return;
@@ -72,7 +74,7 @@ function warnOfSaferWay(context: Context, view: Result<'Group.DescribeGroup'>): 
   context.io.stderr.write(`${[warning, ...stepLines(safe, context.width)].join('\n')}\n\n`);
 }
 
-export const recover: Command = {
+export const flavorRecoverCommand: Command = {
   name: 'recover',
   summary: 'create a new cluster from one survivor of a lost quorum, or an empty one if no member is left',
   words: [GROUP],
@@ -89,9 +91,9 @@ export const recover: Command = {
     'holdfast flavor recover managers --survivor i-0abc --confirm managers',
   ],
   exits: { 4: 'timed out; the recovery continues' },
-  run: planningAgain(async (context, given) => {
+  run: restartIfGroupChanged(async (context, given) => {
     const group = given.word(0);
-    const timeout = timeoutOf(given);
+    const timeout = timeoutOptionMs(given);
     const target = await context.targetToChange();
     const [said, view] = [
       await target.call('Flavor.Healthy', { ID: group }),
@@ -101,7 +103,7 @@ export const recover: Command = {
     const running = view.Instances.filter(({ State }) => State === 'running');
     const { Survivors = [] } = said;
     const shown = [
-      ...(said.Cluster === undefined ? [] : [clusterText(said.Cluster, context)]),
+      ...(said.Cluster === undefined ? [] : [clusterReportText(said.Cluster, context)]),
       `${running.length} of ${view.Declared} declared members run:`,
       survivorsText(running, said, context),
     ];
@@ -119,7 +121,7 @@ export const recover: Command = {
       recommended,
     );
     const refusal = isEmpty ? undefined : Survivors.find(({ ID }) => ID === survivor)?.Refused;
-    if (refusal !== undefined) throw new Failure('Refused', refusal);
+    if (refusal !== undefined) throw new CommandFailure('Refused', refusal);
     const others = running.filter(
       ({ ID }) => ID !== survivor && !Survivors.some((it) => it.ID === ID && it.Loses),
     ).length;
@@ -131,21 +133,24 @@ export const recover: Command = {
     const ownLoss = isEmpty
       ? `on ${target.name}, a new, empty cluster will be founded: the data of the old one is lost permanently, unless you have a backup`
       : `on ${target.name}, ${survivor} will become a new single-member cluster: ${stale ?? 'data that only the other members had is lost permanently'}${rest}`;
-    const loss = `${ownLoss}${otherGroupsText(said.OtherGroups)}`;
+    const loss = `${ownLoss}${affectedGroupsText(said.OtherGroups)}`;
     const confirmed = given.text('confirm');
     // Without --confirm, the prompt states the loss.
-    for (const warning of [...silentWarning(Survivors), ...(confirmed === undefined ? [] : [loss])])
-      context.io.stderr.write(`${wrap(`warning: ${warning}`, context.width).join('\n')}\n`);
+    for (const warning of [
+      ...unreachableMembersWarning(Survivors),
+      ...(confirmed === undefined ? [] : [loss]),
+    ])
+      context.io.stderr.write(`${wrapText(`warning: ${warning}`, context.width).join('\n')}\n`);
     await confirmByName(context, group, confirmed, loss);
     const request = { ID: group, Instance: survivor, Confirm: group };
     const begun = await target.call('Flavor.Recover', {
       ...request,
-      ...(confirmed === undefined && basedOnView(view)),
+      ...(confirmed === undefined && basedOnParamOf(view)),
     });
     // Only the first answer says what the recovery leaves behind.
     if (begun.Resume !== undefined)
-      context.io.stderr.write(`Recovering ${group}: ${hanging('', begun.Reason, context.width)}\n`);
-    const { result, exitCode } = await waitForNode(context, target, {
+      context.io.stderr.write(`Recovering ${group}: ${hangingIndentText('', begun.Reason, context.width)}\n`);
+    const { result, exitCode } = await waitForNodeOperation(context, target, {
       begun,
       timeout,
       failure: 'RecoveryFailed',
@@ -154,8 +159,8 @@ export const recover: Command = {
     });
     const text =
       result.Resume === undefined
-        ? `Recovered ${group}: ${hanging('', result.Reason, context.width)}`
+        ? `Recovered ${group}: ${hangingIndentText('', result.Reason, context.width)}`
         : `The recovery of ${group} continues on ${survivor}; \`holdfast group events ${group}\` will show its outcome`;
-    return { text, json: camelFields(result), exitCode };
+    return { text, json: toCamelCaseObject(result), exitCode };
   }),
 };

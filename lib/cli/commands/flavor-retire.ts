@@ -1,9 +1,9 @@
-import { camelFields } from '../camel.js';
+import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
 import { confirmByName } from '../confirm.js';
-import { basedOnGroup, planningAgain } from '../plan-again.js';
+import { basedOnGroup, restartIfGroupChanged } from '../plan-again.js';
 
-export const retire: Command = {
+export const flavorRetireCommand: Command = {
   name: 'retire',
   summary: 'remove an old member from the cluster that a group has joined',
   words: [
@@ -12,7 +12,7 @@ export const retire: Command = {
   ],
   flags: [{ flags: '--confirm <group>', help: 'the name of the group, to skip the confirmation prompt' }],
   examples: ['holdfast flavor retire kv 10.0.1.5'],
-  run: planningAgain(async (context, given) => {
+  run: restartIfGroupChanged(async (context, given) => {
     const [group, address] = [given.word(0), given.word(1)];
     const target = await context.targetToChange();
     const confirmed = given.text('confirm');
@@ -31,7 +31,7 @@ export const retire: Command = {
     });
     return {
       text: `${done.Address} has left the cluster of ${done.ID}. Its machine can be turned off.`,
-      json: camelFields(done),
+      json: toCamelCaseObject(done),
     };
   }),
 };

@@ -1,6 +1,6 @@
-import type { Command, Context } from '../command.js';
-import { confirm } from '../confirm.js';
-import { onAws } from '../target/on-aws.js';
+import type { Command, CommandContext } from '../command.js';
+import { askForConfirmation } from '../confirm.js';
+import { withAwsErrorsAsFailures } from '../target/on-aws.js';
 
 const LOCKED_OUT = 'new nodes cannot join unless their role may use the key that encrypts the new tokens';
 
@@ -15,14 +15,17 @@ export const rotateTokens: Command = {
     const risks = await risksFor(context, given.word(0));
     // A policy statement is not wrapped, so that it can be copied.
     for (const risk of risks) context.io.stderr.write(`warning: ${risk}\n`);
-    if (risks.length > 0 && !given.flag('yes')) await confirm(context, LOCKED_OUT);
+    if (risks.length > 0 && !given.flag('yes')) await askForConfirmation(context, LOCKED_OUT);
     const { ID } = await target.call('Flavor.RotateTokens', { ID: given.word(0) });
     return { text: `Rotated the tokens of the cluster of ${ID}`, json: { id: ID } };
   },
 };
 
 /** Checks the roles in each selected stack that has the group. The local cloud has no roles. */
-async function risksFor({ choices, members, world, io }: Context, name: string): Promise<readonly string[]> {
+async function risksFor(
+  { choices, members, world, io }: CommandContext,
+  name: string,
+): Promise<readonly string[]> {
   const { accountClients } = world;
   const risks: string[] = [];
   for (const [index, { label, target }] of (await members()).entries()) {
@@ -31,7 +34,7 @@ async function risksFor({ choices, members, world, io }: Context, name: string):
     if (choice?.kind !== 'stack' || accountClients === undefined || group.includes('/')) continue;
     const documents = (await target.call('Group.InspectGroups', {})).Groups.map(({ Spec }) => Spec);
     const { profile, region } = choice;
-    const clients = await onAws(
+    const clients = await withAwsErrorsAsFailures(
       () => accountClients({ ...(profile && { profile }), ...(region && { region }) }),
       io.signal,
     );

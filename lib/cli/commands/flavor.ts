@@ -1,13 +1,13 @@
 import type { Json } from '../../core/base/json.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Context, Family, Given } from '../command.js';
-import { placed, type ReadFile, readObject } from '../documents.js';
-import { usage } from '../failure.js';
-import { clusterText } from '../render/cluster.js';
-import { healthParts } from '../render/health.js';
-import { recover } from './flavor-recover.js';
-import { restore } from './flavor-restore.js';
-import { retire } from './flavor-retire.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandArguments, CommandContext, CommandFamily } from '../command.js';
+import { type ParsedFile, readObjectFile, withIssuePositions } from '../documents.js';
+import { usageError } from '../failure.js';
+import { clusterReportText } from '../render/cluster.js';
+import { healthCheckParagraphs } from '../render/health.js';
+import { flavorRecoverCommand } from './flavor-recover.js';
+import { flavorRestoreCommand } from './flavor-restore.js';
+import { flavorRetireCommand } from './flavor-retire.js';
 import { rotateTokens } from './flavor-rotate-tokens.js';
 
 const FILE = {
@@ -27,22 +27,22 @@ interface FlavorRequest {
 
 /** A flavor's document with the allocation that the options stand for. */
 async function readFlavor(
-  context: Context,
-  given: Given,
-): Promise<{ readonly flavor: FlavorRequest; readonly written: ReadFile }> {
-  const written = await readObject(context, given.word(0));
+  context: CommandContext,
+  given: CommandArguments,
+): Promise<{ readonly flavor: FlavorRequest; readonly written: ParsedFile }> {
+  const written = await readObjectFile(context, given.word(0));
   const { Plugin, Properties } = written.value;
   if (typeof Plugin !== 'string' || Plugin === '') {
-    throw usage(`${given.word(0)} names no flavor; give it as "Plugin", beside "Properties"`);
+    throw usageError(`${given.word(0)} names no flavor; give it as "Plugin", beside "Properties"`);
   }
   return { flavor: { Plugin, Properties: Properties ?? {}, Allocation: allocationOf(given) }, written };
 }
 
-function allocationOf(given: Given): Json {
+function allocationOf(given: CommandArguments): Json {
   const size = given.text('size');
   const ids = given.text('logicalIds');
   if (size !== undefined && ids !== undefined)
-    throw usage('--size and --logical-ids exclude each other; give one');
+    throw usageError('--size and --logical-ids exclude each other; give one');
   if (ids !== undefined)
     return {
       LogicalIDs: ids
@@ -51,7 +51,7 @@ function allocationOf(given: Given): Json {
         .filter((id) => id !== ''),
     };
   if (size !== undefined && !/^\d{1,6}$/.test(size))
-    throw usage(`"${size}" is not a size; give a whole number`);
+    throw usageError(`"${size}" is not a size; give a whole number`);
   return { Size: Number(size ?? 1) };
 }
 
@@ -64,7 +64,7 @@ const validate: Command = {
   run: async (context, given) => {
     const { flavor, written } = await readFlavor(context, given);
     const target = await context.target();
-    const { Experimental } = await placed(written, () => target.call('Flavor.Validate', flavor));
+    const { Experimental } = await withIssuePositions(written, () => target.call('Flavor.Validate', flavor));
     const valid = `${given.word(0)} is valid: ${flavor.Plugin}`;
     const warning = `experimental: ${Experimental}`;
     return {
@@ -93,7 +93,7 @@ const prepare: Command = {
     const logicalId = given.text('logicalId');
     const group = given.text('group');
     const target = await context.target();
-    const { Init, Tags } = await placed(written, () =>
+    const { Init, Tags } = await withIssuePositions(written, () =>
       target.call('Flavor.Prepare', {
         ...flavor,
         ...(logicalId === undefined ? {} : { LogicalID: logicalId }),
@@ -126,21 +126,29 @@ const healthy: Command = {
     });
     return {
       text: [
-        ...healthParts(Instances, context),
-        ...(Cluster === undefined ? [] : [clusterText(Cluster, context)]),
+        ...healthCheckParagraphs(Instances, context),
+        ...(Cluster === undefined ? [] : [clusterReportText(Cluster, context)]),
       ].join('\n\n'),
       json: {
         id,
-        instances: Instances.map(camelDocument),
-        ...(Cluster === undefined ? {} : { cluster: camelDocument(Cluster) }),
+        instances: Instances.map(toCamelCaseJson),
+        ...(Cluster === undefined ? {} : { cluster: toCamelCaseJson(Cluster) }),
       },
     };
   },
 };
 
-export const flavor: Family = {
+export const flavorCommands: CommandFamily = {
   name: 'flavor',
   summary: 'run health checks, recover or restore clusters, and validate flavors',
   examples: ['holdfast flavor healthy web'],
-  commands: [validate, prepare, healthy, recover, restore, retire, rotateTokens],
+  commands: [
+    validate,
+    prepare,
+    healthy,
+    flavorRecoverCommand,
+    flavorRestoreCommand,
+    flavorRetireCommand,
+    rotateTokens,
+  ],
 };

@@ -1,17 +1,17 @@
 import { HOOK_NAMES, type HookName } from '../../core/member/hooks.js';
 import type { HookResult } from '../../core/member/instance.js';
-import { camelFields } from '../camel.js';
+import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
-import { usage } from '../failure.js';
-import { timeText } from '../render/time.js';
+import { usageError } from '../failure.js';
+import { utcTimeText } from '../render/time.js';
 
 const hookOf = (word: string): HookName => {
   const hook = HOOK_NAMES.find((name) => name.toLowerCase() === word.toLowerCase().replaceAll('-', ''));
-  if (hook === undefined) throw usage(`no hook "${word}"; known: ${HOOK_NAMES.join(', ')}`);
+  if (hook === undefined) throw usageError(`no hook "${word}"; known: ${HOOK_NAMES.join(', ')}`);
   return hook;
 };
 
-export const completeHook: Command = {
+export const completeHookCommand: Command = {
   name: 'complete-hook',
   summary: 'complete a lifecycle hook for an instance that is waiting for it, or will be',
   words: [
@@ -30,7 +30,7 @@ export const completeHook: Command = {
   ],
   run: async (context, given) => {
     const [fail, more, reason] = [given.flag('fail'), given.flag('more'), given.text('reason')?.trim()];
-    if (fail && more) throw usage('--fail ends the wait and --more extends it: leave one out');
+    if (fail && more) throw usageError('--fail ends the wait and --more extends it: leave one out');
     const Result: HookResult = fail ? 'fail' : more ? 'more' : 'done';
     const Hook = hookOf(given.word(2));
     const target = await context.targetToChange();
@@ -43,10 +43,10 @@ export const completeHook: Command = {
       RequestId: context.world.random.id(),
     });
     const named = `${answer.Hook} of ${answer.Instance}`;
-    const until = answer.Until === undefined ? '' : `: waited for until ${timeText(answer.Until)} UTC`;
+    const until = answer.Until === undefined ? '' : `: waited for until ${utcTimeText(answer.Until)} UTC`;
     const text = answer.Accepted
       ? `Answered ${named}: ${Result}${until}`
       : `Nothing changed for ${named}: ${answer.Reason ?? 'the instance is not waiting'}`;
-    return { text, json: camelFields(answer) };
+    return { text, json: toCamelCaseObject(answer) };
   },
 };

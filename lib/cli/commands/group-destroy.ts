@@ -1,40 +1,40 @@
 import type { GroupView, VolumeView } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Context, Given } from '../command.js';
-import { confirm } from '../confirm.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandArguments, CommandContext } from '../command.js';
+import { askForConfirmation } from '../confirm.js';
 import { type DestroyWarnings, destroyWarnings } from '../destroy-warnings.js';
-import { Failure } from '../failure.js';
-import { isPattern, namedGroups, PATTERN_HELP } from '../named-groups.js';
-import { PRETEND, pretends } from '../options/pretend-option.js';
-import { basedOnView, planningAgain } from '../plan-again.js';
+import { CommandFailure } from '../failure.js';
+import { GROUP_PATTERN_HELP, isGroupPattern, resolveGroupIds } from '../named-groups.js';
+import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
+import { basedOnParamOf, restartIfGroupChanged } from '../plan-again.js';
 import { warningLines } from '../render/plan.js';
-import { storedIfReadable } from '../spec-change.js';
-import type { Target } from '../target/target.js';
-import { keptText } from './volume.js';
-import { keptSnapshotsText } from './volume-snapshots.js';
+import { storedSpecIfReadable } from '../spec-change.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import { remainingVolumesLines } from './volume.js';
+import { remainingSnapshotsText } from './volume-snapshots.js';
 
-export const destroy: Command = {
+export const groupDestroyCommand: Command = {
   name: 'destroy',
   summary: 'destroy a group with every instance in it',
-  words: [{ name: 'ID', help: PATTERN_HELP, several: true }],
+  words: [{ name: 'ID', help: GROUP_PATTERN_HELP, several: true }],
   flags: [
-    ...PRETEND,
+    ...PRETEND_FLAGS,
     { flags: '-y, --yes', help: 'skip confirmation; for several groups give --expect' },
     { flags: '--skip-hooks', help: 'do not wait for Hooks.BeforeEnd; also applies to a destroy in progress' },
     { flags: '--expect <n>', help: 'the number of groups to destroy; the command is refused if it differs' },
   ],
   examples: ['holdfast group destroy web', "holdfast group destroy 'svc-*' --expect 7"],
-  run: planningAgain(async (context, given) => {
-    const isPretended = pretends(given);
+  run: restartIfGroupChanged(async (context, given) => {
+    const isPretended = hasPretendFlag(given);
     const target = await (isPretended ? context.target() : context.targetToChange());
-    const ids = await namedGroups(target, given.words);
+    const ids = await resolveGroupIds(target, given.words);
     const mayAsk = context.io.interactive && !given.flag('yes') && !isPretended;
     const views = mayAsk ? await describedGroups(target, ids) : undefined;
     const plans: DestroyWarnings[] = [];
     for (const id of ids)
       plans.push(
-        await destroyWarnings(target, id, (await storedIfReadable(async () => target, id)) ?? null, ids),
+        await destroyWarnings(target, id, (await storedSpecIfReadable(async () => target, id)) ?? null, ids),
       );
     const warnings = plans.flatMap((it) => it.warnings);
     await confirmEnd(context, target, given, ids, {
@@ -49,7 +49,7 @@ export const destroy: Command = {
       const view = views?.get(ID);
       const answer = await target.call('Group.Destroy', {
         ID,
-        ...(view && basedOnView(view)),
+        ...(view && basedOnParamOf(view)),
         ...(given.flag('skipHooks') ? { SkipHooks: true } : {}),
         ...(isPretended ? { Pretend: true } : { RequestId: context.world.random.id() }),
       });
@@ -59,19 +59,19 @@ export const destroy: Command = {
         ...(answer.Retained && { retained: answer.Retained }),
       });
       kept.push(...(answer.Volumes ?? []));
-      if (answer.MayHaveSnapshots) snapshots.push(...(await keptSnapshotsText(context, target, ID)));
+      if (answer.MayHaveSnapshots) snapshots.push(...(await remainingSnapshotsText(context, target, ID)));
     }
     const [only] = ended;
     return {
       text: [
         ...ended.map((group) => endText(group, isPretended)),
         ...warningLines(warnings, context),
-        ...keptText(kept, context),
+        ...remainingVolumesLines(kept, context),
         ...snapshots,
       ].join('\n'),
       json: {
         ...(only !== undefined && ended.length === 1 ? only : { groups: ended }),
-        ...(kept.length === 0 ? {} : { volumes: kept.map(camelDocument) }),
+        ...(kept.length === 0 ? {} : { volumes: kept.map(toCamelCaseJson) }),
         ...(warnings.length === 0 ? {} : { warnings }),
       },
     };
@@ -90,11 +90,11 @@ const including = (retained: readonly string[]): string =>
   retained.length === 0 ? '' : `, including the retained ${retained.join(', ')}`;
 
 /** A group that cannot be described is left to the destroy, which reports why. */
-const describedGroups = async (target: Target, ids: readonly string[]): Promise<Views> => {
+const describedGroups = async (target: ControlPlaneClient, ids: readonly string[]): Promise<Views> => {
   const views = new Map<string, GroupView>();
   for (const ID of ids) {
     const group = await target.call('Group.DescribeGroup', { ID }).catch((error: unknown) => {
-      if (!(error instanceof Failure)) throw error;
+      if (!(error instanceof CommandFailure)) throw error;
     });
     if (group) views.set(ID, group);
   }
@@ -109,9 +109,9 @@ const endText = ({ id, instances, retained = [] }: Ended, isPretended: boolean):
 
 /** Destroying several groups requires their count, because a pattern may match more than the user expects. */
 async function confirmEnd(
-  context: Context,
-  target: Target,
-  given: Given,
+  context: CommandContext,
+  target: ControlPlaneClient,
+  given: CommandArguments,
   ids: readonly string[],
   { views, warnings, risksQuorum }: DestroyWarnings & { readonly views: Views | undefined },
 ): Promise<void> {
@@ -120,23 +120,24 @@ async function confirmEnd(
   const expected = given.text('expect');
   const names = `${ids.length === 1 ? '1 group' : `${ids.length} groups`} (${ids.join(', ')})`;
   if (expected !== undefined && expected !== String(ids.length)) {
-    throw new Failure('NotConfirmed', `this names ${names}, not ${expected}: nothing was changed`);
+    throw new CommandFailure('NotConfirmed', `this names ${names}, not ${expected}: nothing was changed`);
   }
-  if (pretends(given)) return;
+  if (hasPretendFlag(given)) return;
   if (expected !== undefined) {
     // A count confirms the names, and not the harm to another group.
-    if (risksQuorum && !given.flag('yes')) await confirm(context, `this destroys ${names}${warned}`);
+    if (risksQuorum && !given.flag('yes'))
+      await askForConfirmation(context, `this destroys ${names}${warned}`);
     return;
   }
   const retained = async () => including(retainedIn(views ?? (await describedGroups(target, ids))));
-  if (ids.length > 1 || given.words.some(isPattern)) {
-    throw new Failure(
+  if (ids.length > 1 || given.words.some(isGroupPattern)) {
+    throw new CommandFailure(
       'ConfirmationNeeded',
       `this destroys ${names}${await retained()}${warned}; give --expect ${ids.length} to continue`,
     );
   }
   if (given.flag('yes')) return;
-  await confirm(
+  await askForConfirmation(
     context,
     `group "${only}" on ${target.name} and all its instances will be destroyed${await retained()}${warned}`,
   );

@@ -1,18 +1,22 @@
-import type { Result, RevisionView } from '../../app/api-types.js';
+import type { ApiResult, RevisionView } from '../../app/api-types.js';
 import { stepView } from '../../app/views/problem-views.js';
-import { bootOutput } from '../../core/state/advice/step.js';
+import { bootOutputStep } from '../../core/state/advice/step.js';
 import { withReadableTimes } from '../../core/text/readable-times.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Context } from '../command.js';
-import { byText } from '../render/by.js';
-import type { Style } from '../render/paint.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandContext } from '../command.js';
+import { authorText } from '../render/by.js';
+import type { TextStyle } from '../render/paint.js';
 import { stepLines } from '../render/steps.js';
 import { renderTable } from '../render/table.js';
-import type { Cell } from '../render/table-cell.js';
-import { timeText } from '../render/time.js';
-import { hanging } from '../render/wrap.js';
+import type { TableCell } from '../render/table-cell.js';
+import { utcTimeText } from '../render/time.js';
+import { hangingIndentText } from '../render/wrap.js';
 import { revisionDiff } from '../revision-diff.js';
-import { addressedState, addressSteps, splitId } from '../target/address-steps.js';
+import {
+  splitStackAndGroup,
+  stateWithTargetOptions,
+  stepsWithTargetOptions,
+} from '../target/address-steps.js';
 
 const COLUMNS = [
   { header: 'REVISION', align: 'right' },
@@ -22,7 +26,7 @@ const COLUMNS = [
   { header: 'OUTCOME' },
 ] as const;
 
-const STYLES: Readonly<Record<string, Style>> = {
+const STYLES: Readonly<Record<string, TextStyle>> = {
   succeeded: 'good',
   failed: 'bad',
   paused: 'doubtful',
@@ -44,8 +48,8 @@ const failedText = (rollout: RevisionView['Rollout']): string =>
 
 /** The cause of each failure. A failure that still blocks the group comes with the commands that end it. */
 async function failureTexts(
-  context: Context,
-  { ID, Revisions }: Result<'Group.History'>,
+  context: CommandContext,
+  { ID, Revisions }: ApiResult<'Group.History'>,
 ): Promise<readonly string[]> {
   const failures = new Map(
     Revisions.flatMap(({ Failure }) => (Failure ? [[Failure.Revision, Failure] as const] : [])),
@@ -53,22 +57,23 @@ async function failureTexts(
   const open = Revisions.find(({ Current }) => Current)?.Failure;
   const group = open && (await (await context.target()).call('Group.DescribeGroup', { ID }));
   const problem =
-    group && addressedState(context, group).Problems.find(({ Name }) => Name === 'rollout failed');
+    group && stateWithTargetOptions(context, group).Problems.find(({ Name }) => Name === 'rollout failed');
   return [...failures.values()].map(({ Revision, Cause, Instance }) => {
-    const output = [bootOutput({ instance: Instance }) ?? []].flat().map(stepView);
+    const output = [bootOutputStep({ instance: Instance }) ?? []].flat().map(stepView);
     const steps =
-      (Revision === open?.Revision && problem?.Steps) || addressSteps(context, splitId(ID).label, output);
+      (Revision === open?.Revision && problem?.Steps) ||
+      stepsWithTargetOptions(context, splitStackAndGroup(ID).label, output);
     const title = context.paint('bad', `Revision ${Revision} failed:`);
     return [
       title,
-      hanging('  ', withReadableTimes(Cause), context.width),
+      hangingIndentText('  ', withReadableTimes(Cause), context.width),
       ...stepLines(steps, context.width),
     ].join('\n');
   });
 }
 
 /** A revision's latest rollout, and whether it is the current or the last converged revision. */
-function outcomeOf({ Current, Steady, Untried, Rollout, Failure }: RevisionView): Cell {
+function outcomeOf({ Current, Steady, Untried, Rollout, Failure }: RevisionView): TableCell {
   const marks = [
     Current ? 'current' : '',
     Steady ? 'last converged' : '',
@@ -86,7 +91,7 @@ const signedText = ({ Signatures, Unsigned }: RevisionView): readonly string[] =
   return Signatures === undefined ? [] : [`signed by ${Signatures.map(({ Name }) => Name).join(', ')}`];
 };
 
-export const history: Command = {
+export const groupHistoryCommand: Command = {
   name: 'history',
   summary: "list a group's revisions and the outcomes of their rolling updates",
   words: [{ name: 'ID', help: 'the group' }],
@@ -105,11 +110,11 @@ export const history: Command = {
     const rows = answer.Revisions.map((revision) => ({
       cells: [
         String(revision.Revision),
-        timeText(revision.At),
+        utcTimeText(revision.At),
         revision.ConfigHash.slice(0, 8),
         [
           revision.Origin,
-          ...(revision.By && revision.By.Kind !== 'upload' ? [byText(revision.By)] : []),
+          ...(revision.By && revision.By.Kind !== 'upload' ? [authorText(revision.By)] : []),
           ...signedText(revision),
         ].join(', '),
         outcomeOf(revision),
@@ -119,6 +124,6 @@ export const history: Command = {
     const hasMessages = answer.Revisions.some(({ Message }) => Message !== undefined);
     const columns = hasMessages ? [...COLUMNS, { header: 'MESSAGE' }] : COLUMNS;
     const text = [renderTable(columns, rows, context), ...(await failureTexts(context, answer))].join('\n\n');
-    return { text, json: camelDocument(answer) };
+    return { text, json: toCamelCaseJson(answer) };
   },
 };

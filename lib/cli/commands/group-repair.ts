@@ -1,9 +1,9 @@
 import type { Command } from '../command.js';
 import { durationOption } from '../options/duration-option.js';
-import { timeText } from '../render/time.js';
+import { utcTimeText } from '../render/time.js';
 import { withWarnings } from '../render/with-warnings.js';
 
-export const repair: Command = {
+export const groupRepairCommand: Command = {
   name: 'repair',
   summary: 'override the open circuit breaker of a group, so that automatic repair continues',
   words: [{ name: 'ID', help: 'the group' }],
@@ -18,7 +18,7 @@ export const repair: Command = {
       RequestId: context.world.random.id(),
     });
     return withWarnings(
-      `Breaker of ${ID} overridden until ${timeText(Until)} UTC`,
+      `Breaker of ${ID} overridden until ${utcTimeText(Until)} UTC`,
       { id: ID, until: Until },
       Warnings,
     );

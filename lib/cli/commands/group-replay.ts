@@ -1,7 +1,7 @@
 import type { Command } from '../command.js';
-import { RECURSIVE } from '../document-paths.js';
+import { RECURSIVE_FLAG } from '../document-paths.js';
 
-export const replay: Command = {
+export const groupReplayCommand: Command = {
   name: 'replay',
   summary: "show what a file's Scaling would have done on a past load; with --load it needs no target",
   words: [{ name: 'FILE', help: 'a config document or a folder; - is standard input' }],
@@ -36,7 +36,7 @@ export const replay: Command = {
     },
     { flags: '--decimal <mark>', help: 'point or comma, if the numbers allow both' },
     { flags: '--time-zone <zone>', help: 'IANA time zone of timestamps without an offset; UTC unless given' },
-    RECURSIVE,
+    RECURSIVE_FLAG,
   ],
   examples: [
     'holdfast group replay web.yaml --load requests.csv',

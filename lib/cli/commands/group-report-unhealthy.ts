@@ -1,8 +1,8 @@
-import { camelFields } from '../camel.js';
+import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 
-export const reportUnhealthy: Command = {
+export const reportUnhealthyCommand: Command = {
   name: 'report-unhealthy',
   summary: 'report an instance as unhealthy, so that it is replaced',
   words: [
@@ -21,9 +21,9 @@ export const reportUnhealthy: Command = {
   run: async (context, given) => {
     const [healthy, now, reason] = [given.flag('healthy'), given.flag('now'), given.text('reason')];
     if (healthy && now)
-      throw usage('--now is for an instance that is to be replaced: leave it or --healthy out');
+      throw usageError('--now is for an instance that is to be replaced: leave it or --healthy out');
     if (!healthy && !reason?.trim())
-      throw usage('say what is wrong with the instance: --reason "disk is full"');
+      throw usageError('say what is wrong with the instance: --reason "disk is full"');
     const target = await context.targetToChange();
     const answer = await target.call('Group.SetInstanceHealth', {
       ID: given.word(0),
@@ -34,7 +34,10 @@ export const reportUnhealthy: Command = {
       RequestId: context.world.random.id(),
     });
     const named = `${answer.Instance} of group ${answer.ID}`;
-    return { text: textOf(named, healthy, now, answer.Changed, answer.Waits), json: camelFields(answer) };
+    return {
+      text: textOf(named, healthy, now, answer.Changed, answer.Waits),
+      json: toCamelCaseObject(answer),
+    };
   },
 };
 

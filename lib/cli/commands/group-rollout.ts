@@ -1,23 +1,29 @@
-import type { Committed } from '../../app/api-types.js';
-import { camelFields } from '../camel.js';
-import type { Command, CommandResult, Context, Given, Word } from '../command.js';
-import { Failure, usage } from '../failure.js';
-import { isPattern, namedGroups, PATTERN_HELP } from '../named-groups.js';
-import { PRETEND, pretends } from '../options/pretend-option.js';
-import { plansResult } from '../render/plan.js';
+import type { GroupCommitResult } from '../../app/api-types.js';
+import { toCamelCaseObject } from '../camel.js';
+import type {
+  Command,
+  CommandArguments,
+  CommandContext,
+  CommandResult,
+  PositionalArgument,
+} from '../command.js';
+import { CommandFailure, usageError } from '../failure.js';
+import { GROUP_PATTERN_HELP, isGroupPattern, resolveGroupIds } from '../named-groups.js';
+import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
+import { plansCommandResult } from '../render/plan.js';
 import { withWarnings } from '../render/with-warnings.js';
-import { sendConfirmed } from '../send-confirmed.js';
-import type { Target } from '../target/target.js';
-import { TIMEOUT, timeoutOf, waitForAll } from './group-wait.js';
+import { sendWithConfirmation } from '../send-confirmed.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import { TIMEOUT_FLAG, timeoutOptionMs, waitForGroups } from './group-wait.js';
 
-const ID: Word = { name: 'ID', help: 'the group' };
+const ID: PositionalArgument = { name: 'ID', help: 'the group' };
 
 const YES = {
   flags: '-y, --yes',
   help: 'skip confirmation, even if many instances are terminated at once',
 } as const;
 
-export const stopUpdate: Command = {
+export const stopUpdateCommand: Command = {
   name: 'stop-update',
   summary:
     'stop the rolling update of a group: replacements that have begun are finished, no other instance is replaced',
@@ -33,7 +39,7 @@ export const stopUpdate: Command = {
   },
 };
 
-export const resume: Command = {
+export const groupResumeCommand: Command = {
   name: 'resume',
   aliases: ['approve'],
   summary: 'continue a rolling update that is paused, stopped, failed or waits for approval',
@@ -53,11 +59,11 @@ export const resume: Command = {
       RequestId: context.world.random.id(),
     });
     const done = answer.Approved ? 'Approved the update of' : 'Resumed updating';
-    return withWarnings(`${done} ${answer.ID}`, camelFields(answer), answer.Warnings);
+    return withWarnings(`${done} ${answer.ID}`, toCamelCaseObject(answer), answer.Warnings);
   },
 };
 
-export const rollback: Command = {
+export const groupRollbackCommand: Command = {
   name: 'rollback',
   summary: 'go back to the last release that worked, or to a given revision',
   words: [
@@ -69,7 +75,7 @@ export const rollback: Command = {
       several: true,
     },
   ],
-  flags: [...PRETEND, YES],
+  flags: [...PRETEND_FLAGS, YES],
   examples: [
     'holdfast group rollback web',
     'holdfast group rollback web 3 --pretend',
@@ -77,21 +83,21 @@ export const rollback: Command = {
   ],
   run: async (context, given) => {
     const revision = revisionOf(given);
-    const target = await (pretends(given) ? context.target() : context.targetToChange());
-    const ids = await namedGroups(target, revision ? [given.word(0)] : given.words);
-    if (revision && ids.length > 1) throw usage('a revision belongs to one group: name only that group');
+    const target = await (hasPretendFlag(given) ? context.target() : context.targetToChange());
+    const ids = await resolveGroupIds(target, revision ? [given.word(0)] : given.words);
+    if (revision && ids.length > 1) throw usageError('a revision belongs to one group: name only that group');
     if (!revision) await refuseUnknownWord(target, given.words.slice(1));
-    const planned: Committed[] = [];
+    const planned: GroupCommitResult[] = [];
     // A mistyped name, or a group that cannot roll back, must stop the command before its first change.
-    if (pretends(given) || ids.length > 1)
+    if (hasPretendFlag(given) || ids.length > 1)
       for (const ID of ids)
         planned.push(await target.call('Group.Rollback', { ID, ...revision, Pretend: true }));
-    if (pretends(given)) return plansResult(planned, 'pretended', context);
-    const committed: Committed[] = [];
+    if (hasPretendFlag(given)) return plansCommandResult(planned, 'pretended', context);
+    const committed: GroupCommitResult[] = [];
     try {
       for (const ID of ids)
         committed.push(
-          await sendConfirmed(context, given.flag('yes'), (asking) =>
+          await sendWithConfirmation(context, given.flag('yes'), (asking) =>
             target.call('Group.Rollback', { ID, ...revision, ...asking }),
           ),
         );
@@ -100,54 +106,57 @@ export const rollback: Command = {
         context.io.stderr.write(`already rolled back: ${committed.map(({ ID }) => ID).join(', ')}\n`);
       throw error;
     }
-    return plansResult(committed, 'committed', context);
+    return plansCommandResult(committed, 'committed', context);
   },
 };
 
 /** A later argument that names no group may be a mistyped revision, which is a usage error. */
-const refuseUnknownWord = async (target: Target, words: readonly string[]): Promise<void> => {
-  for (const ID of words.filter((word) => !isPattern(word)))
+const refuseUnknownWord = async (target: ControlPlaneClient, words: readonly string[]): Promise<void> => {
+  for (const ID of words.filter((word) => !isGroupPattern(word)))
     await target.call('Group.History', { ID }).catch((error: unknown) => {
-      if (!(error instanceof Failure) || !['NotFound', 'InvalidInput'].includes(error.code)) throw error;
-      throw usage(`"${ID}" is not a revision or a group; see holdfast group history and holdfast group ls`);
+      if (!(error instanceof CommandFailure) || !['NotFound', 'InvalidInput'].includes(error.code))
+        throw error;
+      throw usageError(
+        `"${ID}" is not a revision or a group; see holdfast group history and holdfast group ls`,
+      );
     });
 };
 
 /** A later argument without a letter or a wildcard is a revision. */
-const revisionOf = ({ words }: Given): { readonly Revision: number } | undefined => {
+const revisionOf = ({ words }: CommandArguments): { readonly Revision: number } | undefined => {
   const revision = words.slice(1).find((word) => !/[a-z*?]/i.test(word));
   if (revision === undefined) return undefined;
-  if (words.length > 2) throw usage('a revision belongs to one group: name only that group');
+  if (words.length > 2) throw usageError('a revision belongs to one group: name only that group');
   if (!/^[1-9]\d{0,8}$/.test(revision))
-    throw usage(`"${revision}" is not a revision; give its number, see holdfast group history`);
+    throw usageError(`"${revision}" is not a revision; give its number, see holdfast group history`);
   return { Revision: Number(revision) };
 };
 
-export const restart: Command = {
+export const groupRestartCommand: Command = {
   name: 'restart',
   summary: 'replace every instance by a rolling update, like an instance refresh; one group at a time',
-  words: [{ name: 'ID', help: PATTERN_HELP, several: true }],
-  flags: [...PRETEND, YES, { ...TIMEOUT, help: 'with several groups: time out after this long' }],
+  words: [{ name: 'ID', help: GROUP_PATTERN_HELP, several: true }],
+  flags: [...PRETEND_FLAGS, YES, { ...TIMEOUT_FLAG, help: 'with several groups: time out after this long' }],
   examples: ['holdfast group restart web', "holdfast group restart 'web-*' --timeout 2h"],
   exits: { 3: 'with several groups: an update failed or is paused', 4: 'with several groups: timed out' },
-  run: async (context: Context, given: Given): Promise<CommandResult> => {
-    const until = context.world.clock.now() + timeoutOf(given);
-    const target = await (pretends(given) ? context.target() : context.targetToChange());
-    const ids = await namedGroups(target, given.words);
-    const restarted: Committed[] = [];
-    if (pretends(given)) {
+  run: async (context: CommandContext, given: CommandArguments): Promise<CommandResult> => {
+    const until = context.world.clock.now() + timeoutOptionMs(given);
+    const target = await (hasPretendFlag(given) ? context.target() : context.targetToChange());
+    const ids = await resolveGroupIds(target, given.words);
+    const restarted: GroupCommitResult[] = [];
+    if (hasPretendFlag(given)) {
       for (const ID of ids) restarted.push(await target.call('Group.Restart', { ID, Pretend: true }));
-      return plansResult(restarted, 'pretended', context);
+      return plansCommandResult(restarted, 'pretended', context);
     }
     for (const ID of ids) {
-      const committed = await sendConfirmed(context, given.flag('yes'), (asking) =>
+      const committed = await sendWithConfirmation(context, given.flag('yes'), (asking) =>
         target.call('Group.Restart', { ID, ...asking }),
       );
       restarted.push(committed);
       // The next group restarts only after this one has converged.
       const timeout = Math.max(0, until - context.world.clock.now());
-      if (ids.length > 1) await waitForAll(context, target, { ids: [ID], wanted: 'converged', timeout });
+      if (ids.length > 1) await waitForGroups(context, target, { ids: [ID], wanted: 'converged', timeout });
     }
-    return plansResult(restarted, 'committed', context);
+    return plansCommandResult(restarted, 'committed', context);
   },
 };

@@ -1,11 +1,11 @@
 import type { Command } from '../command.js';
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 import { durationOption } from '../options/duration-option.js';
-import { PRETEND, pretends } from '../options/pretend-option.js';
-import { planBelow, planFields } from '../render/plan.js';
-import { confirmLargeGrowth, sendConfirmed } from '../send-confirmed.js';
+import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
+import { headlineWithPlanText, planAsJson } from '../render/plan.js';
+import { confirmLargeGrowth, sendWithConfirmation } from '../send-confirmed.js';
 
-export const scale: Command = {
+export const groupScaleCommand: Command = {
   name: 'scale',
   summary: 'show the size of a group, or change it',
   words: [
@@ -17,7 +17,7 @@ export const scale: Command = {
       flags: '--for <duration>',
       help: 'how long a group that follows a load stays at N (default: 1h)',
     },
-    ...PRETEND,
+    ...PRETEND_FLAGS,
     {
       flags: '-y, --yes',
       help: 'skip confirmation, even if many instances are terminated or launched at once',
@@ -33,31 +33,31 @@ export const scale: Command = {
     const id = given.word(0);
     const wanted = given.words[1];
     if (wanted === undefined) {
-      if (pretends(given))
-        throw usage(`--pretend needs the new size: holdfast group scale ${id} N --pretend`);
+      if (hasPretendFlag(given))
+        throw usageError(`--pretend needs the new size: holdfast group scale ${id} N --pretend`);
       const { Size } = await (await context.target()).call('Group.Size', { ID: id });
       return { text: atText(id, Size), json: { id, size: Size } };
     }
     if (!/^\d{1,6}$/.test(wanted)) {
-      throw usage(`"${wanted}" is not a number of instances; give a whole number, 0 or more`);
+      throw usageError(`"${wanted}" is not a number of instances; give a whole number, 0 or more`);
     }
     const size = Number(wanted);
     const duration = given.text('for');
     const lasting = duration === undefined ? undefined : durationOption(duration);
-    const target = await (pretends(given) ? context.target() : context.targetToChange());
+    const target = await (hasPretendFlag(given) ? context.target() : context.targetToChange());
     const { Size: before } = await target.call('Group.Size', { ID: id });
     const request = { ID: id, Size: size, ...(lasting === undefined ? {} : { For: lasting }) };
-    const committed = pretends(given)
+    const committed = hasPretendFlag(given)
       ? await target.call('Group.SetSize', { ...request, Pretend: true })
-      : await sendConfirmed(context, given.flag('yes'), (asking) =>
+      : await sendWithConfirmation(context, given.flag('yes'), (asking) =>
           confirmLargeGrowth(context, asking, (growing) =>
             target.call('Group.SetSize', { ...request, ...asking, ...growing }),
           ),
         );
-    const change = pretends(given) ? `; scaling to ${size} would involve:` : `, scale to ${size}`;
+    const change = hasPretendFlag(given) ? `; scaling to ${size} would involve:` : `, scale to ${size}`;
     return {
-      text: planBelow(`${atText(id, before)}${change}`, committed, context),
-      json: { ...planFields(committed), size: before, scaleTo: size },
+      text: headlineWithPlanText(`${atText(id, before)}${change}`, committed, context),
+      json: { ...planAsJson(committed), size: before, scaleTo: size },
     };
   },
 };

@@ -1,13 +1,13 @@
-import { type AsideAs, asideWord } from '../../core/member/set-aside.js';
-import { camelFields } from '../camel.js';
+import { type SetAsideKind, setAsideKindText } from '../../core/member/set-aside.js';
+import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 import { durationOption } from '../options/duration-option.js';
-import { timeText } from '../render/time.js';
+import { utcTimeText } from '../render/time.js';
 
 interface Way {
   readonly name: string;
-  readonly as: AsideAs;
+  readonly as: SetAsideKind;
   readonly summary: string;
   /** A reason, for the examples. */
   readonly why: string;
@@ -35,8 +35,8 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
   run: async (context, given) => {
     const [end, reason, duration] = [given.flag('end'), given.text('reason')?.trim(), given.text('for')];
     if (end && (reason !== undefined || duration !== undefined))
-      throw usage('--end ends it now: leave --for and --reason out');
-    if (!end && !reason) throw usage(`say why: --reason "${why}"`);
+      throw usageError('--end ends it now: leave --for and --reason out');
+    if (!end && !reason) throw usageError(`say why: --reason "${why}"`);
     const lasting = duration === undefined ? {} : { For: durationOption(duration) };
     const target = await context.targetToChange();
     const asked = {
@@ -48,15 +48,17 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
     const named = `${asked.Instance} of group ${asked.ID}`;
     if (end) {
       const answer = await target.call('Group.TakeBack', asked);
-      const text = answer.Changed ? `${named} ${back}` : `${named} was not ${asideWord(as)}: nothing changed`;
-      return { text, json: camelFields(answer) };
+      const text = answer.Changed
+        ? `${named} ${back}`
+        : `${named} was not ${setAsideKindText(as)}: nothing changed`;
+      return { text, json: toCamelCaseObject(answer) };
     }
     const answer = await target.call('Group.SetAside', { ...asked, Reason: reason ?? '', ...lasting });
-    return { text: `${named} ${done} ${timeText(answer.Until)} UTC`, json: camelFields(answer) };
+    return { text: `${named} ${done} ${utcTimeText(answer.Until)} UTC`, json: toCamelCaseObject(answer) };
   },
 });
 
-export const SETTING_ASIDE: readonly Command[] = [
+export const SET_ASIDE_COMMANDS: readonly Command[] = [
   settingAside({
     name: 'protect',
     as: 'protected',

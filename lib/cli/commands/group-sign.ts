@@ -1,10 +1,10 @@
-import type { Command, Context, SignText } from '../command.js';
-import { documentPaths, RECURSIVE } from '../document-paths.js';
-import { readDocumentText, signaturesOf, textBudget } from '../documents.js';
-import { Failure, usage } from '../failure.js';
-import { oneLine } from '../render/terminal-text.js';
+import type { Command, CommandContext, SignText } from '../command.js';
+import { documentPaths, RECURSIVE_FLAG } from '../document-paths.js';
+import { createTextBudget, readDocumentText, readSignatureFile } from '../documents.js';
+import { CommandFailure, usageError } from '../failure.js';
+import { escapeToOneLine } from '../render/terminal-text.js';
 
-export const sign: Command = {
+export const groupSignCommand: Command = {
   name: 'sign',
   summary: 'sign a config document with your SSH key, beside the signatures of others',
   words: [
@@ -17,7 +17,7 @@ export const sign: Command = {
       help: 'sign for the control plane of this name without contacting it; may be repeated',
       several: true,
     },
-    RECURSIVE,
+    RECURSIVE_FLAG,
   ],
   examples: [
     'holdfast group sign web.yaml',
@@ -26,48 +26,48 @@ export const sign: Command = {
   ],
   run: async (context, given) => {
     const { signText, parseGroups } = context.world;
-    if (given.words.includes('-')) throw usage('signatures are stored beside a file: name one');
-    if (signText === undefined) throw new Failure('Missing', 'this build signs nothing');
+    if (given.words.includes('-')) throw usageError('signatures are stored beside a file: name one');
+    if (signText === undefined) throw new CommandFailure('Missing', 'this build signs nothing');
     const { paths, hasFolder } = await documentPaths(context, given);
-    const spend = textBudget();
+    const spend = createTextBudget();
     const documents = [];
     for (const file of paths) {
       const { text } = await readDocumentText(context, file);
       spend(text);
       if ('issues' in (await parseGroups(text, file)))
-        throw usage(`"${file}" has mistakes: holdfast group validate ${file} names them`);
+        throw usageError(`"${file}" has mistakes: holdfast group validate ${file} names them`);
       documents.push({ file, text });
     }
     const key = given.text('key');
-    const signer = { ...(await askedFor(context, given.texts('for'), key)), key, signText };
+    const signer = { ...(await resolveSigningTargets(context, given.texts('for'), key)), key, signText };
     const results = [];
     for (const document of documents) results.push(await signFile(context, document, signer));
     const [only] = results;
     if (only !== undefined && results.length === 1 && !hasFolder) return only;
     return {
-      text: results.map(({ text }) => oneLine(text)).join('\n'),
+      text: results.map(({ text }) => escapeToOneLine(text)).join('\n'),
       json: { files: results.map(({ json }) => json) },
     };
   },
 };
 
-type Signer = Awaited<ReturnType<typeof askedFor>> & {
+type Signer = Awaited<ReturnType<typeof resolveSigningTargets>> & {
   readonly key: string | undefined;
   readonly signText: SignText;
 };
 
 async function signFile(
-  context: Context,
+  context: CommandContext,
   { file, text }: { readonly file: string; readonly text: string },
   { planes, threshold, keys, key, signText }: Signer,
 ) {
   const { world, io } = context;
   // Loaded only here, as most commands sign nothing.
-  const [{ signatureNamespace }, { fittingSignatures }] = await Promise.all([
+  const [{ signatureNamespace }, { signaturesMatchingText }] = await Promise.all([
     import('../../config/signing/document-signers.js'),
     import('../../config/signing/fitting-signatures.js'),
   ]);
-  const [own] = fittingSignatures(
+  const [own] = signaturesMatchingText(
     text,
     await signText({
       text,
@@ -76,8 +76,9 @@ async function signFile(
       fingerprints: keys.map((it) => it.Key),
     }),
   );
-  if (own === undefined) throw new Failure('NotSigned', `"${file}" changed while it was signed: sign again`);
-  const before = fittingSignatures(text, (await signaturesOf(context, file)) ?? '');
+  if (own === undefined)
+    throw new CommandFailure('NotSigned', `"${file}" changed while it was signed: sign again`);
+  const before = signaturesMatchingText(text, (await readSignatureFile(context, file)) ?? '');
   const all = [...before.filter((other) => other.key !== own.key), own];
   await io.writeFile(`${file}.sig`, all.map(({ armored }) => `${armored}\n`).join(''));
   const count = new Set(all.map((it) => it.key)).size;
@@ -91,11 +92,15 @@ async function signFile(
 }
 
 /** The control planes to sign for, and their signers. With `--for` and `--key`, no control plane is contacted. */
-const askedFor = async (context: Context, names: readonly string[], key: string | undefined) => {
+const resolveSigningTargets = async (
+  context: CommandContext,
+  names: readonly string[],
+  key: string | undefined,
+) => {
   if (names.length > 0 && key !== undefined) return { planes: names, threshold: 0, keys: [] };
   const { ControlPlane, Threshold, Keys } = await (await context.target()).call('Group.Signers', {});
   if (Keys.length === 0 && names.length === 0)
-    throw new Failure(
+    throw new CommandFailure(
       'Refused',
       `control plane ${ControlPlane} asks for no signatures: commit the file as it is`,
     );

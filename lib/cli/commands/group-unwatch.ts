@@ -1,10 +1,10 @@
-import { camelDocument } from '../camel.js';
-import type { Command, Word } from '../command.js';
-import { keptText } from './volume.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, PositionalArgument } from '../command.js';
+import { remainingVolumesLines } from './volume.js';
 
-const ID: Word = { name: 'ID', help: 'the group' };
+const ID: PositionalArgument = { name: 'ID', help: 'the group' };
 
-export const unwatch: Command = {
+export const groupUnwatchCommand: Command = {
   name: 'unwatch',
   aliases: ['free'],
   summary: 'stop watching (managing) a group; its instances stay as they are',
@@ -20,9 +20,9 @@ export const unwatch: Command = {
       // InfraKit's command keeps InfraKit's answer.
       text: [
         `${given.calledAs === 'free' ? 'Freed' : 'Unwatched'} ${id}`,
-        ...keptText(Volumes, context),
+        ...remainingVolumesLines(Volumes, context),
       ].join('\n'),
-      json: { id, ...(Volumes === undefined ? {} : { volumes: Volumes.map(camelDocument) }) },
+      json: { id, ...(Volumes === undefined ? {} : { volumes: Volumes.map(toCamelCaseJson) }) },
     };
   },
 };

@@ -1,10 +1,10 @@
 import type { InstanceDescriptionView } from '../../app/api-types.js';
 import { isJsonObject } from '../../core/base/json.js';
-import { allInstances } from '../all-instances.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Family } from '../command.js';
-import { placed, readObject, readText, textFields } from '../documents.js';
-import { pairs } from '../options/pairs.js';
+import { describeAllInstances } from '../all-instances.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandFamily } from '../command.js';
+import { readFileArgument, readObjectFile, requireStringFields, withIssuePositions } from '../documents.js';
+import { parseKeyValuePairs } from '../options/pairs.js';
 import { instanceListText } from '../render/instances.js';
 
 const FILE = {
@@ -21,15 +21,18 @@ const describe: Command = {
   flags: [TAG, { flags: '--properties', help: 'include the full description from EC2' }],
   examples: ['holdfast instance describe', 'holdfast instance describe --tag infrakit.group=web'],
   run: async (context, given) => {
-    const tags = pairs(given.texts('tag'));
+    const tags = parseKeyValuePairs(given.texts('tag'));
     const target = await context.target();
-    const { Instances } = await allInstances((params) => target.call('Instance.DescribeInstances', params), {
-      ...(given.texts('tag').length === 0 ? {} : { Tags: tags }),
-      ...(given.flag('properties') ? { Properties: true } : {}),
-    });
+    const { Instances } = await describeAllInstances(
+      (params) => target.call('Instance.DescribeInstances', params),
+      {
+        ...(given.texts('tag').length === 0 ? {} : { Tags: tags }),
+        ...(given.flag('properties') ? { Properties: true } : {}),
+      },
+    );
     return {
       text: Instances.length === 0 ? NONE : instanceListText(Instances.map(withLogicalId), context),
-      json: { instances: Instances.map(camelDocument) },
+      json: { instances: Instances.map(toCamelCaseJson) },
     };
   },
 };
@@ -47,9 +50,9 @@ const validate: Command = {
   words: [FILE],
   examples: ['holdfast instance validate instance.json'],
   run: async (context, given) => {
-    const written = await readObject(context, given.word(0));
+    const written = await readObjectFile(context, given.word(0));
     const target = await context.target();
-    const { Warnings } = await placed(written, () =>
+    const { Warnings } = await withIssuePositions(written, () =>
       target.call('Instance.Validate', { Properties: written.value.Properties ?? written.value }),
     );
     return {
@@ -70,18 +73,18 @@ const provision: Command = {
   ],
   examples: ['holdfast instance provision instance.json --tag infrakit.group=spare'],
   run: async (context, given) => {
-    const written = await readObject(context, given.word(0));
+    const written = await readObjectFile(context, given.word(0));
     const document = written.value;
     const spec = document.Properties === undefined ? undefined : document;
     const init = given.text('init');
-    const Init = init === undefined ? spec?.Init : (await readText(context, init)).text;
+    const Init = init === undefined ? spec?.Init : (await readFileArgument(context, init)).text;
     const LogicalID = given.text('logicalId') ?? spec?.LogicalID;
     const target = await context.targetToChange();
     const Tags = {
-      ...(isJsonObject(spec?.Tags) ? textFields(spec.Tags, 'Tags') : {}),
-      ...pairs(given.texts('tag')),
+      ...(isJsonObject(spec?.Tags) ? requireStringFields(spec.Tags, 'Tags') : {}),
+      ...parseKeyValuePairs(given.texts('tag')),
     };
-    const { ID } = await placed(written, () =>
+    const { ID } = await withIssuePositions(written, () =>
       target.call('Instance.Provision', {
         Properties: spec?.Properties ?? document,
         Tags,
@@ -112,7 +115,7 @@ const destroy: Command = {
   },
 };
 
-export const instance: Family = {
+export const instanceCommands: CommandFamily = {
   name: 'instance',
   summary: 'list, launch and terminate individual instances',
   examples: ['holdfast instance describe'],

@@ -1,12 +1,12 @@
 import type { Command } from '../command.js';
-import { Failure } from '../failure.js';
+import { CommandFailure } from '../failure.js';
 import { portOption } from '../options/port-option.js';
-import { prometheusText, type Scraped } from '../render/prometheus.js';
+import { prometheusText, type ScrapedStack } from '../render/prometheus.js';
 
 const PORT = '9580';
 const HOST = '127.0.0.1';
 
-export const metrics: Command = {
+export const metricsCommand: Command = {
   name: 'metrics',
   summary: 'serve Prometheus metrics of the groups of one or more stacks, until stopped',
   flags: [
@@ -24,11 +24,11 @@ export const metrics: Command = {
     const read = async (): Promise<string> =>
       prometheusText(
         await Promise.all(
-          members.map(async ({ label, target }): Promise<Scraped> => {
+          members.map(async ({ label, target }): Promise<ScrapedStack> => {
             try {
               return { stack: label, groups: (await target.call('Group.List', {})).Groups };
             } catch (error) {
-              if (!(error instanceof Failure)) throw error;
+              if (!(error instanceof CommandFailure)) throw error;
               if (!context.quiet) context.io.stderr.write(`${label}: ${error.message}\n`);
               return { stack: label, groups: undefined };
             }
@@ -40,7 +40,7 @@ export const metrics: Command = {
       return { text: text.trimEnd(), json: { text }, isDocument: true };
     }
     const { serveMetrics } = context.world;
-    if (serveMetrics === undefined) throw new Failure('Missing', 'this build serves no metrics');
+    if (serveMetrics === undefined) throw new CommandFailure('Missing', 'this build serves no metrics');
     const exitCode = await serveMetrics({
       port,
       host: given.text('host') ?? HOST,

@@ -1,9 +1,9 @@
 import type { GroupView } from '../../app/api-types.js';
-import type { Command, Given, SessionTask } from '../command.js';
-import { Failure, usage } from '../failure.js';
+import type { Command, CommandArguments, SessionTask } from '../command.js';
+import { CommandFailure, usageError } from '../failure.js';
 import { portOption } from '../options/port-option.js';
 
-export const shell: Command = {
+export const shellCommand: Command = {
   name: 'shell',
   summary:
     'open a shell, run a command or forward a port on an instance of a group, by Session Manager or on a local real node',
@@ -25,12 +25,12 @@ export const shell: Command = {
   ],
   run: async (context, given) => {
     const { choice, world, io } = context;
-    if (context.json) throw usage('a shell has no JSON: leave out --json');
+    if (context.json) throw usageError('a shell has no JSON: leave out --json');
     const { id, named, task } = requestOf(given);
     if (task.kind === 'shell' && !io.interactive && choice.kind === 'stack')
-      throw usage(`a shell needs a terminal; to run a command, write holdfast shell ${id} -- COMMAND`);
+      throw usageError(`a shell needs a terminal; to run a command, write holdfast shell ${id} -- COMMAND`);
     const { openSession } = world;
-    if (openSession === undefined) throw new Failure('Missing', 'this build opens no shells');
+    if (openSession === undefined) throw new CommandFailure('Missing', 'this build opens no shells');
     const target = await context.target();
     const group = await target.call('Group.DescribeGroup', { ID: id });
     const instance = instanceOf(group, named);
@@ -46,24 +46,25 @@ export const shell: Command = {
   },
 };
 
-const requestOf = ({ words, afterDashes: command, text }: Given) => {
+const requestOf = ({ words, afterDashes: command, text }: CommandArguments) => {
   const [id, named, extra] = words.slice(0, words.length - (command?.length ?? 0));
-  if (id === undefined) throw usage('name the group before --');
-  if (extra !== undefined) throw usage(`"${extra}" is one argument too many: put -- before a command`);
+  if (id === undefined) throw usageError('name the group before --');
+  if (extra !== undefined) throw usageError(`"${extra}" is one argument too many: put -- before a command`);
   return { id, named, task: taskOf(command, text('port')) };
 };
 
 const taskOf = (command: readonly string[] | undefined, ports: string | undefined): SessionTask => {
   if (command === undefined) return ports === undefined ? { kind: 'shell' } : forwardingOf(ports);
   if (ports !== undefined)
-    throw usage('a session forwards a port or runs a command: leave out --port or the command');
-  if (command.length === 0) throw usage('no command follows --');
+    throw usageError('a session forwards a port or runs a command: leave out --port or the command');
+  if (command.length === 0) throw usageError('no command follows --');
   return { kind: 'command', command };
 };
 
 const forwardingOf = (ports: string): SessionTask => {
   const [port = '', local = port, extra] = ports.split(':');
-  if (extra !== undefined) throw usage(`--port is "${ports}"; give PORT or PORT:LOCAL, such as 5432:15432`);
+  if (extra !== undefined)
+    throw usageError(`--port is "${ports}"; give PORT or PORT:LOCAL, such as 5432:15432`);
   return { kind: 'port', port: portOption(port), localPort: portOption(local) };
 };
 
@@ -78,7 +79,7 @@ const instanceOf = ({ ID, Instances }: GroupView, named: string | undefined): st
       : running.find((instance) => instance.ID === named);
   if (chosen !== undefined) return chosen.ID;
   const known = running.map((instance) => instance.ID).join(', ');
-  throw new Failure(
+  throw new CommandFailure(
     'NotFound',
     named === undefined
       ? `no instance of group "${ID}" is running`

@@ -1,17 +1,17 @@
-import type { Result } from '../../app/api-types.js';
-import { camelFields } from '../camel.js';
-import type { Command, Context } from '../command.js';
-import { confirm } from '../confirm.js';
-import { Failure } from '../failure.js';
-import { planningAgain } from '../plan-again.js';
+import type { ApiResult } from '../../app/api-types.js';
+import { toCamelCaseObject } from '../camel.js';
+import type { Command, CommandContext } from '../command.js';
+import { askForConfirmation } from '../confirm.js';
+import { CommandFailure } from '../failure.js';
+import { restartIfGroupChanged } from '../plan-again.js';
 import { pollUntil } from '../poll-until.js';
-import { reasonsText } from '../render/group.js';
-import type { Target } from '../target/target.js';
-import { TIMEOUT, timeoutOf } from './group-wait.js';
+import { statusReasonsText } from '../render/group.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import { TIMEOUT_FLAG, timeoutOptionMs } from './group-wait.js';
 
-type Restore = Result<'Volume.Restore'>;
+type Restore = ApiResult<'Volume.Restore'>;
 
-export const restore: Command = {
+export const volumeRestoreCommand: Command = {
   name: 'restore',
   summary: 'give a pet the data of a snapshot, or of volumes that it had before',
   words: [
@@ -30,16 +30,16 @@ export const restore: Command = {
     { flags: '--zone <zone>', help: 'restore in another availability zone' },
     { flags: '--pet <logical-id>', help: 'give the data to another logical ID' },
     { flags: '-y, --yes', help: 'skip confirmation' },
-    { ...TIMEOUT, help: 'wait this long for a healthy pet', fallback: '30m' },
+    { ...TIMEOUT_FLAG, help: 'wait this long for a healthy pet', fallback: '30m' },
   ],
   examples: [
     'holdfast volume restore db snap-0abc',
     'holdfast volume restore db snap-0abc --zone eu-west-1b',
   ],
   exits: { 4: 'timed out' },
-  run: planningAgain(async (context, given) => {
+  run: restartIfGroupChanged(async (context, given) => {
     const [ID = '', ...From] = given.words;
-    const [Zone, Pet, timeout] = [given.text('zone'), given.text('pet'), timeoutOf(given)];
+    const [Zone, Pet, timeout] = [given.text('zone'), given.text('pet'), timeoutOptionMs(given)];
     const target = await context.targetToChange();
     const request = {
       ID,
@@ -51,7 +51,7 @@ export const restore: Command = {
     const plan = given.flag('yes')
       ? undefined
       : await target.call('Volume.Restore', { ...request, Pretend: true });
-    if (plan !== undefined) await confirm(context, plan.Plan.join('. '));
+    if (plan !== undefined) await askForConfirmation(context, plan.Plan.join('. '));
     const RequestId = context.world.random.id();
     const begun = await target.call('Volume.Restore', {
       ...request,
@@ -62,7 +62,7 @@ export const restore: Command = {
     const undo =
       begun.Replaces.length > 0 &&
       `holdfast volume restore ${ID} ${begun.Replaces.join(' ')}${begun.Only ? ' --only' : ''}`;
-    const json = camelFields({ ...shown, ...(undo && { Undo: undo }) });
+    const json = toCamelCaseObject({ ...shown, ...(undo && { Undo: undo }) });
     if (begun.Names.length === 0) return { text: begun.Plan.join('\n'), json };
     // A user who interrupts the wait needs these lines too.
     const said = [...(plan === undefined ? begun.Plan : []), ...(undo ? [`To undo this: ${undo}`] : [])];
@@ -82,13 +82,18 @@ export const restore: Command = {
 };
 
 /** Waits until the pet is healthy on its restored volumes, or only for those volumes if its document needs an edit. */
-const waitForPet = (context: Context, target: Target, begun: Restore, timeout: number): Promise<object> => {
+const waitForPet = (
+  context: CommandContext,
+  target: ControlPlaneClient,
+  begun: Restore,
+  timeout: number,
+): Promise<object> => {
   const { ID, Pet, Edit } = begun;
   let isExchanged = false;
   return pollUntil(context, { timeout, unfinished: `the restore of ${Pet} has not ended` }, async () => {
     const group = await target.call('Group.DescribeGroup', { ID });
     const open = group.Restores?.find(({ LogicalID }) => LogicalID === Pet);
-    const reasons = group.Reasons.length === 0 ? '' : `; ${reasonsText(group)}`;
+    const reasons = group.Reasons.length === 0 ? '' : `; ${statusReasonsText(group)}`;
     if (open !== undefined) return `${Pet}: ${open.Step}${reasons}`;
     if (!isExchanged) await requireExchanged(target, begun);
     const isHealthy = group.Instances.some((it) => it.LogicalID === Pet && it.Bucket === 'healthy');
@@ -101,7 +106,7 @@ const waitForPet = (context: Context, target: Target, begun: Restore, timeout: n
 
 /** @throws {Failure} if the restore has ended, and the pet still has the volumes that it was to replace. */
 const requireExchanged = async (
-  target: Target,
+  target: ControlPlaneClient,
   { ID, Pet, Names, Replaces, Lost = [] }: Restore,
 ): Promise<void> => {
   const { Volumes } = await target.call('Volume.List', { ID });
@@ -114,7 +119,7 @@ const requireExchanged = async (
   if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
   const { Events } = await target.call('Group.Events', { ID });
   const end = Events.findLast(({ Event }) => Event === 'volume.not-restored');
-  throw new Failure(
+  throw new CommandFailure(
     'Refused',
     end?.Reason ?? `the restore of ${Pet} has ended, and its volumes stay as they were`,
   );

@@ -1,14 +1,14 @@
 import { plural } from '../../core/text/plural.js';
-import { camelDocument } from '../camel.js';
-import type { Command, Context } from '../command.js';
-import { Failure } from '../failure.js';
+import { toCamelCaseJson } from '../camel.js';
+import type { Command, CommandContext } from '../command.js';
+import { CommandFailure } from '../failure.js';
 import { pollUntil } from '../poll-until.js';
-import { setsText } from '../render/snapshots.js';
-import type { Target } from '../target/target.js';
-import { TIMEOUT, timeoutOf } from './group-wait.js';
+import { snapshotSetsText } from '../render/snapshots.js';
+import type { ControlPlaneClient } from '../target/target.js';
+import { TIMEOUT_FLAG, timeoutOptionMs } from './group-wait.js';
 
 /** The groups that have an instance with a logical ID, or a volume. A destroyed group is found only by its name. */
-const petGroups = async (target: Target): Promise<readonly string[]> => {
+const petGroups = async (target: ControlPlaneClient): Promise<readonly string[]> => {
   const { Groups } = await target.call('Group.List', {});
   const pets: string[] = [];
   for (const { ID } of Groups) {
@@ -18,7 +18,7 @@ const petGroups = async (target: Target): Promise<readonly string[]> => {
   return pets;
 };
 
-export const snapshots: Command = {
+export const listSnapshotsCommand: Command = {
   name: 'snapshots',
   summary: "list the snapshots of pets' disks, newest first",
   words: [
@@ -33,29 +33,29 @@ export const snapshots: Command = {
       groups.push({ ID, Sets: (await target.call('Volume.Snapshots', { ID })).Sets });
     const shown = groups.filter(({ Sets }) => Sets.length > 0);
     const texts = shown.map(
-      ({ ID, Sets }) => `${id === undefined ? `Group ${ID}\n` : ''}${setsText(Sets, context)}`,
+      ({ ID, Sets }) => `${id === undefined ? `Group ${ID}\n` : ''}${snapshotSetsText(Sets, context)}`,
     );
     return {
       text: texts.join('\n\n') || `no snapshots${id === undefined ? '' : ` of group "${id}"`}`,
       json: {
-        sets: shown.flatMap(({ ID, Sets }) => Sets.map((set) => camelDocument({ Group: ID, ...set }))),
+        sets: shown.flatMap(({ ID, Sets }) => Sets.map((set) => toCamelCaseJson({ Group: ID, ...set }))),
       },
     };
   },
 };
 
-export const snapshot: Command = {
+export const takeSnapshotCommand: Command = {
   name: 'snapshot',
   summary: "take a snapshot of each pet's disks, which stays until you delete it",
   words: [{ name: 'ID', help: 'the group' }],
   flags: [
     { flags: '--pet <logical-id>', help: 'only of this pet' },
-    { ...TIMEOUT, help: 'wait this long for the snapshots to complete', fallback: '30m' },
+    { ...TIMEOUT_FLAG, help: 'wait this long for the snapshots to complete', fallback: '30m' },
   ],
   examples: ['holdfast volume snapshot db', 'holdfast volume snapshot db --pet main'],
   exits: { 4: 'timed out' },
   run: async (context, given) => {
-    const [ID, Pet, timeout] = [given.word(0), given.text('pet'), timeoutOf(given)];
+    const [ID, Pet, timeout] = [given.word(0), given.text('pet'), timeoutOptionMs(given)];
     const target = await context.targetToChange();
     const ordered = await target.call('Volume.Snapshot', {
       ID,
@@ -74,7 +74,7 @@ export const snapshot: Command = {
           ),
         ];
         if (failures.length > 0)
-          throw new Failure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
+          throw new CommandFailure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
         const completed = Sets.filter(({ State }) => State === 'completed');
         const done = new Set(completed.map(({ LogicalID }) => LogicalID)).size;
         const begun = Sets.length === 0 ? 'not begun' : `${done} of ${plural(ordered.Pets, 'set')} completed`;
@@ -82,8 +82,8 @@ export const snapshot: Command = {
       },
     );
     return {
-      text: setsText(sets, context),
-      json: { sets: sets.map((set) => camelDocument({ Group: ID, ...set })) },
+      text: snapshotSetsText(sets, context),
+      json: { sets: sets.map((set) => toCamelCaseJson({ Group: ID, ...set })) },
     };
   },
 };
@@ -91,19 +91,19 @@ export const snapshot: Command = {
 const MAX_SHOWN_SETS = 5;
 
 /** The snapshots that stay after a destroy. The destroy has begun, so a listing that fails is no error. */
-export const keptSnapshotsText = async (
-  context: Context,
-  target: Target,
+export const remainingSnapshotsText = async (
+  context: CommandContext,
+  target: ControlPlaneClient,
   ID: string,
 ): Promise<readonly string[]> => {
   const listed = await target.call('Volume.Snapshots', { ID }).catch((error: unknown) => {
-    if (!(error instanceof Failure)) throw error;
+    if (!(error instanceof CommandFailure)) throw error;
   });
   if (listed === undefined || listed.Sets.length === 0) return [];
   const count = listed.Sets.flatMap(({ Snapshots }) => Snapshots).length;
   const stay = plural(count, 'snapshot stays', 'snapshots stay');
   return [
     `${stay}, billed until you delete ${count === 1 ? 'it' : 'them'}; holdfast volume snapshots ${ID} lists all, also the last of each instance:`,
-    setsText(listed.Sets.slice(0, MAX_SHOWN_SETS), context),
+    snapshotSetsText(listed.Sets.slice(0, MAX_SHOWN_SETS), context),
   ];
 };

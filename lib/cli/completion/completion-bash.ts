@@ -1,30 +1,33 @@
 import {
-  type Candidate,
-  type Known,
-  LISTS,
-  type Place,
-  type Slot,
+  type ArgumentCandidates,
+  type CommandCompletions,
+  type CompletionCandidate,
+  type CompletionModel,
+  NAME_LISTING_COMMANDS,
   TARGET_FLAGS,
 } from './completion-model.js';
 
-const wordsOf = (candidates: readonly Candidate[]): string => candidates.map(({ word }) => word).join(' ');
+const wordsOf = (candidates: readonly CompletionCandidate[]): string =>
+  candidates.map(({ word }) => word).join(' ');
 
 /** The bash code that sets one argument's candidates. */
-const slotText = (slot: Slot): string => {
+const slotText = (slot: ArgumentCandidates): string => {
   if (slot === 'file') return 'files=1';
   if (slot === 'unknown') return ':';
-  return slot === 'group' || slot === 'instance' ? `list='${LISTS[slot]}'` : `words='${slot.join(' ')}'`;
+  return slot === 'group' || slot === 'instance'
+    ? `list='${NAME_LISTING_COMMANDS[slot]}'`
+    : `words='${slot.join(' ')}'`;
 };
 
 /** Selects the candidates by the number of arguments typed so far. */
-const slotsText = ({ slots, several }: Place): string => {
+const slotsText = ({ slots, several }: CommandCompletions): string => {
   const cases = slots.map(
     (slot, index) => `${several && index === slots.length - 1 ? '*' : index}) ${slotText(slot)} ;;`,
   );
   return cases.length === 0 ? '' : ` case "$count" in ${cases.join(' ')} esac;`;
 };
 
-const caseOf = (place: Place): string => {
+const caseOf = (place: CommandCompletions): string => {
   const patterns = place.paths.map((path) => `'${path}'`).join(' | ');
   const words = place.words.length === 0 ? '' : ` words='${wordsOf(place.words)}';`;
   return `    ${patterns}) flags='${wordsOf(place.flags)}';${words}${slotsText(place)} ;;`.replace(
@@ -37,7 +40,7 @@ const caseOf = (place: Place): string => {
  * For bash 3.2 and newer, without bash-completion. bash breaks words at `:` and `=`, so the value of `--url` may come in
  * several.
  */
-export const bashScript = ({ places, valued, files }: Known): string => {
+export const bashCompletionScript = ({ places, valued, files }: CompletionModel): string => {
   const families = places.filter(({ words, paths }) => words.length > 0 && !paths.includes(''));
   return [
     '# holdfast completion for bash; load it with: source <(holdfast completion bash)',

@@ -1,9 +1,9 @@
 import {
-  type Candidate,
-  type Known,
-  LISTS,
-  type Place,
-  type Slot,
+  type ArgumentCandidates,
+  type CommandCompletions,
+  type CompletionCandidate,
+  type CompletionModel,
+  NAME_LISTING_COMMANDS,
   TARGET_FLAGS,
 } from './completion-model.js';
 
@@ -12,33 +12,43 @@ const quoted = (text: string): string => `'${text.replace(/\\/g, '\\\\').replace
 const line = (when: string, ...what: readonly string[]): string =>
   ['complete -c holdfast -n', quoted(when), ...what].join(' ');
 
-const wordLine = (when: string, { word, help }: Candidate): string =>
+const wordLine = (when: string, { word, help }: CompletionCandidate): string =>
   line(when, '-a', quoted(word), '-d', quoted(help));
 
 /** The condition that the cursor directly follows one of these paths. */
-const at = ({ paths }: Place): string => `__holdfast_at 0 ${paths.map(quoted).join(' ')}`;
+const at = ({ paths }: CommandCompletions): string => `__holdfast_at 0 ${paths.map(quoted).join(' ')}`;
 
 /** Completes the argument at `index`. */
-const slotLine = ({ paths, slots, several }: Place, slot: Slot, index: number): readonly string[] => {
+const slotLine = (
+  { paths, slots, several }: CommandCompletions,
+  slot: ArgumentCandidates,
+  index: number,
+): readonly string[] => {
   const count = several && index === slots.length - 1 ? `${index}+` : String(index);
   const when = `__holdfast_at ${count} ${paths.map(quoted).join(' ')}`;
   if (slot === 'unknown') return [];
   if (slot === 'group' || slot === 'instance')
-    return [line(when, '-a', quoted(`(holdfast ${LISTS[slot]} (__holdfast_target) -o name 2>/dev/null)`))];
+    return [
+      line(
+        when,
+        '-a',
+        quoted(`(holdfast ${NAME_LISTING_COMMANDS[slot]} (__holdfast_target) -o name 2>/dev/null)`),
+      ),
+    ];
   return slot === 'file' ? [line(when, '-F')] : slot.map((word) => line(when, '-a', quoted(word)));
 };
 
 const flagLine = (
   when: string,
-  { word, help }: Candidate,
-  { valued, files }: Omit<Known, 'places'>,
+  { word, help }: CompletionCandidate,
+  { valued, files }: Omit<CompletionModel, 'places'>,
 ): string => {
   const value = files.includes(word) ? ['-r', '-F'] : valued.includes(word) ? ['-x'] : [];
   return line(when, '-l', word.replace(/^--/, ''), ...value, '-d', quoted(help));
 };
 
 /** The script defines its own conditions, because fish's mistake an option's value for a command. */
-export const fishScript = ({ places, ...options }: Known): string =>
+export const fishCompletionScript = ({ places, ...options }: CompletionModel): string =>
   [
     '# holdfast completion for fish; load it with: holdfast completion fish | source',
     'function __holdfast_words',

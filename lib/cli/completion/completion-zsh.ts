@@ -1,9 +1,9 @@
 import {
-  type Candidate,
-  type Known,
-  LISTS,
-  type Place,
-  type Slot,
+  type ArgumentCandidates,
+  type CommandCompletions,
+  type CompletionCandidate,
+  type CompletionModel,
+  NAME_LISTING_COMMANDS,
   TARGET_FLAGS,
 } from './completion-model.js';
 
@@ -11,25 +11,25 @@ import {
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Formats candidates for `_describe`, as `word:description`. */
-const listOf = (candidates: readonly Candidate[]): string =>
+const listOf = (candidates: readonly CompletionCandidate[]): string =>
   candidates.map(({ word, help }) => quoted(`${word.replaceAll(':', '\\:')}:${help}`)).join(' ');
 
-const slotText = (slot: Slot): string => {
+const slotText = (slot: ArgumentCandidates): string => {
   if (slot === 'file') return 'files=1';
   if (slot === 'unknown') return ':';
   return slot === 'group' || slot === 'instance'
-    ? `list=(${LISTS[slot]})`
+    ? `list=(${NAME_LISTING_COMMANDS[slot]})`
     : `candidates=(${slot.map(quoted).join(' ')})`;
 };
 
-const slotsText = ({ slots, several }: Place): readonly string[] => {
+const slotsText = ({ slots, several }: CommandCompletions): readonly string[] => {
   const cases = slots.map(
     (slot, index) => `${several && index === slots.length - 1 ? '*' : index}) ${slotText(slot)} ;;`,
   );
   return cases.length === 0 ? [] : [`      case "$count" in ${cases.join(' ')} esac`];
 };
 
-const caseOf = (place: Place): readonly string[] => [
+const caseOf = (place: CommandCompletions): readonly string[] => [
   `    ${place.paths.map(quoted).join(' | ')})`,
   `      flags=(${listOf(place.flags)})`,
   ...(place.words.length === 0 ? [] : [`      candidates=(${listOf(place.words)})`]),
@@ -38,7 +38,7 @@ const caseOf = (place: Place): readonly string[] => [
 ];
 
 /** To be sourced after `compinit`, or to be saved as `_holdfast` in a folder of `fpath`. */
-export const zshScript = ({ places, valued, files }: Known): string => {
+export const zshCompletionScript = ({ places, valued, files }: CompletionModel): string => {
   const families = places.filter(({ words, paths }) => words.length > 0 && !paths.includes(''));
   return [
     '#compdef holdfast',

@@ -10,19 +10,19 @@ import {
 } from '@aws-sdk/client-service-quotas';
 import { SNSClient } from '@aws-sdk/client-sns';
 import { SSMClient } from '@aws-sdk/client-ssm';
-import { viaProxy } from '../target/proxy.js';
-import { absentOn, InconclusiveError } from './finding.js';
+import { proxyClientConfig } from '../target/proxy.js';
+import { InconclusiveError, undefinedOnAwsError } from './finding.js';
 
 export type AccountClients = Awaited<ReturnType<typeof accountClients>>;
 
-export interface Account extends AccountClients {
+export interface DoctorAccount extends AccountClients {
   /** Caches a read that many groups share. */
   once<T>(key: string, read: () => Promise<T>): Promise<T>;
 }
 
 /** The clients of one account and region. @throws when there is no region, or there are no credentials. */
 export async function accountClients(where: { readonly profile?: string; readonly region?: string }) {
-  const connection = viaProxy({
+  const connection = proxyClientConfig({
     connectionTimeout: 5_000,
     requestTimeout: 30_000,
     socketTimeout: 30_000,
@@ -46,7 +46,7 @@ export async function accountClients(where: { readonly profile?: string; readonl
 }
 
 /** The account for one run of the doctor. */
-export function accountOn(clients: AccountClients): Account {
+export function withReadCache(clients: AccountClients): DoctorAccount {
   const answers = new Map<string, Promise<unknown>>();
   return {
     ...clients,
@@ -58,17 +58,26 @@ export function accountOn(clients: AccountClients): Account {
 }
 
 /** The account's value of a quota, or AWS's default where none is applied. */
-export async function quotaOf({ quotas }: Account, ServiceCode: string, QuotaCode: string): Promise<number> {
+export async function readServiceQuota(
+  { quotas }: DoctorAccount,
+  ServiceCode: string,
+  QuotaCode: string,
+): Promise<number> {
   const applied = await quotas
     .send(new GetServiceQuotaCommand({ ServiceCode, QuotaCode }))
-    .catch(absentOn('NoSuchResourceException'));
+    .catch(undefinedOnAwsError('NoSuchResourceException'));
   const { Quota } =
     applied ?? (await quotas.send(new GetAWSDefaultServiceQuotaCommand({ ServiceCode, QuotaCode })));
   if (Quota?.Value === undefined) throw new Error(`Service Quotas has no value for ${QuotaCode}`);
   return Quota.Value;
 }
 
-export const raiseQuota = ({ region }: Account, service: string, code: string, value: number): string =>
+export const quotaIncreaseCommand = (
+  { region }: DoctorAccount,
+  service: string,
+  code: string,
+  value: number,
+): string =>
   `aws service-quotas request-service-quota-increase --region ${region} --service-code ${service} --quota-code ${code} --desired-value ${value}`;
 
 /**
@@ -76,7 +85,7 @@ export const raiseQuota = ({ region }: Account, service: string, code: string, v
  * @throws {InconclusiveError} when the organization's policies deny one.
  */
 export async function deniedActions(
-  { iam, region }: Account,
+  { iam, region }: DoctorAccount,
   role: string,
   actions: readonly string[],
   resource = '*',
@@ -114,7 +123,7 @@ export async function deniedActions(
 }
 
 /** All items of a paginated answer. */
-export async function allOf<Page, Item>(
+export async function collectPages<Page, Item>(
   pages: AsyncIterable<Page>,
   itemsOf: (page: Page) => readonly Item[] | undefined,
 ): Promise<readonly Item[]> {

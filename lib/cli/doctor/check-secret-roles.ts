@@ -1,16 +1,22 @@
 import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
 import { GetKeyPolicyCommand } from '@aws-sdk/client-kms';
-import { flavorsIn } from '../../config/plugin-instance.js';
-import { ENVIRONMENT } from '../../core/deployment.js';
+import { flavorAndComboParts } from '../../config/plugin-instance.js';
+import { ENVIRONMENT_VARIABLES } from '../../core/deployment.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { flavorRegistry } from '../../flavors/index.js';
-import { type FlavorSecrets, secretsOf } from '../../flavors/secrets.js';
-import { type Account, deniedActions } from './account.js';
-import { allows, VIA_SERVICE_SUFFIX } from './check-access.js';
-import { storedSecrets } from './check-secrets.js';
-import { type Finding, failed, notChecked, ok, type Verdict } from './finding.js';
-import { checkNamed, needsOf } from './group-needs.js';
-import type { Plane } from './read-stack.js';
+import { type FlavorSecrets, flavorSecretsOf } from '../../flavors/secrets.js';
+import { type DoctorAccount, deniedActions } from './account.js';
+import { keyPolicyAllows, VIA_SERVICE_SUFFIX } from './check-access.js';
+import { listClusterSecrets } from './check-secrets.js';
+import {
+  type DoctorFinding,
+  type DoctorVerdict,
+  failedVerdict,
+  notCheckedVerdict,
+  okVerdict,
+} from './finding.js';
+import { checkNamedResources, readGroupAccountNeeds } from './group-needs.js';
+import type { DeployedControlPlane } from './read-stack.js';
 
 /** The secrets that a role decrypts, and those among them that it also encrypts. */
 interface SecretUse {
@@ -23,13 +29,13 @@ interface SecretUse {
  * @param committed the stack's groups. A document without `Encryption` keeps the step of its group, and a new cluster is encrypted.
  */
 export const checkSecretRoles = (
-  account: Account,
+  account: DoctorAccount,
   groups: readonly GroupSpec[],
   committed: readonly GroupSpec[],
-  plane: Plane,
+  plane: DeployedControlPlane,
   stack: string,
-): Promise<readonly Finding[]> =>
-  checkNamed<SecretUse>(
+): Promise<readonly DoctorFinding[]> =>
+  checkNamedResources<SecretUse>(
     'secret-role',
     groups,
     async (spec) => {
@@ -41,15 +47,16 @@ export const checkSecretRoles = (
       );
       if (secrets === undefined) return [];
       const { own, others, folder } = secrets;
-      const existing = folder === undefined ? [] : await storedSecrets(account, stack);
+      const existing = folder === undefined ? [] : await listClusterSecrets(account, stack);
       const inFolder = existing.map(({ name }) => name).filter((name) => name.startsWith(`${folder}/`));
       // A script that names the key writes with it. The pattern stands for the secrets that it has yet to write.
       const usesKey =
-        folder !== undefined && JSON.stringify(spec.flavor.properties).includes(ENVIRONMENT.secretsKey);
+        folder !== undefined &&
+        JSON.stringify(spec.flavor.properties).includes(ENVIRONMENT_VARIABLES.secretsKey);
       const writes = usesKey ? (inFolder.length > 0 ? inFolder : [`${folder}/*`]) : own;
       const reads = [...new Set([...writes, ...inFolder, ...others])];
       if (reads.length === 0) return [];
-      const { profile, template } = await needsOf(account, spec);
+      const { profile, template } = await readGroupAccountNeeds(account, spec);
       // A launch template without a profile fails the check of node roles.
       const named = profile ?? (template === undefined ? await plane.nodeProfile() : undefined);
       return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes } }];
@@ -65,27 +72,30 @@ export function secretsOfGroup(
 ): FlavorSecrets | undefined {
   const flavors = flavorRegistry();
   const context = { stack, group, allocation };
-  for (const { value } of flavorsIn({ path: [], value: { Plugin: plugin, Properties: properties } })) {
+  for (const { value } of flavorAndComboParts({
+    path: [],
+    value: { Plugin: plugin, Properties: properties },
+  })) {
     const { Plugin, Properties = {} } = Object(value);
     const flavor = flavors.find(String(Plugin));
     const path = flavor?.cluster?.(Properties, context)?.path;
     if (flavor === undefined || path === undefined) continue;
     const usedPath = flavor.usesCluster?.(Properties, context);
-    const secrets = secretsOf(flavor.name, { stack, group, path, usedPath, encryption });
+    const secrets = flavorSecretsOf(flavor.name, { stack, group, path, usedPath, encryption });
     if (secrets !== undefined) return secrets;
   }
   return undefined;
 }
 
 async function judgeRole(
-  account: Account,
+  account: DoctorAccount,
   InstanceProfileName: string,
   use: SecretUse,
-  plane: Plane,
-): Promise<Verdict> {
+  plane: DeployedControlPlane,
+): Promise<DoctorVerdict> {
   const { InstanceProfile } = await account.iam.send(new GetInstanceProfileCommand({ InstanceProfileName }));
   const { Arn: role, RoleName } = InstanceProfile?.Roles?.[0] ?? {};
-  if (role === undefined) return failed('the instance profile has no role; add one');
+  if (role === undefined) return failedVerdict('the instance profile has no role; add one');
   const [, partition, , , owner] = role.split(':');
   const arnOf = (service: string, resource: string) =>
     `arn:${partition}:${service}:${account.region}:${owner}:${resource}`;
@@ -95,18 +105,18 @@ async function judgeRole(
   const lacking = new Map<string, readonly string[]>();
   for (const name of use.reads) {
     const needed = ['kms:Decrypt', ...(use.writes.includes(name) ? ['kms:Encrypt'] : [])];
-    const actions = needed.filter((it) => policy === undefined || !allows(policy, role, it));
+    const actions = needed.filter((it) => policy === undefined || !keyPolicyAllows(policy, role, it));
     if (actions.length === 0) continue;
     // The policies of a role count only where the key's policy admits the role's account.
     if (
       policy !== undefined &&
-      !actions.every((it) => allows(policy, `arn:${partition}:iam::${owner}:root`, it))
+      !actions.every((it) => keyPolicyAllows(policy, `arn:${partition}:iam::${owner}:root`, it))
     )
-      return allows(policy, '*', 'kms:Decrypt')
-        ? notChecked(
+      return keyPolicyAllows(policy, '*', 'kms:Decrypt')
+        ? notCheckedVerdict(
             `the policy of key ${key} admits every principal, under conditions that are not evaluated here`,
           )
-        : failed(
+        : failedVerdict(
             `the policy of key ${key} admits neither the account nor role ${RoleName}; allow one of them ${actions.join(', ')}`,
           );
     const context = {
@@ -122,7 +132,7 @@ async function judgeRole(
     );
     if (denied.length > 0) lacking.set(name, denied);
   }
-  if (lacking.size === 0) return ok(`role ${RoleName} may use the key of its cluster's secrets`);
+  if (lacking.size === 0) return okVerdict(`role ${RoleName} may use the key of its cluster's secrets`);
   const lacks = [...new Set([...lacking.values()].flat())];
   const statement = {
     Effect: 'Allow',
@@ -137,7 +147,7 @@ async function judgeRole(
       },
     },
   };
-  return failed(
+  return failedVerdict(
     `role ${RoleName} lacks ${lacks.join(', ')} for its cluster's secrets. Deploy its NodeRole with this release, or allow this in the role and its permissions boundary: ${JSON.stringify(statement)}`,
   );
 }
@@ -145,7 +155,7 @@ async function judgeRole(
 /** Stands for the key of a control plane that has yet to be upgraded, so that its roles can be checked first. */
 const FUTURE_KEY = '00000000-0000-0000-0000-000000000000';
 
-const policyOf = ({ kms, once }: Account, KeyId: string): Promise<string> =>
+const policyOf = ({ kms, once }: DoctorAccount, KeyId: string): Promise<string> =>
   once(`policy of ${KeyId}`, async () => {
     const { Policy = '{}' } = await kms.send(new GetKeyPolicyCommand({ KeyId, PolicyName: 'default' }));
     return Policy;

@@ -1,13 +1,21 @@
 import { DescribeKeyCommand } from '@aws-sdk/client-kms';
 import { paginateDescribeParameters, paginateGetParameterHistory } from '@aws-sdk/client-ssm';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import { isClusterSecret, secretPaths } from '../../flavors/secrets.js';
-import { type Account, allOf } from './account.js';
-import { absentOn, checked, type Finding, failed, ok, type Verdict, warning } from './finding.js';
-import type { Plane } from './read-stack.js';
+import { collectPages, type DoctorAccount } from './account.js';
+import {
+  type DoctorFinding,
+  type DoctorVerdict,
+  failedVerdict,
+  okVerdict,
+  runDoctorCheck,
+  undefinedOnAwsError,
+  warningVerdict,
+} from './finding.js';
+import type { DeployedControlPlane } from './read-stack.js';
 
 /** The finding on a control plane's secrets. `examples/encrypt-again.sh` reads its two further keys from `--json`. */
-interface SecretsFinding extends Finding {
+interface SecretsFinding extends DoctorFinding {
   /** The ARN of the control plane's key, if it is enabled. */
   readonly key?: string;
   /** The secrets that have a version under the AWS managed key. */
@@ -25,8 +33,8 @@ interface StoredSecret {
 const AT_ONCE = 2;
 
 /** The secrets of a control plane's clusters, without their values. */
-export const storedSecrets = (
-  { ssm: client, once }: Account,
+export const listClusterSecrets = (
+  { ssm: client, once }: DoctorAccount,
   stack: string,
 ): Promise<readonly StoredSecret[]> =>
   once('secrets', async () => {
@@ -34,7 +42,7 @@ export const storedSecrets = (
     for (const path of secretPaths(stack)) {
       const ParameterFilters = [{ Key: 'Path', Option: 'Recursive', Values: [path] }];
       const pages = paginateDescribeParameters({ client, pageSize: 50 }, { ParameterFilters });
-      for (const { Name: name = '', Type, KeyId: key, Version: version } of await allOf(
+      for (const { Name: name = '', Type, KeyId: key, Version: version } of await collectPages(
         pages,
         (it) => it.Parameters,
       ))
@@ -45,71 +53,71 @@ export const storedSecrets = (
 
 /** The keys of the control plane and its secrets are enabled, and no version of a secret is under the AWS managed key. */
 export async function checkSecrets(
-  account: Account,
-  plane: Plane,
+  account: DoctorAccount,
+  plane: DeployedControlPlane,
   stackTag: string,
 ): Promise<SecretsFinding> {
   let details: Pick<SecretsFinding, 'key' | 'open'> = {};
-  const finding = await checked('secrets', 'secrets of clusters', async () => {
+  const finding = await runDoctorCheck('secrets', 'secrets of clusters', async () => {
     const key = await plane.secretsKey();
     const state = key && (await stateOfKey(account, key));
     if (key !== undefined && state !== 'Enabled')
-      return failed(
+      return failedVerdict(
         `their key ${key} is ${state}, so no node can join a cluster; cancel its deletion, and enable it`,
       );
-    const secrets = await storedSecrets(account, stackTag);
-    const areOpen = await mapInFlight(AT_ONCE, secrets, (it) => hasOpenVersion(account, it));
+    const secrets = await listClusterSecrets(account, stackTag);
+    const areOpen = await mapConcurrently(AT_ONCE, secrets, (it) => hasOpenVersion(account, it));
     const open = secrets.filter((_, index) => areOpen[index]).map(({ name }) => name);
     details = { key, open };
     if (open.length === 0)
       return (
         (await unreadableSecrets(account, secrets, key)) ??
-        ok(`${secrets.length} stored, and none under the AWS managed key`)
+        okVerdict(`${secrets.length} stored, and none under the AWS managed key`)
       );
     const problem = `any role that may read parameters can read ${open.join(', ')}, because the key aws/ssm encrypts a version of each`;
     const step = `bash node_modules/holdfast/examples/encrypt-again.sh ${plane.name} --region ${account.region}`;
     // A failure would stop the pipeline that deploys the key.
     return key === undefined
-      ? warning(`${problem}. Deploy this release, and then run: ${step}`)
-      : failed(
+      ? warningVerdict(`${problem}. Deploy this release, and then run: ${step}`)
+      : failedVerdict(
           `${problem}. Let your clients' roles decrypt them, restart older managers of Kubernetes, and run: ${step}`,
         );
   });
   return { ...finding, ...details };
 }
 
-const stateOfKey = async ({ kms }: Account, KeyId: string): Promise<string | undefined> =>
+const stateOfKey = async ({ kms }: DoctorAccount, KeyId: string): Promise<string | undefined> =>
   (await kms.send(new DescribeKeyCommand({ KeyId }))).KeyMetadata?.KeyState;
 
 /** A secret keeps the key with which it was written. After a rollback or a redeployment, that key looks unused, and a user may delete it. */
 async function unreadableSecrets(
-  account: Account,
+  account: DoctorAccount,
   secrets: readonly StoredSecret[],
   ownKey: string | undefined,
-): Promise<Verdict | undefined> {
+): Promise<DoctorVerdict | undefined> {
   for (const key of new Set(secrets.map((it) => it.key))) {
     if (key === undefined || key === ownKey) continue;
-    const state = await stateOfKey(account, key).catch(absentOn('NotFoundException'));
+    const state = await stateOfKey(account, key).catch(undefinedOnAwsError('NotFoundException'));
     if (state === 'Enabled') continue;
     const names = secrets.filter((it) => it.key === key).map(({ name }) => name);
     const remedy =
       state === undefined
         ? "is deleted; write them again with the control plane's key"
         : `is ${state}; cancel its deletion, and enable it`;
-    return failed(`no node can read ${names.join(', ')}, because their key ${key} ${remedy}`);
+    return failedVerdict(`no node can read ${names.join(', ')}, because their key ${key} ${remedy}`);
   }
   return undefined;
 }
 
 /** An overwrite leaves the earlier versions readable as `NAME:1` (Systems Manager User Guide, "Working with parameter versions"). */
 async function hasOpenVersion(
-  { ssm: client }: Account,
+  { ssm: client }: DoctorAccount,
   { name, key, version }: StoredSecret,
 ): Promise<boolean> {
   if (isAwsKey(key) || version === 1) return isAwsKey(key);
   try {
     const pages = paginateGetParameterHistory({ client, pageSize: 50 }, { Name: name });
-    return (await allOf(pages, (it) => it.Parameters)).some(
+    return (await collectPages(pages, (it) => it.Parameters)).some(
       (it) => it.Type === 'SecureString' && isAwsKey(it.KeyId),
     );
   } catch (error) {

@@ -4,25 +4,25 @@ import {
   paginateDescribeInstances,
   paginateDescribeInstanceTypes,
 } from '@aws-sdk/client-ec2';
-import { chunks, mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently, splitIntoChunks } from '../../core/base/in-flight.js';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { budgetOf, resolveAmount } from '../../core/spec/amount.js';
-import { declaredSize, type GroupSpec, type Market } from '../../core/spec/group-spec.js';
-import { marketsOf } from '../../core/spec/markets.js';
-import { type Account, allOf, quotaOf, raiseQuota } from './account.js';
+import { disruptionBudgetOf, resolveAmount } from '../../core/spec/amount.js';
+import { declaredSize, type GroupSpec, type PurchaseMarket } from '../../core/spec/group-spec.js';
+import { splitSizeByMarket } from '../../core/spec/markets.js';
+import { collectPages, type DoctorAccount, quotaIncreaseCommand, readServiceQuota } from './account.js';
 import {
-  checked,
-  type Finding,
-  failed,
-  notChecked,
-  ok,
-  type Verdict,
+  type DoctorFinding,
+  type DoctorVerdict,
+  failedVerdict,
+  notCheckedVerdict,
+  okVerdict,
+  runDoctorCheck,
   verdictOnError,
-  warning,
+  warningVerdict,
 } from './finding.js';
-import { firstTypeOf, needsOf } from './group-needs.js';
+import { firstInstanceTypeOf, readGroupAccountNeeds } from './group-needs.js';
 
-interface Family extends Partial<Record<Market, string>> {
+interface Family extends Partial<Record<PurchaseMarket, string>> {
   readonly name: string;
   readonly types: RegExp;
 }
@@ -54,35 +54,35 @@ interface Usage {
   readonly others: number;
 }
 
-type Demand = Usage & { readonly type: string; readonly market: Market };
+type Demand = Usage & { readonly type: string; readonly market: PurchaseMarket };
 
 /**
  * One finding for each quota that the groups draw on; without groups, for the standard on-demand quota.
  * @param stackTag of the control plane whose instances are the groups' own.
  */
-export async function checkVcpus(
-  account: Account,
+export async function checkVcpuQuotas(
+  account: DoctorAccount,
   groups: readonly GroupSpec[],
   stackTag: string | undefined,
-): Promise<readonly Finding[]> {
+): Promise<readonly DoctorFinding[]> {
   try {
-    const wanted = (await mapInFlight(3, groups, (spec) => demandsOf(account, spec))).flat();
+    const wanted = (await mapConcurrently(3, groups, (spec) => demandsOf(account, spec))).flat();
     const demands = [...wanted, ...(await otherInstances(account, groups, stackTag))];
     const vcpus = await vcpusOfTypes(account, demands);
     const shown: readonly Pick<Demand, 'type' | 'market'>[] =
       wanted.length > 0 ? wanted : [{ type: 't3.small', market: 'on-demand' }];
     const quotas = new Map(shown.map((it) => [subjectOf(it), it]));
-    return await mapInFlight(3, [...quotas], ([subject, { type, market }]) =>
-      checked('vcpus', subject, async () => {
+    return await mapConcurrently(3, [...quotas], ([subject, { type, market }]) =>
+      runDoctorCheck('vcpus', subject, async () => {
         const code = familyOf(type)?.[market];
-        if (code === undefined) return notChecked(`no quota is known for ${type}`);
+        if (code === undefined) return notCheckedVerdict(`no quota is known for ${type}`);
         const sum = (key: keyof Usage) =>
           demands
             .filter((it) => subjectOf(it) === subject)
             .reduce((all, it) => all + it[key] * (vcpus.get(it.type) ?? 0), 0);
         const usage = { declared: sum('declared'), peak: sum('peak'), others: sum('others') };
-        return judge(await quotaOf(account, 'ec2', code), usage, (value) =>
-          raiseQuota(account, 'ec2', code, value),
+        return judge(await readServiceQuota(account, 'ec2', code), usage, (value) =>
+          quotaIncreaseCommand(account, 'ec2', code, value),
         );
       }),
     );
@@ -96,32 +96,40 @@ const familyOf = (type: string): Family | undefined => FAMILIES.find(({ types })
 const subjectOf = ({ type, market }: Pick<Demand, 'type' | 'market'>): string =>
   `vCPUs, ${familyOf(type)?.name ?? type} ${market === 'spot' ? 'Spot' : market}`;
 
-function judge(quota: number, { declared, peak, others }: Usage, raise: (value: number) => string): Verdict {
+function judge(
+  quota: number,
+  { declared, peak, others }: Usage,
+  raise: (value: number) => string,
+): DoctorVerdict {
   const seen = `the quota is ${quota}${others === 0 ? '' : `, of which other instances use ${others}`}`;
   if (peak === 0)
     return others + SMALL_CLUSTER_VCPUS <= quota
-      ? ok(seen)
-      : warning(
+      ? okVerdict(seen)
+      : warningVerdict(
           `${seen}. Three swarm managers need ${SMALL_CLUSTER_VCPUS}; name your documents to see what they need. Raise it: ${raise(others + SMALL_CLUSTER_VCPUS)}`,
         );
   const needs = `${seen}; the groups need ${declared}${peak > declared ? `, and up to ${peak} when they grow or roll` : ''}`;
-  if (others + peak <= quota) return ok(needs);
-  return (others + declared > quota ? failed : warning)(`${needs}. Raise it: ${raise(others + peak)}`);
+  if (others + peak <= quota) return okVerdict(needs);
+  return (others + declared > quota ? failedVerdict : warningVerdict)(
+    `${needs}. Raise it: ${raise(others + peak)}`,
+  );
 }
 
-async function demandsOf(account: Account, spec: GroupSpec): Promise<readonly Demand[]> {
-  const type = await firstTypeOf(account, spec);
-  const { isAllSpot } = await needsOf(account, spec);
+async function demandsOf(account: DoctorAccount, spec: GroupSpec): Promise<readonly Demand[]> {
+  const type = await firstInstanceTypeOf(account, spec);
+  const { isAllSpot } = await readGroupAccountNeeds(account, spec);
   const { scaling, spot } = spec;
   const written = declaredSize(spec.allocation);
   const size = scaling ? Math.min(Math.max(written, scaling.min), scaling.max) : written;
   const largest = scaling
     ? Math.max(scaling.max, ...scaling.schedules.map(({ min = 0, max = 0 }) => Math.max(min, max)))
     : size;
-  const split = (count: number): Readonly<Record<Market, number>> =>
-    spot ? marketsOf(spot, count) : { spot: isAllSpot ? count : 0, 'on-demand': isAllSpot ? 0 : count };
+  const split = (count: number): Readonly<Record<PurchaseMarket, number>> =>
+    spot
+      ? splitSizeByMarket(spot, count)
+      : { spot: isAllSpot ? count : 0, 'on-demand': isAllSpot ? 0 : count };
   // Warm instances count while they boot.
-  const most = split(budgetOf(spec, largest).ceiling + (spec.warm?.size ?? 0));
+  const most = split(disruptionBudgetOf(spec, largest).ceiling + (spec.warm?.size ?? 0));
   const fallback = spot ? Math.min(most.spot, resolveAmount(spot.fallback, largest, 'up')) : 0;
   const demands: readonly Demand[] = [
     {
@@ -137,12 +145,12 @@ async function demandsOf(account: Account, spec: GroupSpec): Promise<readonly De
 }
 
 async function otherInstances(
-  { ec2 }: Account,
+  { ec2 }: DoctorAccount,
   groups: readonly GroupSpec[],
   stackTag: string | undefined,
 ): Promise<readonly Demand[]> {
   const Filters = [{ Name: 'instance-state-name', Values: ['pending', 'running'] }];
-  const instances = await allOf(
+  const instances = await collectPages(
     paginateDescribeInstances({ client: ec2, pageSize: 1000 }, { Filters }),
     (page) => page.Reservations?.flatMap(({ Instances = [] }) => Instances),
   );
@@ -165,14 +173,14 @@ async function otherInstances(
 
 /** DescribeInstanceTypes takes 100 types. */
 async function vcpusOfTypes(
-  { ec2 }: Account,
+  { ec2 }: DoctorAccount,
   demands: readonly Demand[],
 ): Promise<ReadonlyMap<string, number>> {
   const vcpus = new Map<string, number>();
   const types = [...new Set(demands.map(({ type }) => type))];
-  for (const some of chunks(types, 100)) {
+  for (const some of splitIntoChunks(types, 100)) {
     const pages = paginateDescribeInstanceTypes({ client: ec2 }, { InstanceTypes: some as _InstanceType[] });
-    for (const { InstanceType, VCpuInfo } of await allOf(pages, (page) => page.InstanceTypes))
+    for (const { InstanceType, VCpuInfo } of await collectPages(pages, (page) => page.InstanceTypes))
       if (InstanceType && VCpuInfo?.DefaultVCpus) vcpus.set(InstanceType, VCpuInfo.DefaultVCpus);
   }
   const unknown = types.filter((type) => !vcpus.has(type));

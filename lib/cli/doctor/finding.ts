@@ -1,9 +1,9 @@
-import { untrustedCertificate } from '../target/untrusted-certificate.js';
+import { untrustedCertificateAdvice } from '../target/untrusted-certificate.js';
 
 /** `failed`: something will not work. `warning`: it may not, or not at full size. */
-export type Status = 'ok' | 'warning' | 'failed' | 'not checked';
+export type DoctorStatus = 'ok' | 'warning' | 'failed' | 'not checked';
 
-export type CheckName =
+export type DoctorCheckName =
   | 'stack'
   | 'alarms'
   | 'bootstrap'
@@ -19,23 +19,23 @@ export type CheckName =
   | 'secrets'
   | 'volume-key';
 
-export interface Verdict {
-  readonly status: Status;
+export interface DoctorVerdict {
+  readonly status: DoctorStatus;
   /** The observation and, unless it is ok, the remedy. */
   readonly message: string;
 }
 
 /** One line of the doctor's report. */
-export interface Finding extends Verdict {
-  readonly check: CheckName;
+export interface DoctorFinding extends DoctorVerdict {
+  readonly check: DoctorCheckName;
   /** The checked resource, such as a subnet with the groups that use it. */
   readonly subject: string;
 }
 
-export const ok = (message: string): Verdict => ({ status: 'ok', message });
-export const warning = (message: string): Verdict => ({ status: 'warning', message });
-export const failed = (message: string): Verdict => ({ status: 'failed', message });
-export const notChecked = (message: string): Verdict => ({ status: 'not checked', message });
+export const okVerdict = (message: string): DoctorVerdict => ({ status: 'ok', message });
+export const warningVerdict = (message: string): DoctorVerdict => ({ status: 'warning', message });
+export const failedVerdict = (message: string): DoctorVerdict => ({ status: 'failed', message });
+export const notCheckedVerdict = (message: string): DoctorVerdict => ({ status: 'not checked', message });
 
 /** AWS's answer proves nothing either way. The check ends as `not checked`, with this message. */
 export class InconclusiveError extends Error {}
@@ -44,26 +44,28 @@ export class InconclusiveError extends Error {}
 const NOT_THERE = /NotFound|NoSuchEntity|Malformed$|^InvalidInstanceType$/;
 
 /** The verdict on a check that AWS refused or did not answer. It is never ok. @throws the error when it is a bug of ours. */
-export function verdictOnError(error: unknown): Verdict {
+export function verdictOnError(error: unknown): DoctorVerdict {
   if (!(error instanceof Error) || error instanceof TypeError) throw error;
-  if (error instanceof InconclusiveError) return notChecked(error.message);
-  const words = untrustedCertificate(error) ?? `${error.name}: ${error.message}`;
-  return NOT_THERE.test(error.name) ? failed(`${words}; name one that exists`) : notChecked(words);
+  if (error instanceof InconclusiveError) return notCheckedVerdict(error.message);
+  const words = untrustedCertificateAdvice(error) ?? `${error.name}: ${error.message}`;
+  return NOT_THERE.test(error.name)
+    ? failedVerdict(`${words}; name one that exists`)
+    : notCheckedVerdict(words);
 }
 
 /** Runs one check, whatever AWS answers. */
-export const checked = async (
-  check: CheckName,
+export const runDoctorCheck = async (
+  check: DoctorCheckName,
   subject: string,
-  judge: () => Promise<Verdict>,
-): Promise<Finding> => ({
+  judge: () => Promise<DoctorVerdict>,
+): Promise<DoctorFinding> => ({
   check,
   subject,
   ...(await judge().catch(verdictOnError)),
 });
 
 /** A `catch` handler that turns the named AWS error into `undefined`. */
-export const absentOn =
+export const undefinedOnAwsError =
   (name: string) =>
   (error: unknown): undefined => {
     if (error instanceof Error && error.name === name) return undefined;

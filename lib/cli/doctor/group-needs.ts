@@ -2,16 +2,22 @@ import { DescribeLaunchTemplateVersionsCommand, type RunInstancesRequest } from 
 import { pinResolver } from '../../aws/ec2/pin-resolver.js';
 import { declaredVolumes } from '../../config/keys/volumes.js';
 import { instanceId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
 import { withoutNulls } from '../../core/base/json.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { ROOT_DEVICE_NAMES } from '../../core/spec/launch-defaults.js';
 import { installsSsmAgent } from '../../core/spec/user-data.js';
 import type { DeclaredVolume } from '../../core/volumes/volume.js';
 import { flavorRegistry } from '../../flavors/index.js';
-import type { Probe } from '../../ports/flavor.js';
-import type { Account } from './account.js';
-import { type CheckName, checked, type Finding, type Verdict, verdictOnError } from './finding.js';
+import type { HealthProbe } from '../../ports/flavor.js';
+import type { DoctorAccount } from './account.js';
+import {
+  type DoctorCheckName,
+  type DoctorFinding,
+  type DoctorVerdict,
+  runDoctorCheck,
+  verdictOnError,
+} from './finding.js';
 
 /** Properties of `aws/ec2-instance` that have passed its schema, as far as the doctor reads them. */
 interface Ec2Properties {
@@ -25,7 +31,7 @@ interface Ec2Properties {
 }
 
 /** The resources that a group needs in its account. */
-export interface GroupNeeds {
+export interface GroupAccountNeeds {
   /** The launch itself asks for Spot; `spec.spot` is the other way. */
   readonly isAllSpot: boolean;
   /** Empty for the default subnets, and where there are `interfaces`. */
@@ -55,7 +61,10 @@ export interface GroupNeeds {
 const DEFAULT_TYPE = 'm1.small';
 
 /** Reads the launch template where the group names one; the request's values go before the template's. */
-export async function needsOf(account: Account, spec: GroupSpec): Promise<GroupNeeds> {
+export async function readGroupAccountNeeds(
+  account: DoctorAccount,
+  spec: GroupSpec,
+): Promise<GroupAccountNeeds> {
   const properties = withoutNulls(spec.instance.properties) as Ec2Properties;
   const own = properties.RunInstancesInput ?? {};
   const template = own.LaunchTemplate && (await templateData(account, own.LaunchTemplate));
@@ -96,7 +105,7 @@ export async function needsOf(account: Account, spec: GroupSpec): Promise<GroupN
 }
 
 /** The type that a group launches first. */
-export async function firstTypeOf(account: Account, spec: GroupSpec): Promise<string> {
+export async function firstInstanceTypeOf(account: DoctorAccount, spec: GroupSpec): Promise<string> {
   const properties = withoutNulls(spec.instance.properties) as Ec2Properties;
   const { InstanceTypes, InstanceRequirements, ImageIds, RunInstancesInput: own = {} } = properties;
   if (InstanceRequirements === undefined) {
@@ -110,7 +119,7 @@ export async function firstTypeOf(account: Account, spec: GroupSpec): Promise<st
   return types?.[0]?.name ?? DEFAULT_TYPE;
 }
 
-const templateData = (account: Account, named: NonNullable<RunInstancesRequest['LaunchTemplate']>) =>
+const templateData = (account: DoctorAccount, named: NonNullable<RunInstancesRequest['LaunchTemplate']>) =>
   account.once(`template ${JSON.stringify(named)}`, async () => {
     const { Version = '$Default', ...which } = named;
     const { LaunchTemplateVersions } = await account.ec2.send(
@@ -128,7 +137,7 @@ const usesAgent = ({ id, allocation, flavor: { plugin, properties } }: GroupSpec
   if (flavor === undefined) return true;
   const context = { stack: 'doctor', group: id, allocation };
   const member = { id: instanceId('i-0') };
-  const runsOnNodes = (probe: Probe): boolean =>
+  const runsOnNodes = (probe: HealthProbe): boolean =>
     probe.kind === 'several'
       ? probe.probes.some(runsOnNodes)
       : probe.kind === 'each' || probe.kind === 'speakers';
@@ -139,7 +148,7 @@ const usesAgent = ({ id, allocation, flavor: { plugin, properties } }: GroupSpec
 };
 
 /** One thing that a group names. Groups that name the same thing in the same way share a line. */
-export interface Named<Use> {
+export interface NamedResource<Use> {
   readonly name: string;
   readonly use: Use;
 }
@@ -148,14 +157,14 @@ export interface Named<Use> {
 const AT_ONCE = 3;
 
 /** Checks each thing once, however many groups name it. */
-export async function checkNamed<Use>(
-  check: CheckName,
+export async function checkNamedResources<Use>(
+  check: DoctorCheckName,
   groups: readonly GroupSpec[],
-  namedBy: (spec: GroupSpec) => Promise<readonly Named<Use>[]>,
-  judge: (name: string, use: Use) => Promise<Verdict>,
-): Promise<readonly Finding[]> {
-  const unread: Finding[] = [];
-  const things = new Map<string, Named<Use> & { readonly groups: Set<string> }>();
+  namedBy: (spec: GroupSpec) => Promise<readonly NamedResource<Use>[]>,
+  judge: (name: string, use: Use) => Promise<DoctorVerdict>,
+): Promise<readonly DoctorFinding[]> {
+  const unread: DoctorFinding[] = [];
+  const things = new Map<string, NamedResource<Use> & { readonly groups: Set<string> }>();
   for (const spec of groups) {
     try {
       for (const named of await namedBy(spec)) {
@@ -168,8 +177,8 @@ export async function checkNamed<Use>(
       unread.push({ check, subject: `group ${spec.id}`, ...verdictOnError(error) });
     }
   }
-  const judged = await mapInFlight(AT_ONCE, [...things.values()], ({ name, use, groups: ids }) =>
-    checked(check, `${name} (${[...ids].join(', ')})`, () => judge(name, use)),
+  const judged = await mapConcurrently(AT_ONCE, [...things.values()], ({ name, use, groups: ids }) =>
+    runDoctorCheck(check, `${name} (${[...ids].join(', ')})`, () => judge(name, use)),
   );
   return [...unread, ...judged];
 }

@@ -1,7 +1,7 @@
-import type { Paint, Style } from '../render/paint.js';
-import type { Finding, Status } from './finding.js';
+import type { Colorizer, TextStyle } from '../render/paint.js';
+import type { DoctorFinding, DoctorStatus } from './finding.js';
 
-const STYLES: Readonly<Record<Status, Style>> = {
+const STYLES: Readonly<Record<DoctorStatus, TextStyle>> = {
   ok: 'good',
   warning: 'doubtful',
   failed: 'bad',
@@ -9,7 +9,11 @@ const STYLES: Readonly<Record<Status, Style>> = {
 };
 
 /** A line for each finding, never wrapped, so that its commands can be copied; then the totals. */
-export function reportText(region: string, findings: readonly Finding[], paint: Paint): string {
+export function doctorReportText(
+  region: string,
+  findings: readonly DoctorFinding[],
+  paint: Colorizer,
+): string {
   const totals = Object.keys(STYLES).flatMap((status) => {
     const { length } = findings.filter((it) => it.status === status);
     return length === 0 ? [] : [`${length} ${status}${status === 'warning' && length > 1 ? 's' : ''}`];

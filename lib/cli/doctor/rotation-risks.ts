@@ -1,10 +1,10 @@
 import type { SpecDocument } from '../../app/api-types.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import { type AccountClients, accountOn } from './account.js';
+import { type AccountClients, withReadCache } from './account.js';
 import { checkSecretRoles, secretsOfGroup } from './check-secret-roles.js';
-import { specsOf } from './diagnose.js';
-import { type Finding, InconclusiveError, verdictOnError } from './finding.js';
-import { readStack } from './read-stack.js';
+import { ec2SpecsOf } from './diagnose.js';
+import { type DoctorFinding, InconclusiveError, verdictOnError } from './finding.js';
+import { readControlPlaneStack } from './read-stack.js';
 
 const PERMISSIONS =
   'lambda:GetFunctionConfiguration, kms:GetKeyPolicy, iam:GetInstanceProfile and iam:SimulatePrincipalPolicy';
@@ -36,12 +36,12 @@ export async function rotationRisks(clients: AccountClients, rotation: Rotation)
 async function checkRoles(
   clients: AccountClients,
   { choice, group, documents }: Rotation,
-): Promise<readonly Omit<Finding, 'check'>[]> {
-  const specs = specsOf(documents);
+): Promise<readonly Omit<DoctorFinding, 'check'>[]> {
+  const specs = ec2SpecsOf(documents);
   const [token] = specs.filter(({ id }) => id === group).map(workerTokenOf);
   if (token === undefined) return [];
-  const account = accountOn(clients);
-  const { plane, verdict } = await readStack(account, choice);
+  const account = withReadCache(clients);
+  const { plane, verdict } = await readControlPlaneStack(account, choice);
   if (plane?.stackTag === undefined) throw new InconclusiveError(verdict.message);
   if ((await plane.secretsKey()) === undefined) return [];
   const ofCluster = specs.filter((spec) => workerTokenOf(spec) === token);

@@ -1,16 +1,16 @@
-import type { Flag } from '../command.js';
+import type { CommandFlag } from '../command.js';
 import type { ExitCode } from '../exit-code.js';
-import { LOCAL_URL } from '../target/target.js';
-import { FORMATS } from './output-format.js';
+import { LOCAL_CLOUD_URL } from '../target/target.js';
+import { OUTPUT_FORMATS } from './output-format.js';
 
 /** Options that every command takes. */
-export const GLOBAL_FLAGS: readonly Flag[] = [
+export const GLOBAL_FLAGS: readonly CommandFlag[] = [
   { flags: '--json', help: 'print one JSON document and nothing else on standard output' },
-  { flags: '-o, --output <format>', help: `how to print the answer: ${FORMATS.join(', ')}` },
+  { flags: '-o, --output <format>', help: `how to print the answer: ${OUTPUT_FORMATS.join(', ')}` },
   { flags: '-q, --quiet', help: 'print neither target nor progress; answers and errors only' },
   {
     flags: '--url <url>',
-    help: `the URL of the local cloud (default: ${LOCAL_URL}); HOLDFAST_URL in the environment`,
+    help: `the URL of the local cloud (default: ${LOCAL_CLOUD_URL}); HOLDFAST_URL in the environment`,
   },
   {
     flags: '--stack <name>',

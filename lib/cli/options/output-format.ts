@@ -1,35 +1,40 @@
 import { isJsonObject, type Json } from '../../core/base/json.js';
 import type { CommandResult } from '../command.js';
-import { usage } from '../failure.js';
-import type { Output } from '../io.js';
+import { usageError } from '../failure.js';
+import type { OutputStream } from '../io.js';
 
 /** How an answer is printed; `text` is for people, `wide` has more columns. */
-export const FORMATS = ['text', 'json', 'yaml', 'wide', 'name'] as const;
-export type Format = (typeof FORMATS)[number];
+export const OUTPUT_FORMATS = ['text', 'json', 'yaml', 'wide', 'name'] as const;
+export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
 /** Reads the raw arguments, so that a usage error is also reported in JSON. */
-export const formatOf = (argv: readonly string[]): Format => {
+export const outputFormatOf = (argv: readonly string[]): OutputFormat => {
   const end = argv.indexOf('--');
   const words = argv.slice(0, end === -1 ? argv.length : end);
   if (words.includes('--json')) return 'json';
   const at = words.findIndex((word) => word === '-o' || word === '--output');
   const joined = words.find((word) => word.startsWith('--output=') || /^-o=?[a-z]/.test(word));
   const given = at === -1 ? joined?.replace(/^(?:--output=|-o=?)/, '') : words[at + 1];
-  return FORMATS.find((format) => format === given) ?? 'text';
+  return OUTPUT_FORMATS.find((format) => format === given) ?? 'text';
 };
 
 /** @throws {Failure} for an unknown format. */
-export const checkFormat = (given: string | undefined): void => {
-  if (given === undefined || FORMATS.some((format) => format === given.replace(/^=/, ''))) return;
-  throw usage(`"${given}" is not an output format; give one of ${FORMATS.join(', ')}`);
+export const checkOutputFormat = (given: string | undefined): void => {
+  if (given === undefined || OUTPUT_FORMATS.some((format) => format === given.replace(/^=/, ''))) return;
+  throw usageError(`"${given}" is not an output format; give one of ${OUTPUT_FORMATS.join(', ')}`);
 };
 
 /** Commands make a document for these, and print nothing else on standard output. */
-export const isDocumentFormat = (format: Format): boolean => format !== 'text' && format !== 'wide';
+export const isMachineReadableFormat = (format: OutputFormat): boolean =>
+  format !== 'text' && format !== 'wide';
 
-export const printResult = async (stdout: Output, format: Format, result: CommandResult): Promise<void> => {
+export const printResult = async (
+  stdout: OutputStream,
+  format: OutputFormat,
+  result: CommandResult,
+): Promise<void> => {
   const { text, json } = result;
-  if (!isDocumentFormat(format)) {
+  if (!isMachineReadableFormat(format)) {
     if (text !== '') stdout.write(`${text}\n`);
     return;
   }

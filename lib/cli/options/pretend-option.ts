@@ -1,9 +1,10 @@
-import type { Flag, Given } from '../command.js';
+import type { CommandArguments, CommandFlag } from '../command.js';
 
 /** Every command that can plan without changing anything takes both spellings. */
-export const PRETEND: readonly Flag[] = [
+export const PRETEND_FLAGS: readonly CommandFlag[] = [
   { flags: '--pretend', help: 'show what would happen, and change nothing' },
   { flags: '--dry-run', help: 'the same as --pretend' },
 ];
 
-export const pretends = (given: Given): boolean => given.flag('pretend') || given.flag('dryRun');
+export const hasPretendFlag = (given: CommandArguments): boolean =>
+  given.flag('pretend') || given.flag('dryRun');

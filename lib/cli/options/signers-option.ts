@@ -1,21 +1,26 @@
-import type { Context, Given, RunLocalCloud } from '../command.js';
-import { readText } from '../documents.js';
-import { usage } from '../failure.js';
+import type { CommandArguments, CommandContext, RunLocalCloud } from '../command.js';
+import { readFileArgument } from '../documents.js';
+import { usageError } from '../failure.js';
 
 type SignersGiven = Parameters<RunLocalCloud>[0]['signers'];
 
 /** The signers for the local control plane, if any. */
-export async function signersOf(context: Context, given: Given): Promise<SignersGiven> {
+export async function readSignersOption(
+  context: CommandContext,
+  given: CommandArguments,
+): Promise<SignersGiven> {
   const files = given.texts('signer');
   if (files.length === 0) return undefined;
-  const keys = await Promise.all(files.map(async (file) => (await readText(context, file)).text.trim()));
+  const keys = await Promise.all(
+    files.map(async (file) => (await readFileArgument(context, file)).text.trim()),
+  );
   const signers = { threshold: Number(given.text('signatures')), keys };
   // Loaded only here, as most commands know no keys.
   const { signersMistakes } = await import('../../config/signing/document-signers.js');
   const [mistake] = signersMistakes(signers);
   if (mistake === undefined) return signers;
   const place = /^keys\.(\d+): /.exec(mistake);
-  throw usage(
+  throw usageError(
     place ? `${files[Number(place[1])]}: ${mistake.slice(place[0].length)}` : `--signatures: ${mistake}`,
   );
 }

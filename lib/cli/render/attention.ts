@@ -1,33 +1,35 @@
-import type { StateView } from '../../app/views/api-views.js';
+import type { GroupStateView } from '../../app/views/api-views.js';
 import type { AttentionEntry } from '../../app/views/fold-attention.js';
-import { firstOf } from '../../core/text/first-of.js';
+import { truncatedListText } from '../../core/text/first-of.js';
 import { withReadableTimes } from '../../core/text/readable-times.js';
-import type { Context } from '../command.js';
-import type { Style } from './paint.js';
+import type { CommandContext } from '../command.js';
+import type { TextStyle } from './paint.js';
 import { stepLines } from './steps.js';
-import { timeText } from './time.js';
-import { hanging } from './wrap.js';
+import { utcTimeText } from './time.js';
+import { hangingIndentText } from './wrap.js';
 
-const STYLES: Readonly<Record<AttentionEntry['Level'], Style>> = {
+const STYLES: Readonly<Record<AttentionEntry['Level'], TextStyle>> = {
   notice: 'heading',
   blocked: 'bad',
   warning: 'doubtful',
 };
 
 /** More groups than this are counted, and `group ls` names them. */
-const MOST_NAMED = 8;
+const MAX_NAMED_STATUS_GROUPS = 8;
 
 const timePhrase = (word: string, time: string | undefined): string =>
-  time === undefined ? '' : ` ${word} ${timeText(time)} UTC`;
+  time === undefined ? '' : ` ${word} ${utcTimeText(time)} UTC`;
 
 /** Says how many members of these groups serve. */
-export type Serving = (groups: readonly Pick<AttentionEntry, 'Stack' | 'Group'>[]) => string | undefined;
+export type HealthyCountFormatter = (
+  groups: readonly Pick<AttentionEntry, 'Stack' | 'Group'>[],
+) => string | undefined;
 
 /** One cause in `holdfast status`. */
-export function entryText(
+export function attentionEntryText(
   entry: AttentionEntry,
-  serving: Serving,
-  { stacks, paint, width }: Context,
+  serving: HealthyCountFormatter,
+  { stacks, paint, width }: CommandContext,
 ): string {
   const { Stack, Level, Name, Group, Groups, Zone, Cause, Until, Diagnosis, Consequences } = entry;
   const isShared = Groups.length > 1;
@@ -39,7 +41,7 @@ export function entryText(
     ...(counts === undefined ? [] : [counts]),
     ...(isShared
       ? [
-          `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${firstOf(Groups, MOST_NAMED)}`,
+          `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${truncatedListText(Groups, MAX_NAMED_STATUS_GROUPS)}`,
         ]
       : []),
     `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${withReadableTimes(Cause)}`,
@@ -50,26 +52,26 @@ export function entryText(
       STYLES[Level],
       `${subject}: ${Name}${level}${timePhrase('since', Diagnosis?.Since)}${timePhrase('until', Until)}`,
     ),
-    ...lines.map((line) => hanging('  ', line, width)),
+    ...lines.map((line) => hangingIndentText('  ', line, width)),
     ...stepLines(entry.Steps, width),
   ].join('\n');
 }
 
 /** A group that converges by itself. */
-export interface Progress extends Pick<StateView, 'Name' | 'Cause' | 'WaitsFor' | 'Since'> {
+export interface ProgressingGroup extends Pick<GroupStateView, 'Name' | 'Cause' | 'WaitsFor' | 'Since'> {
   readonly Stack: string;
   readonly Group: string;
 }
 
 /** Renders the condition that each progressing group waits for, longest first. Groups that wait for the same thing share their lines. */
-export function progressText(
-  groups: readonly Progress[],
-  serving: Serving,
-  { stacks, width }: Context,
+export function progressingGroupsText(
+  groups: readonly ProgressingGroup[],
+  serving: HealthyCountFormatter,
+  { stacks, width }: CommandContext,
 ): string {
-  const nameOf = ({ Stack, Group }: Progress) => (stacks.length > 1 ? `${Stack}/${Group}` : Group);
+  const nameOf = ({ Stack, Group }: ProgressingGroup) => (stacks.length > 1 ? `${Stack}/${Group}` : Group);
   const sorted = groups.toSorted((a, b) => (a.Since ?? 'now').localeCompare(b.Since ?? 'now'));
-  const alike = new Map<string, readonly [Progress, ...Progress[]]>();
+  const alike = new Map<string, readonly [ProgressingGroup, ...ProgressingGroup[]]>();
   for (const group of sorted) {
     const key = `${group.Name}: ${group.Cause}; ${group.WaitsFor}`;
     const others = alike.get(key);
@@ -79,8 +81,16 @@ export function progressText(
     .flatMap((all) => {
       const [{ Name, Since, WaitsFor, Cause = 'Holdfast is checking the group' }] = all;
       return [
-        hanging('', `${firstOf(all.map(nameOf), MOST_NAMED)}: ${Name}${timePhrase('since', Since)}`, width),
-        hanging('  ', withReadableTimes([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')), width),
+        hangingIndentText(
+          '',
+          `${truncatedListText(all.map(nameOf), MAX_NAMED_STATUS_GROUPS)}: ${Name}${timePhrase('since', Since)}`,
+          width,
+        ),
+        hangingIndentText(
+          '  ',
+          withReadableTimes([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')),
+          width,
+        ),
       ];
     })
     .join('\n');

@@ -1,34 +1,34 @@
 import type { GroupView } from '../../app/api-types.js';
 import type { Instant } from '../../core/base/ids.js';
 import { bytesText } from '../../core/text/bytes-text.js';
-import type { Context } from '../command.js';
-import { agoText, timeText } from './time.js';
+import type { CommandContext } from '../command.js';
+import { elapsedSinceText, utcTimeText } from './time.js';
 
 const newestText = (
   { At, From, Bytes }: NonNullable<NonNullable<GroupView['Backup']>['Newest']>,
   now: Instant,
 ) =>
   From === undefined
-    ? `newest backup ${agoText(At, now)} old, ${bytesText(Bytes)}`
-    : `restorable from ${timeText(From)} up to ${timeText(At)} UTC; base backup of ${bytesText(Bytes)}`;
+    ? `newest backup ${elapsedSinceText(At, now)} old, ${bytesText(Bytes)}`
+    : `restorable from ${utcTimeText(From)} up to ${utcTimeText(At)} UTC; base backup of ${bytesText(Bytes)}`;
 
 /** The age and location of the newest good backup, and any failure. */
 export const backupLines = (
   { Backup }: Pick<GroupView, 'Backup'>,
   now: Instant,
-  paint: Context['paint'],
+  paint: CommandContext['paint'],
 ): readonly string[] => {
   if (Backup === undefined) return [];
   const { Newest, Due, Running, Failed, Late } = Backup;
   const newest = Newest === undefined ? 'no backup yet' : newestText(Newest, now);
   const next =
-    Running === undefined ? `next at ${timeText(Due)} UTC` : `one is under way on ${Running.Instance}`;
+    Running === undefined ? `next at ${utcTimeText(Due)} UTC` : `one is under way on ${Running.Instance}`;
   const { From, GapFrom } = Newest ?? {};
   return [
     `  ${Late ? paint('bad', newest) : newest}${From === undefined ? `; ${next}` : ''}`,
     ...(Newest === undefined ? [] : [`  ${Newest.URL}`]),
     ...(From && GapFrom
-      ? [`  the archive has a gap between ${timeText(GapFrom)} and ${timeText(From)} UTC`]
+      ? [`  the archive has a gap between ${utcTimeText(GapFrom)} and ${utcTimeText(From)} UTC`]
       : []),
     ...(Failed === undefined
       ? []
@@ -41,10 +41,10 @@ export const backupLines = (
 };
 
 /** The source has no `s3://`, because scripts find the group's own archive by that prefix. */
-export const restoredLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
+export const restoredFromLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
   if (RestoredFrom === undefined) return [];
   const { From, Time, Pending } = RestoredFrom;
-  const time = Time === undefined ? 'up to its end' : `as of ${timeText(Time)} UTC`;
+  const time = Time === undefined ? 'up to its end' : `as of ${utcTimeText(Time)} UTC`;
   return [
     `  ${Pending ? 'not yet restored' : 'restored'} from the archive ${From.replace('s3://', '')}, ${time}`,
   ];

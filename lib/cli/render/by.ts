@@ -1,6 +1,6 @@
-import type { ByView } from '../../app/api-types.js';
-import { shortName } from '../../core/access/actor.js';
+import type { AuthorView } from '../../app/api-types.js';
+import { actorDisplayName } from '../../core/access/actor.js';
 
 /** The author of a request. An ARN is shortened to its name. */
-export const byText = ({ Kind, Name }: ByView): string =>
-  `${shortName({ kind: Kind, name: Name })}${Kind === 'stated' ? ' (unverified)' : ''}`;
+export const authorText = ({ Kind, Name }: AuthorView): string =>
+  `${actorDisplayName({ kind: Kind, name: Name })}${Kind === 'stated' ? ' (unverified)' : ''}`;

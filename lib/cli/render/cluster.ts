@@ -1,16 +1,16 @@
 import type { ClusterReport } from '../../app/views/cluster-report.js';
-import type { Context } from '../command.js';
+import type { CommandContext } from '../command.js';
 import { renderTable } from './table.js';
-import { hanging } from './wrap.js';
+import { hangingIndentText } from './wrap.js';
 
-type Look = Pick<Context, 'paint' | 'width'>;
+type Look = Pick<CommandContext, 'paint' | 'width'>;
 
 /** A cluster's quorum and member list. */
-export function clusterText({ Quorum, Reason, Members, ByLeader }: ClusterReport, look: Look): string {
+export function clusterReportText({ Quorum, Reason, Members, ByLeader }: ClusterReport, look: Look): string {
   if (Quorum !== 'kept') {
     const title =
       Quorum === 'lost' ? look.paint('bad', 'Quorum lost:') : look.paint('doubtful', 'Quorum unknown:');
-    return [title, hanging('  ', Reason ?? 'no member said why', look.width)].join('\n');
+    return [title, hangingIndentText('  ', Reason ?? 'no member said why', look.width)].join('\n');
   }
   const voters = Members.filter(({ Votes }) => Votes);
   const reachable = voters.filter(({ Reachable }) => Reachable).length;

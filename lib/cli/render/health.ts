@@ -1,12 +1,16 @@
-import type { Result } from '../../app/api-types.js';
+import type { ApiResult } from '../../app/api-types.js';
 import { bytesText } from '../../core/text/bytes-text.js';
-import type { Context } from '../command.js';
-import type { Style } from './paint.js';
+import type { CommandContext } from '../command.js';
+import type { TextStyle } from './paint.js';
 import { renderTable } from './table.js';
 
-type Checked = Result<'Flavor.Healthy'>['Instances'][number];
+type Checked = ApiResult<'Flavor.Healthy'>['Instances'][number];
 
-const HEALTH: Readonly<Record<string, Style>> = { healthy: 'good', unhealthy: 'bad', unknown: 'doubtful' };
+const HEALTH: Readonly<Record<string, TextStyle>> = {
+  healthy: 'good',
+  unhealthy: 'bad',
+  unknown: 'doubtful',
+};
 
 /** The percentage is that of `df`, which leaves out the blocks that are reserved for root. */
 const diskText = ({ Mount, UsedBytes, FreeBytes }: NonNullable<Checked['Disks']>[number]): string =>
@@ -24,9 +28,9 @@ const gaugesRow = ({ ID, Synchronous, LagBytes, Disks = [] }: Checked) => ({
 const columnsOf = (...headers: readonly string[]) => headers.map((header) => ({ header }));
 
 /** The paragraphs of a health check's result. Gauges replace the output that they were read from. */
-export function healthParts(
+export function healthCheckParagraphs(
   instances: readonly Checked[],
-  look: Pick<Context, 'paint' | 'width'>,
+  look: Pick<CommandContext, 'paint' | 'width'>,
 ): readonly string[] {
   if (instances.length === 0) return ['no instances'];
   const rows = instances.map(({ ID, Health, Reason }) => ({

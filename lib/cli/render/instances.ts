@@ -1,5 +1,5 @@
-import type { Context } from '../command.js';
-import type { Style } from './paint.js';
+import type { CommandContext } from '../command.js';
+import type { TextStyle } from './paint.js';
 import { renderTable } from './table.js';
 
 interface ListedInstance {
@@ -10,7 +10,7 @@ interface ListedInstance {
   readonly About: string;
 }
 
-const STATES: Readonly<Record<string, Style>> = {
+const STATES: Readonly<Record<string, TextStyle>> = {
   running: 'good',
   pending: 'doubtful',
   stopping: 'doubtful',
@@ -22,7 +22,7 @@ const STATES: Readonly<Record<string, Style>> = {
 /** One row for each instance, its tags below. */
 export function instanceListText(
   instances: readonly ListedInstance[],
-  look: Pick<Context, 'paint' | 'width'>,
+  look: Pick<CommandContext, 'paint' | 'width'>,
 ): string {
   if (instances.length === 0) return 'no instances';
   const about = instances.some(({ About }) => About !== '');

@@ -1,15 +1,15 @@
-import type { Committed } from '../../app/api-types.js';
-import { skippedLines, withoutWarnings } from './plan.js';
+import type { GroupCommitResult } from '../../app/api-types.js';
+import { planLinesWithoutWarnings, skippedGroupLines } from './plan.js';
 
 /** One group of a file: what committing it would do, and the lines of its spec that change. */
 export interface PlannedGroup {
-  readonly plan: Committed;
+  readonly plan: GroupCommitResult;
   /** The lines in the format of `diff -u`; empty for an unchanged spec. */
   readonly lines: readonly string[];
 }
 
 /** GitHub refuses comments of more than 65,536 characters, and GitLab of a million. */
-const LONGEST = 60_000;
+const MAX_COMMENT_LENGTH = 60_000;
 
 /** Formats plans as a comment on a pull request or merge request, with the spec diffs collapsed. A warning that `refusal` states is left out. */
 export function markdownPlans(
@@ -17,36 +17,39 @@ export function markdownPlans(
   notes: readonly string[] = [],
   refusal = '',
 ): string {
-  const stated = refusal.slice(0, LONGEST_REFUSAL);
+  const stated = refusal.slice(0, MAX_COMMENT_REFUSAL_LENGTH);
   const changed = groups.filter(({ plan }) => plan.Changed);
   const unchanged = groups.filter(({ plan }) => !plan.Changed).map(({ plan }) => code(plan.ID));
   const head = [
     `### Holdfast: ${changed.length === 0 ? 'nothing changes' : `${changed.length} of ${groups.length} groups change`}`,
   ];
-  const remarks = [...notes, ...skippedLines(groups.map(({ plan }) => plan))];
+  const remarks = [...notes, ...skippedGroupLines(groups.map(({ plan }) => plan))];
   const rest = [
     ...(remarks.length === 0 ? [] : [fenced('text', remarks)]),
     ...(unchanged.length === 0 ? [] : [`Unchanged: ${unchanged.join(', ')}`]),
   ];
   const whole = [...head, ...changed.map((it) => section(it, stated, true)), ...rest].join('\n\n');
-  if (whole.length <= LONGEST) return whole;
+  if (whole.length <= MAX_COMMENT_LENGTH) return whole;
   const short = [...head, ...changed.map((it) => section(it, stated, false)), ...rest].join('\n\n');
   const note = 'The changed lines are too many to show here; `holdfast group diff` has them.';
-  return `${short.slice(0, LONGEST)}\n\n${note}`;
+  return `${short.slice(0, MAX_COMMENT_LENGTH)}\n\n${note}`;
 }
 
 /** The room that the longest plan leaves in a comment. */
-const LONGEST_REFUSAL = 4_000;
+const MAX_COMMENT_REFUSAL_LENGTH = 4_000;
 
 export const markdownRefusal = (why: string): string => {
-  const shown = why.length > LONGEST_REFUSAL ? [why.slice(0, LONGEST_REFUSAL), "… see the job's log"] : [why];
+  const shown =
+    why.length > MAX_COMMENT_REFUSAL_LENGTH
+      ? [why.slice(0, MAX_COMMENT_REFUSAL_LENGTH), "… see the job's log"]
+      : [why];
   return `### Holdfast: the commit would fail\n\n${fenced('text', shown)}`;
 };
 
 const section = ({ plan, lines }: PlannedGroup, stated: string, withLines: boolean): string =>
   [
     `#### ${code(plan.ID)}`,
-    fenced('text', withoutWarnings(plan)),
+    fenced('text', planLinesWithoutWarnings(plan)),
     ...plan.Warnings.filter((warning) => !stated.includes(warning)).map(
       (warning) => `**Warning:** ${code(warning.replaceAll('\n', ' '))}`,
     ),

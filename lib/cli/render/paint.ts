@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
-import type { Io, Output } from '../io.js';
+import type { OutputStream, ProcessIo } from '../io.js';
 import { colourCode } from './terminal-text.js';
 
-export type Style = 'good' | 'bad' | 'doubtful' | 'faint' | 'heading';
-export type Paint = (style: Style | undefined, text: string) => string;
+export type TextStyle = 'good' | 'bad' | 'doubtful' | 'faint' | 'heading';
+export type Colorizer = (style: TextStyle | undefined, text: string) => string;
 
 const FORMATS = {
   good: 'green',
@@ -17,7 +17,7 @@ const FORMATS = {
  * Colours on a terminal, unless `NO_COLOR` says otherwise (https://no-color.org). `FORCE_COLOR` decides over both, as it
  * does for Node: colours even in a pipe, or with 0 none at all.
  */
-export function paintFor(output: Output, env: Io['env']): Paint {
+export function colorizerFor(output: OutputStream, env: ProcessIo['env']): Colorizer {
   const coloured = env.FORCE_COLOR
     ? !['0', 'false'].includes(env.FORCE_COLOR)
     : output.isTTY && !env.NO_COLOR && env.TERM !== 'dumb';

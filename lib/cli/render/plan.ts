@@ -1,40 +1,40 @@
-import type { Committed } from '../../app/api-types.js';
+import type { GroupCommitResult } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
-import { camelFields } from '../camel.js';
-import type { CommandResult, Context } from '../command.js';
-import { oneLine } from './terminal-text.js';
+import { toCamelCaseObject } from '../camel.js';
+import type { CommandContext, CommandResult } from '../command.js';
+import { escapeToOneLine } from './terminal-text.js';
 
 /** A plan's text repeats its warnings, for clients that show nothing else. */
-export const withoutWarnings = ({
+export const planLinesWithoutWarnings = ({
   Plan,
   Warnings,
-}: Pick<Committed, 'Plan' | 'Warnings'>): readonly string[] => {
+}: Pick<GroupCommitResult, 'Plan' | 'Warnings'>): readonly string[] => {
   const warned = new Set(Warnings.flatMap((warning) => warning.split('\n')));
   return Plan.split('\n').filter((line) => !warned.has(line));
 };
 
 /** A plan for `--json`. No option takes its `BasedOn`, so a pretended command prints what the real one does. */
-export const planFields = ({ BasedOn: _, ...plan }: Committed) => camelFields(plan);
+export const planAsJson = ({ BasedOn: _, ...plan }: GroupCommitResult) => toCamelCaseObject(plan);
 
 export const warningLines = (
   warnings: readonly string[],
-  { paint }: Pick<Context, 'paint'>,
+  { paint }: Pick<CommandContext, 'paint'>,
 ): readonly string[] => warnings.map((warning) => `  ${paint('doubtful', `warning: ${warning}`)}`);
 
 /** The first line has InfraKit's format. */
 const planLines = (
-  committed: Committed,
+  committed: GroupCommitResult,
   how: 'committed' | 'pretended',
-  context: Pick<Context, 'paint'>,
+  context: Pick<CommandContext, 'paint'>,
 ): readonly string[] => {
   const { ID, Warnings } = committed;
-  const [first = '', ...more] = withoutWarnings(committed);
+  const [first = '', ...more] = planLinesWithoutWarnings(committed);
   const said = how === 'committed' ? `Committed ${ID}: ${first}` : `Committing ${ID} would involve: ${first}`;
   return [said, ...more.map((line) => `  ${line}`), ...warningLines(Warnings, context)];
 };
 
 /** Counts the groups that `--changed` skipped, and names those that differ from their files or have warnings. */
-export const skippedLines = (groups: readonly Committed[]): readonly string[] => {
+export const skippedGroupLines = (groups: readonly GroupCommitResult[]): readonly string[] => {
   const skipped = groups.filter(({ Skipped }) => Skipped);
   if (skipped.length === 0) return [];
   return [
@@ -43,14 +43,14 @@ export const skippedLines = (groups: readonly Committed[]): readonly string[] =>
       ...(Differs === undefined ? [] : [`  ${ID} differs from its file: ${Differs}`]),
       ...Warnings.map((warning) => `  ${ID}: warning: ${warning}`),
     ]),
-  ].map(oneLine);
+  ].map(escapeToOneLine);
 };
 
 /** The plan of each group, whether committed or pretended. `details` has further lines for some groups. */
-export const plansResult = (
-  groups: readonly Committed[],
+export const plansCommandResult = (
+  groups: readonly GroupCommitResult[],
   how: 'committed' | 'pretended',
-  context: Pick<Context, 'paint'>,
+  context: Pick<CommandContext, 'paint'>,
   details?: ReadonlyMap<string, readonly string[]>,
 ): CommandResult & { readonly changed: boolean } => ({
   text: [
@@ -60,17 +60,21 @@ export const plansResult = (
         ...planLines(group, how, context),
         ...(details?.get(group.ID) ?? []).map((line) => `  ${line}`),
       ]),
-    ...skippedLines(groups),
+    ...skippedGroupLines(groups),
   ].join('\n'),
-  json: { groups: groups.map(planFields) },
+  json: { groups: groups.map(planAsJson) },
   changed: groups.some(({ Changed }) => Changed),
 });
 
 /** The plan of one group after a line of the command's own. */
-export const planBelow = (line: string, committed: Committed, context: Pick<Context, 'paint'>): string =>
+export const headlineWithPlanText = (
+  line: string,
+  committed: GroupCommitResult,
+  context: Pick<CommandContext, 'paint'>,
+): string =>
   [
     line,
-    ...withoutWarnings(committed)
+    ...planLinesWithoutWarnings(committed)
       .filter((planned) => planned !== '')
       .map((planned) => `  ${planned}`),
     ...warningLines(committed.Warnings, context),

@@ -1,17 +1,18 @@
-import type { GroupView, ShortView } from '../../app/api-types.js';
+import type { GroupView, ShortageForecastView } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
-import { durationText, timeText } from './time.js';
+import { compactDurationText, utcTimeText } from './time.js';
 
 /** The lines of `group describe` for a group with `Scaling.Short`. */
-export const shortLines = ({ Scaling }: GroupView): readonly string[] => {
+export const forecastLines = ({ Scaling }: GroupView): readonly string[] => {
   if (Scaling?.Short === undefined) return [];
   const { Allowed, Minutes, MinutesShort, BootSeconds, Forecast, Pattern } = Scaling.Short;
-  const boot = BootSeconds === undefined ? '' : `, for a boot time of ${durationText(BootSeconds * 1000)}`;
+  const boot =
+    BootSeconds === undefined ? '' : `, for a boot time of ${compactDurationText(BootSeconds * 1000)}`;
   const share = Number(((100 * MinutesShort) / Minutes).toFixed(2));
   return [
     Forecast === undefined
       ? '  no forecast: the load is unknown'
-      : `  forecast ${plural(Forecast.Instances, 'instance')} and ${Forecast.Reserve} in reserve at ${timeText(Forecast.At)} UTC${boot}`,
+      : `  forecast ${plural(Forecast.Instances, 'instance')} and ${Forecast.Reserve} in reserve at ${utcTimeText(Forecast.At)} UTC${boot}`,
     ...(Forecast?.Cautious ? ['  cautious: less than a day of load is known, so the reserve is larger'] : []),
     ...(Pattern === undefined ? [] : patternLines(Pattern)),
     Minutes === 0
@@ -20,9 +21,12 @@ export const shortLines = ({ Scaling }: GroupView): readonly string[] => {
   ];
 };
 
-const patternLines = ({ Saving, NextGrowth }: NonNullable<ShortView['Pattern']>): readonly string[] => [
+const patternLines = ({
+  Saving,
+  NextGrowth,
+}: NonNullable<ShortageForecastView['Pattern']>): readonly string[] => [
   `  follows the load's daily and weekly pattern, which saves ${Saving}% of the instance-hours`,
   NextGrowth === undefined
     ? '  no growth is planned'
-    : `  next planned growth at ${timeText(NextGrowth.At)} UTC, for an expected load of ${plural(NextGrowth.Instances, 'instance')}`,
+    : `  next planned growth at ${utcTimeText(NextGrowth.At)} UTC, for an expected load of ${plural(NextGrowth.Instances, 'instance')}`,
 ];

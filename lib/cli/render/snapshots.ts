@@ -2,14 +2,14 @@ import type { GroupView } from '../../app/api-types.js';
 import type { SnapshotSetView } from '../../app/views/snapshot-views.js';
 import type { Instant } from '../../core/base/ids.js';
 import { plural } from '../../core/text/plural.js';
-import type { Context } from '../command.js';
+import type { CommandContext } from '../command.js';
 import { renderTable } from './table.js';
-import { agoText, durationText, timeText } from './time.js';
+import { compactDurationText, elapsedSinceText, utcTimeText } from './time.js';
 
 /** One row for each snapshot. The further rows of a set leave out what they share with its first. */
-export const setsText = (
+export const snapshotSetsText = (
   sets: readonly SnapshotSetView[],
-  look: Pick<Context, 'paint' | 'width'>,
+  look: Pick<CommandContext, 'paint' | 'width'>,
 ): string => {
   const columns = [
     { header: 'SNAPSHOT' },
@@ -29,7 +29,7 @@ export const setsText = (
         `${SizeGiB} GiB`,
         ...(index > 0
           ? ['same set', '', '']
-          : [timeText(Time), Reason, State === 'error' ? { text: State, style: 'bad' as const } : State]),
+          : [utcTimeText(Time), Reason, State === 'error' ? { text: State, style: 'bad' as const } : State]),
       ],
     })),
   );
@@ -40,16 +40,18 @@ export const setsText = (
 export const snapshotLines = (
   { Snapshots, Restores = [] }: Pick<GroupView, 'Snapshots' | 'Restores'>,
   now: Instant,
-  paint: Context['paint'],
+  paint: CommandContext['paint'],
 ): readonly string[] => {
   const restores = Restores.map(({ LogicalID, Step }) => `  restoring ${LogicalID}: ${Step}`);
   if (Snapshots === undefined) return restores;
   const { EverySeconds, Keep, Newest, Lacking, Failure } = Snapshots;
   const lacking = Lacking === undefined ? '' : `, ${plural(Lacking, 'pet')} without one`;
   const newest =
-    Newest === undefined ? 'no snapshot yet' : `newest snapshot ${agoText(Newest, now)} old${lacking}`;
+    Newest === undefined
+      ? 'no snapshot yet'
+      : `newest snapshot ${elapsedSinceText(Newest, now)} old${lacking}`;
   return [
-    `  ${newest}; one every ${durationText(EverySeconds * 1000)}, ${Keep} kept`,
+    `  ${newest}; one every ${compactDurationText(EverySeconds * 1000)}, ${Keep} kept`,
     ...(Failure === undefined ? [] : [`  ${paint('bad', 'the last snapshot failed')} for ${Failure}`]),
     ...restores,
   ];

@@ -1,17 +1,17 @@
 import type { StepView } from '../../app/views/api-views.js';
-import { oneLine } from './terminal-text.js';
-import { timeText } from './time.js';
-import { hanging } from './wrap.js';
+import { escapeToOneLine } from './terminal-text.js';
+import { utcTimeText } from './time.js';
+import { hangingIndentText } from './wrap.js';
 
 /** Describes a step as a phrase that can stand alone. */
 export const stepText = ({ Kind, Does, Until }: StepView): string =>
-  Kind === 'wait' ? `wait${Until === undefined ? '' : ` until ${timeText(Until)} UTC`}: ${Does}` : Does;
+  Kind === 'wait' ? `wait${Until === undefined ? '' : ` until ${utcTimeText(Until)} UTC`}: ${Does}` : Does;
 
 /** Numbered steps, with "or:" between alternatives. A command has a line of its own and is never wrapped, so that it can be pasted. */
 export const stepLines = (steps: readonly StepView[], width: number): readonly string[] =>
   steps.flatMap((step, index) => [
     ...(step.Alternative ? ['  or:'] : []),
     ...(step.Command === undefined
-      ? [hanging(`  ${index + 1}. `, stepText(step), width)]
-      : [oneLine(`  ${index + 1}. ${step.Command}`), hanging('     ', step.Does, width)]),
+      ? [hangingIndentText(`  ${index + 1}. `, stepText(step), width)]
+      : [escapeToOneLine(`  ${index + 1}. ${step.Command}`), hangingIndentText('     ', step.Does, width)]),
   ]);

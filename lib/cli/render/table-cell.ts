@@ -1,21 +1,21 @@
-import type { Style } from './paint.js';
-import { oneLine } from './terminal-text.js';
+import type { TextStyle } from './paint.js';
+import { escapeToOneLine } from './terminal-text.js';
 
-export interface Column {
+export interface TableColumn {
   readonly header: string;
   readonly align?: 'right';
 }
 
-export type Cell = string | { readonly text: string; readonly style: Style | undefined };
+export type TableCell = string | { readonly text: string; readonly style: TextStyle | undefined };
 
-export interface Row {
-  readonly cells: readonly Cell[];
+export interface TableRow {
+  readonly cells: readonly TableCell[];
   /** Lines below the row, indented. */
   readonly notes?: readonly string[];
 }
 
-export const textOf = (cell: Cell | undefined): string =>
-  cell === undefined ? '' : oneLine(typeof cell === 'string' ? cell : cell.text);
+export const tableCellText = (cell: TableCell | undefined): string =>
+  cell === undefined ? '' : escapeToOneLine(typeof cell === 'string' ? cell : cell.text);
 
-export const styleOf = (cell: Cell | undefined): Style | undefined =>
+export const tableCellStyle = (cell: TableCell | undefined): TextStyle | undefined =>
   typeof cell === 'object' ? cell.style : undefined;

@@ -1,7 +1,13 @@
-import type { Paint } from './paint.js';
-import { renderStanzas } from './stanza.js';
-import { type Cell, type Column, type Row, styleOf, textOf } from './table-cell.js';
-import { wrap } from './wrap.js';
+import type { Colorizer } from './paint.js';
+import { renderRowsAsBlocks } from './stanza.js';
+import {
+  type TableCell,
+  type TableColumn,
+  type TableRow,
+  tableCellStyle,
+  tableCellText,
+} from './table-cell.js';
+import { wrapText } from './wrap.js';
 
 const GAP = 2;
 /** Words up to here are never broken: an instance's id has 19 characters. */
@@ -13,22 +19,22 @@ const NOTE_INDENT = '  ';
  * enough, rows become stanzas. Nothing is cut off. In a pipe each row stays one line, for `grep` and `awk`.
  */
 export function renderTable(
-  columns: readonly Column[],
-  rows: readonly Row[],
-  { width, paint, piped }: { readonly width: number; readonly paint: Paint; readonly piped?: boolean },
+  columns: readonly TableColumn[],
+  rows: readonly TableRow[],
+  { width, paint, piped }: { readonly width: number; readonly paint: Colorizer; readonly piped?: boolean },
 ): string {
   const each = (measure: (text: string) => number): readonly number[] =>
     columns.map(({ header }, index) =>
-      Math.max(measure(header), ...rows.map(({ cells }) => measure(textOf(cells[index])))),
+      Math.max(measure(header), ...rows.map(({ cells }) => measure(tableCellText(cells[index])))),
     );
   const widths = narrowed(
     each((text) => text.length),
     each(longestWord),
     piped ? Number.POSITIVE_INFINITY : width - GAP * (columns.length - 1),
   );
-  if (widths === undefined) return renderStanzas(columns, rows, { width, paint });
-  const line = (cells: readonly Cell[]): string => {
-    const wrapped = columns.map((_, index) => wrap(textOf(cells[index]), widths[index] ?? 1));
+  if (widths === undefined) return renderRowsAsBlocks(columns, rows, { width, paint });
+  const line = (cells: readonly TableCell[]): string => {
+    const wrapped = columns.map((_, index) => wrapText(tableCellText(cells[index]), widths[index] ?? 1));
     const height = Math.max(...wrapped.map((lines) => lines.length));
     const lines = Array.from({ length: height }, (_, at) =>
       columns
@@ -36,7 +42,7 @@ export function renderTable(
           const text = wrapped[index]?.[at] ?? '';
           const room = widths[index] ?? 1;
           const padding = ' '.repeat(Math.max(0, room - text.length));
-          const painted = text === '' ? '' : paint(styleOf(cells[index]), text);
+          const painted = text === '' ? '' : paint(tableCellStyle(cells[index]), text);
           if (align === 'right') return padding + painted;
           return index === columns.length - 1 ? painted : painted + padding;
         })
@@ -45,9 +51,9 @@ export function renderTable(
     );
     return lines.join('\n');
   };
-  const notes = (row: Row) =>
+  const notes = (row: TableRow) =>
     (row.notes ?? []).flatMap((note) =>
-      wrap(note, width - NOTE_INDENT.length).map((text) => NOTE_INDENT + text),
+      wrapText(note, width - NOTE_INDENT.length).map((text) => NOTE_INDENT + text),
     );
   return [
     line(columns.map(({ header }) => ({ text: header, style: 'heading' }))),

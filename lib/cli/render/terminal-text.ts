@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Io, Output } from '../io.js';
+import type { OutputStream, ProcessIo } from '../io.js';
 
 /** Marks the colour codes that `paint` wrote. It is random in each process, so a user's text cannot forge it. */
 const OURS = `\u0011${randomUUID()}`;
@@ -19,7 +19,7 @@ const OBEYED =
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
 /** Escapes the characters that a terminal would interpret, except our own colours. */
-export const terminalText = (text: string): string =>
+export const escapeForTerminal = (text: string): string =>
   text
     .split(OURS)
     .map((part, index) => `${index === 0 ? '' : '\u001b'}${part.replace(OBEYED, escaped)}`)
@@ -29,23 +29,23 @@ export const terminalText = (text: string): string =>
  * A user's text on one line, as wide as it will be shown: its line breaks are written out, so that it cannot pass for a
  * line of ours. What `paint` has coloured stays as it is.
  */
-export const oneLine = (text: string): string =>
+export const escapeToOneLine = (text: string): string =>
   text.includes(OURS) ? text : text.replace(/\r\n?|\n/g, '\\n').replace(OBEYED, escaped);
 
 /** Wraps the streams so that all output and prompts are escaped. */
-export const textOnly = (io: Io): Io => {
-  const output = (stream: Output): Output => ({
+export const withEscapedOutput = (io: ProcessIo): ProcessIo => {
+  const output = (stream: OutputStream): OutputStream => ({
     ...stream,
-    write: (text) => stream.write(terminalText(text)),
+    write: (text) => stream.write(escapeForTerminal(text)),
   });
   return {
     ...io,
     stdout: output(io.stdout),
     stderr: output(io.stderr),
-    ask: (question) => io.ask(terminalText(question)),
+    ask: (question) => io.ask(escapeForTerminal(question)),
     spinner: (first) => {
-      const spinner = io.spinner(terminalText(first));
-      return { update: (next) => spinner.update(terminalText(next)), stop: () => spinner.stop() };
+      const spinner = io.spinner(escapeForTerminal(first));
+      return { update: (next) => spinner.update(escapeForTerminal(next)), stop: () => spinner.stop() };
     },
   };
 };

@@ -8,7 +8,7 @@ const UNITS = [
 ] as const;
 
 /** The largest unit and the next one below: `45s`, `3m20s`, `2h`, `12d4h`. */
-export function durationText(milliseconds: number): string {
+export function compactDurationText(milliseconds: number): string {
   let rest = Math.max(0, milliseconds);
   const parts: string[] = [];
   for (const [index, { letter, ms }] of UNITS.entries()) {
@@ -23,8 +23,8 @@ export function durationText(milliseconds: number): string {
 }
 
 /** How long ago an ISO time was; empty for none. */
-export const agoText = (iso: string | undefined, now: Instant): string =>
-  iso === undefined ? '' : durationText(now - Date.parse(iso));
+export const elapsedSinceText = (iso: string | undefined, now: Instant): string =>
+  iso === undefined ? '' : compactDurationText(now - Date.parse(iso));
 
 /** `2026-11-22 13:56:05` in UTC, as everything in the ledger is. */
-export const timeText = (iso: string): string => iso.replace('T', ' ').replace(/(\.\d+)?Z$/, '');
+export const utcTimeText = (iso: string): string => iso.replace('T', ' ').replace(/(\.\d+)?Z$/, '');

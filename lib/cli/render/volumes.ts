@@ -1,8 +1,8 @@
 import type { VolumeView } from '../../app/api-types.js';
 import type { Instant } from '../../core/base/ids.js';
-import type { Context } from '../command.js';
+import type { CommandContext } from '../command.js';
 import { renderTable } from './table.js';
-import { agoText } from './time.js';
+import { elapsedSinceText } from './time.js';
 
 const price = (dollars: number): string => `$${dollars.toFixed(2)}`;
 
@@ -19,7 +19,7 @@ const ONLY_COPY =
 /** One row for each volume. An unused volume is followed by the command that deletes it. */
 export const volumeListText = (
   volumes: readonly VolumeView[],
-  look: Pick<Context, 'paint' | 'width'>,
+  look: Pick<CommandContext, 'paint' | 'width'>,
   now?: Instant,
 ): string => {
   if (volumes.length === 0) return 'no volumes';
@@ -45,7 +45,7 @@ export const volumeListText = (
       volume.MonthlyUSD === undefined ? '' : price(volume.MonthlyUSD),
       stateCell(volume),
       volume.Instance ?? '',
-      ...(hasSnapshots ? [volume.SnapshotAt ? `${agoText(volume.SnapshotAt, now)} old` : ''] : []),
+      ...(hasSnapshots ? [volume.SnapshotAt ? `${elapsedSinceText(volume.SnapshotAt, now)} old` : ''] : []),
     ],
     notes: [
       ...(volume.CopyOf === undefined

@@ -1,8 +1,8 @@
-import { oneLine } from './terminal-text.js';
+import { escapeToOneLine } from './terminal-text.js';
 
 /** Breaks text into lines of at most `width`, at spaces; a longer word is broken anywhere, so that nothing is lost. */
-export function wrap(text: string, width: number): readonly string[] {
-  return wrapLine(oneLine(text), width);
+export function wrapText(text: string, width: number): readonly string[] {
+  return wrapLine(escapeToOneLine(text), width);
 }
 
 function wrapLine(text: string, width: number): readonly string[] {
@@ -25,9 +25,9 @@ function wrapLine(text: string, width: number): readonly string[] {
 }
 
 /** Wraps text after the prefix `first`, with a hanging indent. */
-export function hanging(first: string, text: string, width: number): string {
+export function hangingIndentText(first: string, text: string, width: number): string {
   const indent = ' '.repeat(first.length);
-  return wrap(text, Math.max(20, width - first.length))
+  return wrapText(text, Math.max(20, width - first.length))
     .map((line, index) => `${index === 0 ? first : indent}${line}`.trimEnd())
     .join('\n');
 }

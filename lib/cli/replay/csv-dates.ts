@@ -2,7 +2,7 @@ import { zoneOffset } from '../../app/window/zone-offset.js';
 import type { Instant } from '../../core/base/ids.js';
 
 /** A date and a time of day, as a cell has them. */
-export interface Stamp {
+export interface CellTimestamp {
   readonly year: number;
   readonly month: number;
   readonly day: number;
@@ -15,7 +15,7 @@ export interface Stamp {
 }
 
 const DAY_MS = 86_400_000;
-const LONGEST = 64;
+const MAX_DATE_CELL_LENGTH = 64;
 const CLOCK =
   /(?:^|[\sT])(\d{1,2}):([0-5]\d)(?::([0-5]\d)(?:[.,]\d{1,9})?)?\s?([AP]M)?\s?(Z|UTC|GMT)?(?:([+-])(\d{1,2}):?(\d{2})?)?(?: UTC)?$/i;
 const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})$/;
@@ -23,11 +23,12 @@ const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2})$/;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
 /** The cell has a time of day and no date. */
-export const isClock = (cell: string): boolean => cell.length <= LONGEST && CLOCK.exec(cell)?.index === 0;
+export const isTimeOfDay = (cell: string): boolean =>
+  cell.length <= MAX_DATE_CELL_LENGTH && CLOCK.exec(cell)?.index === 0;
 
 /** Reads ISO 8601 and the forms that spreadsheets write, with English names of months. */
-export const stampOf = (cell: string): Stamp | undefined => {
-  if (cell.length > LONGEST) return undefined;
+export const parseCellTimestamp = (cell: string): CellTimestamp | undefined => {
+  if (cell.length > MAX_DATE_CELL_LENGTH) return undefined;
   const found = CLOCK.exec(cell);
   const date = dateOf(cell.slice(0, found?.index).trim().replace(/,$/, ''));
   if (date === undefined || found === null) return date;
@@ -43,7 +44,7 @@ export const stampOf = (cell: string): Stamp | undefined => {
 const fullYear = (text = ''): number =>
   Number(text) + (text.length > 2 ? 0 : Number(text) < 70 ? 2000 : 1900);
 
-const dateOf = (text: string): Stamp | undefined => {
+const dateOf = (text: string): CellTimestamp | undefined => {
   const iso = YEAR_FIRST.exec(text);
   if (iso !== null) return { year: Number(iso[1]), month: Number(iso[2]), day: Number(iso[3]) };
   const [, first, mark, second, year] = YEAR_LAST.exec(text) ?? [];
@@ -62,7 +63,7 @@ const dateOf = (text: string): Stamp | undefined => {
 };
 
 /** The stamp as if it were in UTC; `NaN` if there is no such date. */
-export const wallTimeOf = (stamp: Stamp, isDayFirst: boolean): Instant => {
+export const timestampAsUtcInstant = (stamp: CellTimestamp, isDayFirst: boolean): Instant => {
   const [month, day] = stamp.isAmbiguous && isDayFirst ? [stamp.day, stamp.month] : [stamp.month, stamp.day];
   const midnight = Date.UTC(stamp.year, month - 1, day);
   return month <= 12 && month >= 1 && new Date(midnight).getUTCDate() === day
@@ -71,10 +72,12 @@ export const wallTimeOf = (stamp: Stamp, isDayFirst: boolean): Instant => {
 };
 
 /** Whether the day comes before the month: the reading with more valid dates, then the one in which they are closer together. */
-export const isDayFirst = (stamps: readonly Stamp[]): boolean | 'unknown' => {
+export const isDayFirst = (stamps: readonly CellTimestamp[]): boolean | 'unknown' => {
   const ambiguous = stamps.filter((stamp) => stamp.isAmbiguous);
   const [monthFirst, dayFirst] = [false, true].map((order) => {
-    const valid = ambiguous.map((stamp) => wallTimeOf(stamp, order)).filter((time) => !Number.isNaN(time));
+    const valid = ambiguous
+      .map((stamp) => timestampAsUtcInstant(stamp, order))
+      .filter((time) => !Number.isNaN(time));
     const span =
       valid.reduce((a, b) => Math.max(a, b), valid[0] ?? 0) -
       valid.reduce((a, b) => Math.min(a, b), valid[0] ?? 0);
@@ -86,7 +89,7 @@ export const isDayFirst = (stamps: readonly Stamp[]): boolean | 'unknown' => {
 };
 
 /** Converts the wall times of a zone, oldest first. In the hour that is repeated in autumn, a time's second row is the later one. */
-export const fromWallTimes = (timeZone: string): ((wall: Instant) => Instant) => {
+export const wallTimeConverter = (timeZone: string): ((wall: Instant) => Instant) => {
   const offsetAt = zoneOffset(timeZone);
   const days = new Map<number, readonly number[]>();
   const repeated = new Set<Instant>();

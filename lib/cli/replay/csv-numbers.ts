@@ -1,6 +1,6 @@
 export type DecimalMark = '.' | ',';
 
-const LONGEST = 40;
+const MAX_NUMBER_CELL_LENGTH = 40;
 const NO_VALUE = new Set([
   '',
   '-',
@@ -18,21 +18,22 @@ const NO_VALUE = new Set([
 ]);
 
 /** The cell says that there is no value. */
-export const isGap = (cell: string): boolean => NO_VALUE.has(cell.toLowerCase());
+export const isMissingValue = (cell: string): boolean => NO_VALUE.has(cell.toLowerCase());
 
 const WITH_POINT =
   /^[+-]?(?:(?:\d{1,30}|[1-9]\d{0,2}(?:,\d{2}){0,6}(?:,\d{3}){1,6})(?:\.\d{0,30})?|\.\d{1,30})(?:e[+-]?\d{1,3})?$/i;
 
 /** The number in a cell, if it is one with this decimal mark. Spaces and apostrophes group digits, and a per cent sign is ignored. */
-export const numberOf = (cell: string, decimal: DecimalMark): number | undefined => {
-  if (cell.length > LONGEST) return undefined;
+export const parseCellNumber = (cell: string, decimal: DecimalMark): number | undefined => {
+  if (cell.length > MAX_NUMBER_CELL_LENGTH) return undefined;
   const bare = cell.replace(/[\s'’](?=\d{3}(?!\d))|^'|\s?%$/g, '').replace('−', '-');
   const text = decimal === '.' ? bare : bare.replace(/[.,]/g, (mark) => (mark === ',' ? '.' : ','));
   const value = WITH_POINT.test(text) ? Number(text.replaceAll(',', '')) : Number.NaN;
   return Number.isFinite(value) ? value : undefined;
 };
 
-export const isNumber = (cell: string): boolean => (numberOf(cell, '.') ?? numberOf(cell, ',')) !== undefined;
+export const isNumericCell = (cell: string): boolean =>
+  (parseCellNumber(cell, '.') ?? parseCellNumber(cell, ',')) !== undefined;
 
 /**
  * The decimal mark of a column. Most cells prove one. If all of them fit both, as `1,234` does, the cells without a mark decide;
@@ -43,7 +44,7 @@ export const decimalMarkOf = (cells: readonly string[]): DecimalMark | { readonl
   const [bare, leading]: [number[], number[]] = [[], []];
   let ambiguous: string | undefined;
   for (const cell of cells) {
-    const [point, comma] = [numberOf(cell, '.'), numberOf(cell, ',')];
+    const [point, comma] = [parseCellNumber(cell, '.'), parseCellNumber(cell, ',')];
     if (point === undefined || comma === undefined) {
       if (point !== comma) votes[point === undefined ? ',' : '.'] += 1;
     } else if (point === comma) bare.push(point);

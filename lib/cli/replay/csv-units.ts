@@ -1,14 +1,14 @@
-import { isNumber } from './csv-numbers.js';
+import { isNumericCell } from './csv-numbers.js';
 
 /** A number with a suffix, as Grafana's formatted export writes it: `15.3 K`, `1.2K req/s` or `3 MiB`. */
-export interface Quantity {
+export interface CellQuantity {
   readonly digits: string;
   readonly factor: number;
   /** Without its multiplier; may be empty. */
   readonly unit: string;
 }
 
-const LONGEST = 60;
+const MAX_QUANTITY_CELL_LENGTH = 60;
 /** Powers of 1,000. `Mil`, `Bil` and `Tri` are from Grafana's unit `short`. A lone `m` or `B` has several meanings, and stays a unit. */
 const POWERS: ReadonlyMap<string, number> = new Map(
   ['k K thousand', 'M Mil Mio million', 'G Bil billion', 'T Tri'].flatMap((names, index) =>
@@ -21,11 +21,11 @@ const WORD = /^([A-Za-z]{1,8})(?: |$|(?=\/))/;
 const PREFIX = /^([kKMGT])(i?)(?=[Bb]|p\/s|pps|req|rp[sm]|ops)/;
 
 /** `undefined` for text, and for a number without a suffix. */
-export const quantityOf = (cell: string): Quantity | undefined => {
-  const at = cell.length > LONGEST ? -1 : cell.search(/[\p{L}/]/u);
+export const parseCellQuantity = (cell: string): CellQuantity | undefined => {
+  const at = cell.length > MAX_QUANTITY_CELL_LENGTH ? -1 : cell.search(/[\p{L}/]/u);
   if (at < 1) return undefined;
   const [digits, suffix] = [cell.slice(0, at).trim(), cell.slice(at).replace(/\s/g, ' ')];
-  if (!SUFFIX.test(suffix) || !isNumber(digits)) return undefined;
+  if (!SUFFIX.test(suffix) || !isNumericCell(digits)) return undefined;
   const [multiplier = '', name = '', binary] =
     [WORD.exec(suffix), PREFIX.exec(suffix)].find((found) => POWERS.has(found?.[1] ?? '')) ?? [];
   return {
@@ -35,10 +35,10 @@ export const quantityOf = (cell: string): Quantity | undefined => {
   };
 };
 
-export const isQuantity = (cell: string): boolean => quantityOf(cell) !== undefined;
+export const isQuantityCell = (cell: string): boolean => parseCellQuantity(cell) !== undefined;
 
-export const isDuration = (cell: string): boolean =>
-  /^(?:[nµμum]?s|secs?|mins?|h|hours?|days?)$/.test(quantityOf(cell)?.unit ?? '');
+export const isDurationCell = (cell: string): boolean =>
+  /^(?:[nµμum]?s|secs?|mins?|h|hours?|days?)$/.test(parseCellQuantity(cell)?.unit ?? '');
 
 const RATES = [
   [/(?:(?:\/|per )(?:s|sec|second)|^(?:[rqtbpc]|io)ps)$/i, 1],
@@ -47,5 +47,5 @@ const RATES = [
 ] as const;
 
 /** The period of a rate in seconds: 1 for `req/s`. */
-export const periodOf = (unit: string): number | undefined =>
+export const ratePeriodSeconds = (unit: string): number | undefined =>
   RATES.find(([pattern]) => pattern.test(unit))?.[1];

@@ -1,18 +1,19 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { Points } from '../../core/scaling/read-points.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
 import { plural } from '../../core/text/plural.js';
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 import { LoadFileError } from './load-file-error.js';
 
 /** One row of a file of load. */
-export interface Sample {
+export interface LoadFileSample {
   readonly line: number | undefined;
   readonly time: string;
   readonly at: Instant;
-  readonly values: Points;
+  readonly values: MetricPoints;
 }
 
-export const onLine = ({ line }: Sample): string => (line === undefined ? '' : ` on line ${line}`);
+export const onLineText = ({ line }: LoadFileSample): string =>
+  line === undefined ? '' : ` on line ${line}`;
 
 /** How many of a file's times may have conflicting rows: one in a hundred, or three in a short file. */
 const mostConflicts = (times: number): number => Math.max(times / 100, Math.min(3, times / 5));
@@ -22,11 +23,11 @@ const mostConflicts = (times: number): number => Math.max(times / 100, Math.min(
  * changed, the load is a gap, and `conflicts` has a note. @throws {LoadFileError} if that is so for many times.
  */
 export const distinctSamples = (
-  samples: readonly Sample[],
+  samples: readonly LoadFileSample[],
   mayBeLocal: boolean,
-): { readonly sorted: readonly Sample[]; readonly conflicts: readonly string[] } => {
-  const sorted: Sample[] = [];
-  const conflicts = new Map<Instant, readonly [Sample, Sample]>();
+): { readonly sorted: readonly LoadFileSample[]; readonly conflicts: readonly string[] } => {
+  const sorted: LoadFileSample[] = [];
+  const conflicts = new Map<Instant, readonly [LoadFileSample, LoadFileSample]>();
   for (const sample of samples.toSorted((a, b) => a.at - b.at)) {
     const before = sorted.at(-1);
     if (before?.at !== sample.at) sorted.push(sample);
@@ -51,11 +52,11 @@ export const distinctSamples = (
       ? 'the file has several series, so export their sum'
       : `keep one row for each time${hint}`;
     throw new LoadFileError(
-      `the time ${quoted(other.time)} has another load${onLine(one)}; ${advice}`,
+      `the time ${quotedValue(other.time)} has another load${onLineText(one)}; ${advice}`,
       other.line,
     );
   }
   const more = conflicts.size === 1 ? '' : ` and ${plural(conflicts.size - 1, 'later time')}`;
-  const note = `rows with different loads share the time ${quoted(one.time)}${onLine(one)}${more}, so the replay has a gap there; keep one row for each time${hint}`;
+  const note = `rows with different loads share the time ${quotedValue(one.time)}${onLineText(one)}${more}, so the replay has a gap there; keep one row for each time${hint}`;
   return { sorted, conflicts: [note] };
 };

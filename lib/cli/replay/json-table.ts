@@ -1,10 +1,10 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { firstOf } from '../../core/text/first-of.js';
-import { plainText } from '../../core/text/plain-text.js';
+import { truncatedListText } from '../../core/text/first-of.js';
+import { sanitizedLine } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { isNumber } from './csv-numbers.js';
-import { requireRowCount } from './csv-rows.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { isNumericCell } from './csv-numbers.js';
+import { requireRowsWithinLimit } from './csv-rows.js';
 import { LoadFileError } from './load-file-error.js';
 import type { LoadColumn, LoadTable } from './load-table.js';
 
@@ -31,13 +31,13 @@ const cellOf = (value: Value = null): string =>
  * Reads `count` series from the output of `aws cloudwatch get-metric-data` or `get-metric-statistics`, or from a range query of
  * Prometheus. `chosen` selects them by name or by number. @throws {LoadFileError}
  */
-export function jsonTable(text: string, count: number, chosen: readonly string[]): LoadTable {
+export function parseJsonLoadTable(text: string, count: number, chosen: readonly string[]): LoadTable {
   const document = parse(text);
   const series = choose(seriesOf(document), count, chosen);
-  requireRowCount(series.reduce((sum, { times }) => sum + times.length, 0));
+  requireRowsWithinLimit(series.reduce((sum, { times }) => sum + times.length, 0));
   const rows = new Map<string, { time: string; loads: string[] }>();
   for (const [column, { names, times, values }] of series.entries()) {
-    const name = quoted(names[0] ?? '');
+    const name = quotedValue(names[0] ?? '');
     if (times.length !== values.length)
       throw new LoadFileError(
         `the series ${name} has ${plural(times.length, 'time')} and ${plural(values.length, 'value')}; export it again`,
@@ -48,7 +48,7 @@ export function jsonTable(text: string, count: number, chosen: readonly string[]
       const load = cellOf(values[index]);
       if (row.loads[column] && row.loads[column] !== load)
         throw new LoadFileError(
-          `${name} has two values at ${quoted(time)}, so it mixes several series; export their sum`,
+          `${name} has two values at ${quotedValue(time)}, so it mixes several series; export their sum`,
         );
       row.loads[column] = load;
       rows.set(time, row);
@@ -57,8 +57,8 @@ export function jsonTable(text: string, count: number, chosen: readonly string[]
   return {
     separator: ',',
     timeName: '',
-    hasDates: !isNumber(cellOf(series[0]?.times[0])),
-    columns: series.map(({ names, kind }) => ({ name: `series ${quoted(names[0] ?? '')}`, kind })),
+    hasDates: !isNumericCell(cellOf(series[0]?.times[0])),
+    columns: series.map(({ names, kind }) => ({ name: `series ${quotedValue(names[0] ?? '')}`, kind })),
     rows: [...rows.values()],
     notes: [
       ...(objectOf(document).NextToken ? ['it has a NextToken, so it holds only a part of the points'] : []),
@@ -72,12 +72,12 @@ const parse = (text: string): Json => {
   // Each point has at most one object or list of its own, except for percentiles. They take far more memory than their text.
   let containers = 0;
   for (let at = 0; at < text.length; at += 1) if (text[at] === '[' || text[at] === '{') containers += 1;
-  requireRowCount(containers);
+  requireRowsWithinLimit(containers);
   try {
     return JSON.parse(text);
   } catch (error) {
     throw new LoadFileError(
-      `the file is not valid JSON: ${plainText(Object(error).message)}; export it again`,
+      `the file is not valid JSON: ${sanitizedLine(Object(error).message)}; export it again`,
     );
   }
 };
@@ -89,9 +89,9 @@ const noPoints = (what: string): LoadFileError =>
 const seriesOf = (document: Json): readonly Series[] => {
   const { MetricDataResults, Datapoints, data, result, status, error } = objectOf(document);
   if (status === 'error')
-    throw new LoadFileError(`the file holds an error of Prometheus: ${plainText(cellOf(error))}`);
+    throw new LoadFileError(`the file holds an error of Prometheus: ${sanitizedLine(cellOf(error))}`);
   const list = MetricDataResults ?? Datapoints ?? objectOf(data).result ?? result ?? document;
-  requireRowCount(listOf(list).length);
+  requireRowsWithinLimit(listOf(list).length);
   const items = (Array.isArray(list) ? list : [list]).map(objectOf);
   const [first] = items;
   if (first === undefined) throw noPoints('the file');
@@ -133,7 +133,7 @@ const fromMetricData = (results: readonly JsonObject[]): readonly Series[] => {
     names: namesOf(parts[0]),
     times: parts.flatMap(({ Timestamps }) => listOf(Timestamps)),
     values: parts.flatMap(({ Values }) => listOf(Values)),
-    notes: incompleteNotes(`the series ${quoted(namesOf(parts[0])[0] ?? '')}`, parts),
+    notes: incompleteNotes(`the series ${quotedValue(namesOf(parts[0])[0] ?? '')}`, parts),
   }));
 };
 
@@ -145,7 +145,7 @@ const incompleteNotes = (name: string, pages: readonly JsonObject[]): readonly s
   return [
     ...(failed
       ? [
-          `${name} has the StatusCode ${quoted(failed)}, so it may hold only a part of the points; export it again`,
+          `${name} has the StatusCode ${quotedValue(failed)}, so it may hold only a part of the points; export it again`,
         ]
       : []),
     ...messageNotes(
@@ -162,7 +162,7 @@ const messageNotes = (name: string, [first, ...others]: readonly Json[]): readon
   const text = [Code, Value]
     .map(cellOf)
     .filter(Boolean)
-    .map((part) => quoted(part))
+    .map((part) => quotedValue(part))
     .join(': ');
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   return [`${name} has a message from CloudWatch (${text}${more}), so it may hold only a part of the points`];
@@ -183,8 +183,8 @@ const fromPrometheus = (results: readonly JsonObject[]): readonly Series[] =>
 
 const choose = (all: readonly Series[], count: number, chosen: readonly string[]): readonly Series[] => {
   if (all.length === 0) throw new LoadFileError(`the points have none of the keys ${STATISTICS.join(', ')}`);
-  const listed = firstOf(
-    all.map(({ names }, index) => `${index + 1} ${quoted(names[0] ?? '')}`),
+  const listed = truncatedListText(
+    all.map(({ names }, index) => `${index + 1} ${quotedValue(names[0] ?? '')}`),
     10,
   );
   if (chosen.length > 0)
@@ -195,7 +195,7 @@ const choose = (all: readonly Series[], count: number, chosen: readonly string[]
       const found = named.length === 1 ? named[0] : all[Number(wanted) - 1];
       if (found !== undefined) return found;
       throw new LoadFileError(
-        `${named.length === 0 ? 'no' : 'more than one'} series is ${quoted(wanted)}; give --column one of the numbers: ${listed}`,
+        `${named.length === 0 ? 'no' : 'more than one'} series is ${quotedValue(wanted)}; give --column one of the numbers: ${listed}`,
       );
     });
   if (all.length === count) return all;

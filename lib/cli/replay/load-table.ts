@@ -1,11 +1,11 @@
 import { plural } from '../../core/text/plural.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { isClock, stampOf } from './csv-dates.js';
-import { isNumber } from './csv-numbers.js';
-import { csvRows, type Row, SEPARATORS } from './csv-rows.js';
-import { isDuration, isQuantity, periodOf, quantityOf } from './csv-units.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { isTimeOfDay, parseCellTimestamp } from './csv-dates.js';
+import { isNumericCell } from './csv-numbers.js';
+import { CSV_SEPARATORS, type CsvRow, parseCsvRows } from './csv-rows.js';
+import { isDurationCell, isQuantityCell, parseCellQuantity, ratePeriodSeconds } from './csv-units.js';
 import { LoadFileError } from './load-file-error.js';
-import { requireOneSeries, skippedColumns } from './other-columns.js';
+import { requireOneSeries, skippedColumnNotes } from './other-columns.js';
 
 /** A column or series that is read as a load. */
 export interface LoadColumn {
@@ -33,27 +33,28 @@ export interface LoadTable {
 
 const SAMPLE_CHARACTERS = 65_536;
 const SAMPLE_ROWS = 200;
-const MOST_COLUMNS = 200;
+const MAX_LOAD_COLUMNS = 200;
 const TIME_NAME = /^(?:minutes?|min|time|timestamp|ts|date|datetime|epoch)\b/i;
 
-const isDate = (cell: string): boolean => stampOf(cell) !== undefined;
-const isValue = (cell: string): boolean => isNumber(cell) || isDate(cell);
-const hasData = ({ cells }: Row): boolean =>
-  cells.length <= MOST_COLUMNS && cells.filter(isValue).length + (cells.some(isQuantity) ? 1 : 0) >= 2;
+const isDate = (cell: string): boolean => parseCellTimestamp(cell) !== undefined;
+const isValue = (cell: string): boolean => isNumericCell(cell) || isDate(cell);
+const hasData = ({ cells }: CsvRow): boolean =>
+  cells.length <= MAX_LOAD_COLUMNS &&
+  cells.filter(isValue).length + (cells.some(isQuantityCell) ? 1 : 0) >= 2;
 
 /**
  * Finds the separator, the heading, the time column and `count` columns of load. `chosen` names these by heading or by number.
  * @throws {LoadFileError}
  */
-export function loadTable(text: string, count: number, chosen: readonly string[]): LoadTable {
+export function parseCsvLoadTable(text: string, count: number, chosen: readonly string[]): LoadTable {
   const separator = separatorOf(text);
-  const all = csvRows(text, separator);
+  const all = parseCsvRows(text, separator);
   const { first, dated, hasClock, numeric, withUnits, unlikely, columns } = layoutOf(all);
-  const isTime = dated === undefined ? isNumber : isDate;
+  const isTime = dated === undefined ? isNumericCell : isDate;
   const heading =
     all.slice(0, first).findLast(({ cells }) => cells.length > 1 && !cells.some(isValue))?.cells ?? [];
   const time = dated ?? numeric.find((column) => TIME_NAME.test(heading[column] ?? '')) ?? numeric[0] ?? 0;
-  const timeOf = ({ cells }: Row): string =>
+  const timeOf = ({ cells }: CsvRow): string =>
     `${cells[time] ?? ''}${hasClock ? ` ${cells[time + 1] ?? ''}` : ''}`;
   // The first rows may have a gap or a mistake in place of a load.
   let start = first;
@@ -99,23 +100,23 @@ export function loadTable(text: string, count: number, chosen: readonly string[]
     hasDates: dated !== undefined,
     columns: loads.map((column) => ({ name: `column ${nameOf(column, heading)}` })),
     rows,
-    notes: [...notes, ...(chosen.length > 0 ? [] : skippedColumns(body, others))],
+    notes: [...notes, ...(chosen.length > 0 ? [] : skippedColumnNotes(body, others))],
   };
 }
 
 const nameOf = (column: number, heading: readonly string[]): string =>
-  `${column + 1}${heading[column] ? ` ${quoted(heading[column])}` : ''}`;
+  `${column + 1}${heading[column] ? ` ${quotedValue(heading[column])}` : ''}`;
 
 /** Where spaces separate the cells, `1.2 K` is two of them. Other words are labels, unless they are a rate or bytes. */
-const withMultiplier = ({ cells }: Row, column: number): string => {
+const withMultiplier = ({ cells }: CsvRow, column: number): string => {
   const [cell = '', next = ''] = cells.slice(column);
-  const { factor = 1, unit = '' } = quantityOf(`${cell} ${next}`) ?? {};
-  return factor > 1 || unit === 'B' || periodOf(unit) !== undefined ? `${cell} ${next}` : cell;
+  const { factor = 1, unit = '' } = parseCellQuantity(`${cell} ${next}`) ?? {};
+  return factor > 1 || unit === 'B' || ratePeriodSeconds(unit) !== undefined ? `${cell} ${next}` : cell;
 };
 
 /** The first row of data, the column of dates if there is one, and the columns of numbers. Title rows may hold dates and numbers too. */
-const layoutOf = (all: readonly Row[]) => {
-  const sampleFrom = (first: number): readonly Row[] => {
+const layoutOf = (all: readonly CsvRow[]) => {
+  const sampleFrom = (first: number): readonly CsvRow[] => {
     const stride = Math.ceil((all.length - first) / SAMPLE_ROWS);
     return all
       .slice(first)
@@ -131,54 +132,54 @@ const layoutOf = (all: readonly Row[]) => {
     (_, index) => index,
   );
   const dated = columns.find((column) => isMostly(column, isDate));
-  const key = dated ?? columns.find((column) => isMostly(column, isNumber));
-  const isKey = ({ cells }: Row): boolean =>
-    key === undefined || (dated === undefined ? isNumber : isDate)(cells[key] ?? '');
+  const key = dated ?? columns.find((column) => isMostly(column, isNumericCell));
+  const isKey = ({ cells }: CsvRow): boolean =>
+    key === undefined || (dated === undefined ? isNumericCell : isDate)(cells[key] ?? '');
   const first = all.findIndex((row) => hasData(row) && isKey(row));
   const data = sampleFrom(first).filter(isKey);
   const cellsOf = (column: number) => data.map(({ cells }) => cells[column] ?? '');
-  const numeric = columns.filter((column) => cellsOf(column).some(isNumber));
-  const withUnits = columns.filter((column) => !numeric.includes(column) && isMostly(column, isQuantity));
+  const numeric = columns.filter((column) => cellsOf(column).some(isNumericCell));
+  const withUnits = columns.filter((column) => !numeric.includes(column) && isMostly(column, isQuantityCell));
   return {
     first,
     dated,
-    hasClock: dated !== undefined && isMostly(dated + 1, isClock),
+    hasClock: dated !== undefined && isMostly(dated + 1, isTimeOfDay),
     columns,
     numeric,
     withUnits,
     unlikely: withUnits.filter(
-      (column) => isMostly(column, isDuration) || new Set(cellsOf(column)).size === 1,
+      (column) => isMostly(column, isDurationCell) || new Set(cellsOf(column)).size === 1,
     ),
   };
 };
 
 const separatorOf = (text: string): string => {
   const start = text.slice(0, SAMPLE_CHARACTERS);
-  const counts = SEPARATORS.map(
+  const counts = CSV_SEPARATORS.map(
     (separator) =>
-      csvRows(start, separator)
+      parseCsvRows(start, separator)
         .slice(0, 10 * SAMPLE_ROWS)
         .filter(hasData).length,
   );
   const most = Math.max(...counts);
-  const separator = SEPARATORS[counts.indexOf(most)];
+  const separator = CSV_SEPARATORS[counts.indexOf(most)];
   if (most > 0 && separator !== undefined) return separator;
   const lines = start.split('\n').filter((line) => line.trim() !== '');
   if (lines.length === 0) throw new LoadFileError('the file is empty');
   const seen = lines[Math.min(lines.length - 1, 9)] ?? '';
   throw new LoadFileError(
-    `no row has both a time and a load, as "0,120" or "2026-01-31T10:00:00Z,120" do; one row is ${quoted(seen.slice(0, 60))}`,
+    `no row has both a time and a load, as "0,120" or "2026-01-31T10:00:00Z,120" do; one row is ${quotedValue(seen.slice(0, 60))}`,
   );
 };
 
 /** A decimal comma or a thousands separator in a file of commas splits a number into two cells. */
-const requireNoSplitNumbers = (body: readonly Row[], heading: readonly string[]): void => {
+const requireNoSplitNumbers = (body: readonly CsvRow[], heading: readonly string[]): void => {
   const wide = body.find(
-    ({ cells }) => cells.length > heading.length && isNumber(cells[heading.length] ?? ''),
+    ({ cells }) => cells.length > heading.length && isNumericCell(cells[heading.length] ?? ''),
   );
   if (wide !== undefined)
     throw new LoadFileError(
-      `${quoted(wide.cells.join(','))} has more cells than the heading; if a number has a comma, put it in quotes or separate the cells with semicolons`,
+      `${quotedValue(wide.cells.join(','))} has more cells than the heading; if a number has a comma, put it in quotes or separate the cells with semicolons`,
       wide.line,
     );
 };
@@ -206,7 +207,7 @@ const loadColumns = (
     return chosen.map((name) => {
       const column = named(name) ?? numeric.find((index) => String(index + 1) === name);
       if (column === undefined)
-        throw new LoadFileError(`no column of numbers is ${quoted(name)}; there are: ${listed}`);
+        throw new LoadFileError(`no column of numbers is ${quotedValue(name)}; there are: ${listed}`);
       return column;
     });
   // A column before the time is a row number, unless it is the only one.

@@ -1,12 +1,12 @@
-import { ANY_MONDAY } from '../../app/load/replay-load.js';
+import { UNDATED_LOAD_START } from '../../app/load/replay-load.js';
 import type { Instant } from '../../core/base/ids.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { fromWallTimes, isDayFirst, stampOf, wallTimeOf } from './csv-dates.js';
-import { decimalMarkOf, numberOf } from './csv-numbers.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { isDayFirst, parseCellTimestamp, timestampAsUtcInstant, wallTimeConverter } from './csv-dates.js';
+import { decimalMarkOf, parseCellNumber } from './csv-numbers.js';
 import { LoadFileError } from './load-file-error.js';
 import type { LoadTable } from './load-table.js';
 
-export interface Times {
+export interface RowTimes {
   /** The time of each row. */
   readonly times: readonly Instant[];
   /** The assumptions about the calendar, which matter only to schedules. */
@@ -26,23 +26,23 @@ const UNIX_UNITS = [
 
 const notATime = ({ time, line }: LoadTable['rows'][number], like: string): LoadFileError =>
   new LoadFileError(
-    `${quoted(time)} is not ${like}, as the other rows have; correct or remove the row`,
+    `${quotedValue(time)} is not ${like}, as the other rows have; correct or remove the row`,
     line,
   );
 
 /** Reads the time column. `timeZone` applies to times without an offset. @throws {LoadFileError} */
-export const timesOf = (table: LoadTable, timeZone: string | undefined): Times =>
+export const parseTimeColumn = (table: LoadTable, timeZone: string | undefined): RowTimes =>
   table.hasDates ? fromDates(table, timeZone) : fromNumbers(table, timeZone);
 
-const fromDates = ({ rows }: LoadTable, timeZone: string | undefined): Times => {
+const fromDates = ({ rows }: LoadTable, timeZone: string | undefined): RowTimes => {
   const like = 'a date and time such as "2026-01-31 10:00"';
   const stamps = rows.map((row) => {
-    const stamp = stampOf(row.time);
+    const stamp = parseCellTimestamp(row.time);
     if (stamp === undefined) throw notATime(row, like);
     return stamp;
   });
   const order = isDayFirst(stamps);
-  const walls = stamps.map((stamp) => wallTimeOf(stamp, order === true));
+  const walls = stamps.map((stamp) => timestampAsUtcInstant(stamp, order === true));
   const wrong = rows[walls.findIndex(Number.isNaN)];
   if (wrong !== undefined) throw notATime(wrong, like);
   const local = inZone(walls, timeZone);
@@ -54,16 +54,16 @@ const fromDates = ({ rows }: LoadTable, timeZone: string | undefined): Times => 
     assumed: [
       ...(isLocal ? local.assumed : []),
       ...(order === 'unknown'
-        ? [`${quoted(rows[0]?.time ?? '')} was read with the month first; write dates as 2026-01-31`]
+        ? [`${quotedValue(rows[0]?.time ?? '')} was read with the month first; write dates as 2026-01-31`]
         : []),
     ],
   };
 };
 
-const inZone = (walls: readonly Instant[], timeZone: string | undefined): Times => {
+const inZone = (walls: readonly Instant[], timeZone: string | undefined): RowTimes => {
   if (timeZone === undefined)
     return { times: walls, assumed: ['its times were read as UTC; --time-zone names another zone'] };
-  const convert = fromWallTimes(timeZone);
+  const convert = wallTimeConverter(timeZone);
   const isNewestFirst = (walls[0] ?? 0) > (walls.at(-1) ?? 0);
   return {
     times: isNewestFirst ? walls.toReversed().map(convert).toReversed() : walls.map(convert),
@@ -71,13 +71,13 @@ const inZone = (walls: readonly Instant[], timeZone: string | undefined): Times 
   };
 };
 
-const fromNumbers = ({ rows, timeName }: LoadTable, timeZone: string | undefined): Times => {
+const fromNumbers = ({ rows, timeName }: LoadTable, timeZone: string | undefined): RowTimes => {
   const mark = decimalMarkOf(rows.map(({ time }) => time));
   // Minutes are whole numbers, so a mark that could be either groups thousands, unless only zeros follow it.
   const isGrouping = typeof mark !== 'string' && !rows.every(({ time }) => /[.,]000$/.test(time));
   const decimal = typeof mark === 'string' ? mark : mark.ambiguous.includes(',') === isGrouping ? '.' : ',';
   const values = rows.map((row) => {
-    const value = numberOf(row.time, decimal);
+    const value = parseCellNumber(row.time, decimal);
     if (value === undefined) throw notATime(row, 'a number of minutes');
     return value;
   });
@@ -97,12 +97,12 @@ const fromNumbers = ({ rows, timeName }: LoadTable, timeZone: string | undefined
         timeZone,
       );
     throw new LoadFileError(
-      `${quoted(broken.time)} is not a whole minute; the first column is the time, and the second the load`,
+      `${quotedValue(broken.time)} is not a whole minute; the first column is the time, and the second the load`,
       broken.line,
     );
   }
   return {
-    times: values.map((value) => ANY_MONDAY + Math.round(value * unit)),
+    times: values.map((value) => UNDATED_LOAD_START + Math.round(value * unit)),
     assumed: ['it has no dates, so minute 0 was taken as a Monday, 00:00 UTC'],
   };
 };

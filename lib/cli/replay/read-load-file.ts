@@ -1,20 +1,20 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { Points } from '../../core/scaling/read-points.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
 import { plural } from '../../core/text/plural.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { usage } from '../failure.js';
-import { type DecimalMark, decimalMarkOf, isGap, numberOf } from './csv-numbers.js';
-import { csvText } from './csv-rows.js';
-import { quantityOf } from './csv-units.js';
-import { distinctSamples, onLine, type Sample } from './distinct-samples.js';
-import { jsonTable } from './json-table.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { usageError } from '../failure.js';
+import { type DecimalMark, decimalMarkOf, isMissingValue, parseCellNumber } from './csv-numbers.js';
+import { decodeCsvText } from './csv-rows.js';
+import { parseCellQuantity } from './csv-units.js';
+import { distinctSamples, type LoadFileSample, onLineText } from './distinct-samples.js';
+import { parseJsonLoadTable } from './json-table.js';
 import { LoadFileError } from './load-file-error.js';
-import { type LoadColumn, type LoadTable, loadTable } from './load-table.js';
-import { timesOf } from './load-times.js';
+import { type LoadColumn, type LoadTable, parseCsvLoadTable } from './load-table.js';
+import { parseTimeColumn } from './load-times.js';
 
 export const MAX_LOAD_BYTES = 16 * 1024 * 1024;
 const MAX_DAYS = 366;
-const LONGEST_STEP_MINUTES = 60;
+const MAX_ROW_STEP_MINUTES = 60;
 const MINUTE_MS = 60_000;
 
 export interface LoadOptions {
@@ -28,7 +28,7 @@ export interface LoadOptions {
 export interface LoadFile {
   readonly startsAt: Instant;
   /** For each load, the value of each minute. A row holds until the next one is due. */
-  readonly loads: readonly Points[];
+  readonly loads: readonly MetricPoints[];
   /** Where each load was read, and the unit of its cells, which may be empty. */
   readonly columns: readonly (LoadColumn & { readonly unit: string })[];
   /** The usual time between two rows. */
@@ -42,8 +42,12 @@ export interface LoadFile {
 export function readLoadFile(file: string, bytes: Uint8Array, options: LoadOptions): LoadFile {
   try {
     const text = textOf(bytes);
-    const table = (looksLikeJson(text) ? jsonTable : loadTable)(text, options.count, options.columns ?? []);
-    const { times, assumed } = timesOf(table, options.timeZone);
+    const table = (looksLikeJson(text) ? parseJsonLoadTable : parseCsvLoadTable)(
+      text,
+      options.count,
+      options.columns ?? [],
+    );
+    const { times, assumed } = parseTimeColumn(table, options.timeZone);
     const columns = table.columns.map((column, index) => ({ ...column, unit: unitOf(table, index) }));
     const loads = columns.map((_, index) => valuesOf(table, index, options.decimal));
     const samples = table.rows.map(({ line, time }, row) => ({
@@ -62,7 +66,7 @@ export function readLoadFile(file: string, bytes: Uint8Array, options: LoadOptio
     return { ...byMinute(sorted), columns, notes: [...counters, ...conflicts, ...table.notes], assumed };
   } catch (error) {
     if (!(error instanceof LoadFileError)) throw error;
-    throw usage(`${file}${error.line === undefined ? '' : `:${error.line}`}: ${error.message}`);
+    throw usageError(`${file}${error.line === undefined ? '' : `:${error.line}`}: ${error.message}`);
   }
 }
 
@@ -74,7 +78,7 @@ const textOf = (bytes: Uint8Array): string => {
     throw new LoadFileError(
       `the file is larger than ${MAX_LOAD_BYTES / 1024 / 1024} MiB; export a shorter time, or one row a minute`,
     );
-  const text = csvText(bytes);
+  const text = decodeCsvText(bytes);
   if (text.slice(0, 4_096).includes('\0'))
     throw new LoadFileError('the file is not text; unpack it, or save the sheet as CSV UTF-8');
   return text;
@@ -82,13 +86,13 @@ const textOf = (bytes: Uint8Array): string => {
 
 /** The unit that all cells of a column share. A zero needs none. */
 const unitOf = ({ rows }: LoadTable, index: number): string => {
-  const first = rows.find(({ loads }) => quantityOf(loads[index] ?? '')?.unit)?.loads[index];
-  const unit = quantityOf(first ?? '')?.unit ?? '';
+  const first = rows.find(({ loads }) => parseCellQuantity(loads[index] ?? '')?.unit)?.loads[index];
+  const unit = parseCellQuantity(first ?? '')?.unit ?? '';
   for (const { line, loads } of first === undefined ? [] : rows) {
     const cell = loads[index] ?? '';
-    if (/[1-9]/.test(cell) && quantityOf(cell)?.unit !== unit)
+    if (/[1-9]/.test(cell) && parseCellQuantity(cell)?.unit !== unit)
       throw new LoadFileError(
-        `the load ${quoted(cell)} has another unit than ${quoted(first ?? '')}; export the numbers without formatting`,
+        `the load ${quotedValue(cell)} has another unit than ${quotedValue(first ?? '')}; export the numbers without formatting`,
         line,
       );
   }
@@ -104,26 +108,30 @@ const isCounter = (values: readonly number[]): boolean => {
   return rises >= Math.max(10, values.length / 4, 50 * falls);
 };
 
-const valuesOf = ({ rows, separator }: LoadTable, index: number, chosen: DecimalMark | undefined): Points => {
+const valuesOf = (
+  { rows, separator }: LoadTable,
+  index: number,
+  chosen: DecimalMark | undefined,
+): MetricPoints => {
   const written = rows.map(({ loads }) => loads[index] ?? '');
-  const cells = written.map((cell) => quantityOf(cell)?.digits ?? cell);
+  const cells = written.map((cell) => parseCellQuantity(cell)?.digits ?? cell);
   // Programs that group thousands with points do not separate cells with commas.
   const hasPoints = separator === ',' && !cells.some((cell) => cell.includes(','));
   // The size of `987` says nothing about the mark in `1,234 K`.
   const scaled = cells.filter(
-    (cell, row) => /[.,]/.test(cell) && (quantityOf(written[row] ?? '')?.factor ?? 1) > 1,
+    (cell, row) => /[.,]/.test(cell) && (parseCellQuantity(written[row] ?? '')?.factor ?? 1) > 1,
   );
   const found = chosen ?? (hasPoints ? '.' : decimalMarkOf(scaled.length > 0 ? scaled : cells));
   if (typeof found !== 'string' && (found.ambiguous.includes(',') || separator === ';'))
     throw new LoadFileError(
-      `${quoted(found.ambiguous)} can have a decimal mark or a thousands separator; say which with --decimal point or --decimal comma`,
+      `${quotedValue(found.ambiguous)} can have a decimal mark or a thousands separator; say which with --decimal point or --decimal comma`,
       rows[cells.indexOf(found.ambiguous)]?.line,
     );
   const decimal = typeof found === 'string' ? found : '.';
   return cells.map((cell, row) => {
-    if (isGap(cell)) return undefined;
-    const value = numberOf(cell, decimal);
-    const factor = quantityOf(written[row] ?? '')?.factor ?? 1;
+    if (isMissingValue(cell)) return undefined;
+    const value = parseCellNumber(cell, decimal);
+    const factor = parseCellQuantity(written[row] ?? '')?.factor ?? 1;
     // Unrounded, 16.1 K would be slightly more than 16100.
     if (value !== undefined && value >= 0)
       return factor === 1 ? value : Number((value * factor).toPrecision(15));
@@ -132,19 +140,21 @@ const valuesOf = ({ rows, separator }: LoadTable, index: number, chosen: Decimal
         ? `is not a number with a decimal ${decimal === '.' ? 'point' : 'comma'}`
         : 'is negative';
     throw new LoadFileError(
-      `the load ${quoted(written[row] ?? '')} ${why}; correct it, or leave the cell empty`,
+      `the load ${quotedValue(written[row] ?? '')} ${why}; correct it, or leave the cell empty`,
       rows[row]?.line,
     );
   });
 };
 
 /** The shortest time between rows that a tenth of them have, so that gaps do not count. */
-const stepOf = (samples: readonly Sample[]): number => {
+const stepOf = (samples: readonly LoadFileSample[]): number => {
   const steps = samples.slice(1).map(({ at }, index) => at - (samples[index]?.at ?? 0));
   return steps.sort((a, b) => a - b)[Math.floor(steps.length / 10)] ?? MINUTE_MS;
 };
 
-const byMinute = (samples: readonly Sample[]): Pick<LoadFile, 'startsAt' | 'loads' | 'stepSeconds'> => {
+const byMinute = (
+  samples: readonly LoadFileSample[],
+): Pick<LoadFile, 'startsAt' | 'loads' | 'stepSeconds'> => {
   const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined || first === last)
     throw new LoadFileError('the file has only one time; give a row for each minute');
@@ -156,11 +166,11 @@ const byMinute = (samples: readonly Sample[]): Pick<LoadFile, 'startsAt' | 'load
     )
   )
     throw new LoadFileError(
-      `its times run from ${quoted(first.time)}${onLine(first)} to ${quoted(last.time)}${onLine(last)}; at most ${MAX_DAYS} days since 1970 can be replayed`,
+      `its times run from ${quotedValue(first.time)}${onLineText(first)} to ${quotedValue(last.time)}${onLineText(last)}; at most ${MAX_DAYS} days since 1970 can be replayed`,
     );
   const step = stepOf(samples);
   const held = Math.max(1, Math.round(step / MINUTE_MS));
-  if (held > LONGEST_STEP_MINUTES)
+  if (held > MAX_ROW_STEP_MINUTES)
     throw new LoadFileError(
       `its rows are ${plural(held, 'minute')} apart; export it with a period of an hour or less, best of one minute`,
     );

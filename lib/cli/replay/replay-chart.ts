@@ -1,12 +1,12 @@
-import type { Points } from '../../core/scaling/read-points.js';
-import { wholeInstances } from '../../core/scaling/whole-instances.js';
-import type { Paint } from '../render/paint.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
+import { roundUpInstances } from '../../core/scaling/whole-instances.js';
+import type { Colorizer } from '../render/paint.js';
 
 const HEIGHT = 10;
 const WIDEST = 120;
 
-export interface Charted {
-  readonly needs: Points;
+export interface ReplayChartData {
+  readonly needs: MetricPoints;
   readonly serving: readonly number[];
   /** The labels of the first and the last minute. */
   readonly from: string;
@@ -14,16 +14,20 @@ export interface Charted {
 }
 
 /** The load and the instances in service over time. A column shows the peak of its minutes, and is marked if one of them was short. */
-export function replayChart({ needs, serving, from, until }: Charted, width: number, paint: Paint): string {
-  const peak = (values: Points): number =>
+export function replayChart(
+  { needs, serving, from, until }: ReplayChartData,
+  width: number,
+  paint: Colorizer,
+): string {
+  const peak = (values: MetricPoints): number =>
     values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0);
-  const top = Math.max(1, wholeInstances(peak(needs)), peak(serving));
+  const top = Math.max(1, roundUpInstances(peak(needs)), peak(serving));
   const margin = String(top).length;
   const count = Math.min(needs.length, Math.max(10, Math.min(WIDEST, width) - margin - 2));
   const columns = Array.from({ length: count }, (_, index) => {
     const [first, end] = [index, index + 1].map((edge) => Math.floor((edge * needs.length) / count));
     const [load, had] = [needs.slice(first, end), serving.slice(first, end)];
-    const isShort = load.some((need, minute) => wholeInstances(need ?? 0) > (had[minute] ?? 0));
+    const isShort = load.some((need, minute) => roundUpInstances(need ?? 0) > (had[minute] ?? 0));
     return { load: peak(load), serving: peak(had), isShort };
   });
   const rows = Array.from({ length: HEIGHT }, (_, row) => {

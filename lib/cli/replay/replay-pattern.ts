@@ -1,7 +1,7 @@
-import type { Replay, Replayed } from '../../app/load/replay-load.js';
-import { DAY_MINUTES } from '../../core/scaling/forecaster.js';
-import { expectedLoad, peaksOf } from '../../core/scaling/pattern/expected-load.js';
-import { nextGrowth, nextGrowths } from '../../core/scaling/pattern/next-growths.js';
+import type { LoadReplay, LoadReplayResult } from '../../app/load/replay-load.js';
+import { MINUTES_PER_DAY } from '../../core/scaling/forecaster.js';
+import { expectedLoad, peaksPerInterval } from '../../core/scaling/pattern/expected-load.js';
+import { nextPlannedScaleOut, plannedScaleOuts } from '../../core/scaling/pattern/next-growths.js';
 
 const STEP_MINUTES = 30;
 const BARS = '▁▂▃▄▅▆▇█';
@@ -17,16 +17,19 @@ type ReplayedPattern = {
 };
 
 /** `undefined` if no pattern was used. */
-export const patternOf = ({ spec, startsAt }: Replay, played: Replayed): ReplayedPattern | undefined => {
+export const replayedPatternOf = (
+  { spec, startsAt }: LoadReplay,
+  played: LoadReplayResult,
+): ReplayedPattern | undefined => {
   const { patternMinutes: minutesUsed, needs } = played;
   const used = [...played.profiles.values()].filter(({ trial }) => trial.isUsed);
   if (used.length === 0) return minutesUsed === 0 ? undefined : { minutesUsed };
   const first = Math.floor(startsAt / 60_000);
   const end = first + needs.length;
   const histories = [...played.profiles.values()].map(({ history }) => history);
-  const instances = peaksOf(expectedLoad(histories, end, DAY_MINUTES), STEP_MINUTES);
-  const growths = used.flatMap((profile) => nextGrowths(profile, end - profile.history.through));
-  const growth = nextGrowth(growths, end - 1, spec.scaling.min);
+  const instances = peaksPerInterval(expectedLoad(histories, end, MINUTES_PER_DAY), STEP_MINUTES);
+  const growths = used.flatMap((profile) => plannedScaleOuts(profile, end - profile.history.through));
+  const growth = nextPlannedScaleOut(growths, end - 1, spec.scaling.min);
   return {
     minutesUsed,
     expected: { everySeconds: STEP_MINUTES * 60, instances },
@@ -35,7 +38,7 @@ export const patternOf = ({ spec, startsAt }: Replay, played: Replayed): Replaye
 };
 
 /** `label` names a minute of the replay. */
-export const patternLines = (
+export const replayedPatternLines = (
   pattern: ReplayedPattern | undefined,
   scored: number,
   label: (minute: number) => string,

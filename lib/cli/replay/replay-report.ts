@@ -1,14 +1,14 @@
-import { ANY_MONDAY, type Replay, type Replayed } from '../../app/load/replay-load.js';
-import type { Score } from '../../core/scaling/play-load.js';
-import type { Points } from '../../core/scaling/read-points.js';
-import { wholeInstances } from '../../core/scaling/whole-instances.js';
+import { type LoadReplay, type LoadReplayResult, UNDATED_LOAD_START } from '../../app/load/replay-load.js';
+import type { ReplayScore } from '../../core/scaling/play-load.js';
+import type { MetricPoints } from '../../core/scaling/read-points.js';
+import { roundUpInstances } from '../../core/scaling/whole-instances.js';
 import { plural } from '../../core/text/plural.js';
-import type { CommandResult, Context } from '../command.js';
+import type { CommandContext, CommandResult } from '../command.js';
 import { renderTable } from '../render/table.js';
-import { durationText, timeText } from '../render/time.js';
-import { wrap } from '../render/wrap.js';
+import { compactDurationText, utcTimeText } from '../render/time.js';
+import { wrapText } from '../render/wrap.js';
 import { replayChart } from './replay-chart.js';
-import { patternLines, patternOf } from './replay-pattern.js';
+import { replayedPatternLines, replayedPatternOf } from './replay-pattern.js';
 
 /** Where each load was read, and the reader's notes. */
 export interface LoadOrigin {
@@ -18,10 +18,10 @@ export interface LoadOrigin {
 
 /** Compares a replay with the smallest fixed size that is short no more often, and with one that is never short. */
 export function replayReport(
-  replay: Replay,
-  played: Replayed,
+  replay: LoadReplay,
+  played: LoadReplayResult,
   origin: LoadOrigin,
-  context: Context,
+  context: CommandContext,
 ): CommandResult {
   const { spec, scoreFrom, startsAt, bootSeconds } = replay;
   const loads = spec.scaling.track.map(({ perInstance }, index) => ({
@@ -35,7 +35,7 @@ export function replayReport(
   ]);
   const needs = played.needs.slice(scoreFrom);
   const sizes = needs
-    .flatMap((need) => (need === undefined ? [] : wholeInstances(need)))
+    .flatMap((need) => (need === undefined ? [] : roundUpInstances(need)))
     .sort((a, b) => b - a);
   const fixedAt = (size: number) => ({
     size,
@@ -50,7 +50,7 @@ export function replayReport(
   };
   const [fixed, peak] = [fixedAt(sizes[own.minutesShort] ?? 0), fixedAt(sizes[0] ?? 0)];
   const notes = [...origin.notes, ...notesOf(replay, needs, sizes)];
-  const row = (name: string, { instanceHours, minutesShort, launches }: Score) => ({
+  const row = (name: string, { instanceHours, minutesShort, launches }: ReplayScore) => ({
     cells: [
       name,
       instanceHours.toFixed(1),
@@ -75,28 +75,30 @@ export function replayReport(
     context,
   );
   const label = (minute: number): string =>
-    startsAt === ANY_MONDAY
+    startsAt === UNDATED_LOAD_START
       ? `minute ${minute}`
-      : `${timeText(new Date(startsAt + minute * 60_000).toISOString()).slice(0, -3)} UTC`;
+      : `${utcTimeText(new Date(startsAt + minute * 60_000).toISOString()).slice(0, -3)} UTC`;
   const charted = {
     needs,
     serving: played.serving.slice(scoreFrom),
     from: label(scoreFrom),
     until: label(played.needs.length),
   };
-  const pattern = patternOf(replay, played);
+  const pattern = replayedPatternOf(replay, played);
   return {
     text: [
       [
-        `${spec.id}: ${durationText(needs.length * 60_000)} of load (${plural(needs.length, 'minute')}), with a boot time of ${durationText(bootSeconds * 1000)}`,
-        ...inputs.flatMap((line) => wrap(line, context.width)),
+        `${spec.id}: ${compactDurationText(needs.length * 60_000)} of load (${plural(needs.length, 'minute')}), with a boot time of ${compactDurationText(bootSeconds * 1000)}`,
+        ...inputs.flatMap((line) => wrapText(line, context.width)),
       ].join('\n'),
       replayChart(charted, context.width, context.paint),
       table,
-      ...(spec.scaling.short === undefined ? [] : [patternLines(pattern, needs.length, label).join('\n')]),
+      ...(spec.scaling.short === undefined
+        ? []
+        : [replayedPatternLines(pattern, needs.length, label).join('\n')]),
       ...(notes.length === 0
         ? []
-        : [notes.flatMap((note) => wrap(`note: ${note}`, context.width)).join('\n')]),
+        : [notes.flatMap((note) => wrapText(`note: ${note}`, context.width)).join('\n')]),
     ].join('\n\n'),
     json: {
       id: spec.id,
@@ -116,8 +118,8 @@ const hundredths = (value: number): number => Math.round(100 * value) / 100;
 
 /** The caveats of the result. `sizes` are the instances that the known minutes need. */
 const notesOf = (
-  { spec: { scaling }, loads }: Replay,
-  needs: Points,
+  { spec: { scaling }, loads }: LoadReplay,
+  needs: MetricPoints,
   sizes: readonly number[],
 ): readonly string[] => {
   const { track, rules, max, schedules } = scaling;

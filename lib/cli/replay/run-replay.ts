@@ -1,34 +1,34 @@
 import type { SpecDocument } from '../../app/api-types.js';
-import { type Replay, replayByDay } from '../../app/load/replay-load.js';
+import { type LoadReplay, replayByDay } from '../../app/load/replay-load.js';
 import { parseGroup } from '../../config/parse-group.js';
 import { parseDuration } from '../../core/base/duration.js';
 import type { TrackedLoad } from '../../core/scaling/load-source.js';
-import { LONGEST_BOOT_SECONDS } from '../../core/scaling/service-log.js';
+import { MAX_BOOT_SECONDS } from '../../core/scaling/service-log.js';
 import { plural } from '../../core/text/plural.js';
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 import { flavorRegistry } from '../../flavors/index.js';
-import type { CommandResult, Context, Given } from '../command.js';
-import { readBytes } from '../documents.js';
-import { Failure, usage } from '../failure.js';
+import type { CommandArguments, CommandContext, CommandResult } from '../command.js';
+import { readFileBytes } from '../documents.js';
+import { CommandFailure, usageError } from '../failure.js';
 import { readGroupFiles } from '../group-files.js';
-import { durationText } from '../render/time.js';
+import { compactDurationText } from '../render/time.js';
 import type { DecimalMark } from './csv-numbers.js';
-import { periodOf } from './csv-units.js';
+import { ratePeriodSeconds } from './csv-units.js';
 import { MAX_LOAD_BYTES, readLoadFile } from './read-load-file.js';
 import { type LoadOrigin, replayReport } from './replay-report.js';
 
-type Spec = Replay['spec'];
-type Loaded = Pick<Replay, 'loads' | 'startsAt'> & LoadOrigin;
+type Spec = LoadReplay['spec'];
+type Loaded = Pick<LoadReplay, 'loads' | 'startsAt'> & LoadOrigin;
 
 const FILE_FLAGS = { column: '--column', decimal: '--decimal', per: '--per', timeZone: '--time-zone' };
 
-export async function runReplay(context: Context, given: Given): Promise<CommandResult> {
+export async function runReplay(context: CommandContext, given: CommandArguments): Promise<CommandResult> {
   const [file, load] = [given.word(0), given.text('load')];
-  if (file === '-' && load === '-') throw usage('only one of FILE and --load can be standard input');
-  const bootSeconds = secondsOf('--boot', given.text('boot') ?? '2m', 0, LONGEST_BOOT_SECONDS);
+  if (file === '-' && load === '-') throw usageError('only one of FILE and --load can be standard input');
+  const bootSeconds = secondsOf('--boot', given.text('boot') ?? '2m', 0, MAX_BOOT_SECONDS);
   const from = given.text('scoreFrom') ?? '0';
   if (!/^\d{1,9}$/.test(from))
-    throw usage(`--score-from must be a number of minutes such as 1440, not ${quoted(from)}`);
+    throw usageError(`--score-from must be a number of minutes such as 1440, not ${quotedValue(from)}`);
   const { document, spec } = chosenGroup((await readGroupFiles(context, given)).specs, given.text('group'));
   const capacities = capacitiesOf(given.texts('capacity'), spec);
   const { notes, sources, ...loaded } =
@@ -37,13 +37,15 @@ export async function runReplay(context: Context, given: Given): Promise<Command
       : await fromFile(context, given, load, spec);
   const minutes = loaded.loads[0]?.length ?? 0;
   if (Number(from) >= minutes)
-    throw usage(`--score-from ${from} leaves nothing to score: the load has ${plural(minutes, 'minute')}`);
+    throw usageError(
+      `--score-from ${from} leaves nothing to score: the load has ${plural(minutes, 'minute')}`,
+    );
   const replay = { spec, ...loaded, capacities, bootSeconds, scoreFrom: Number(from) };
   for (const days = replayByDay(replay); ; ) {
     const day = days.next();
     // Node delivers a signal only between turns of the event loop.
     await context.world.clock.sleep(1);
-    if (context.io.signal.aborted) throw new Failure('Interrupted', 'interrupted', { exitCode: 130 });
+    if (context.io.signal.aborted) throw new CommandFailure('Interrupted', 'interrupted', { exitCode: 130 });
     if (day.done) return replayReport(replay, day.value, { sources, notes }, context);
   }
 }
@@ -51,17 +53,17 @@ export async function runReplay(context: Context, given: Given): Promise<Command
 const secondsOf = (flag: string, text: string, least: number, most: number): number => {
   const seconds = (parseDuration(text) ?? Number.NaN) / 1000;
   if (seconds >= least && seconds <= most) return seconds;
-  throw usage(
-    `${flag} must be a duration from ${least}s to ${durationText(most * 1000)}, such as 90s or 5m, not ${quoted(text)}`,
+  throw usageError(
+    `${flag} must be a duration from ${least}s to ${compactDurationText(most * 1000)}, such as 90s or 5m, not ${quotedValue(text)}`,
   );
 };
 
 const capacitiesOf = (texts: readonly string[], { scaling: { track } }: Spec): readonly number[] => {
   const wrong = texts.find((text) => !(Number(text) > 0 && Number(text) <= 1e12));
   if (wrong !== undefined)
-    throw usage(`--capacity must be a number above 0, such as 3000, not ${quoted(wrong)}`);
+    throw usageError(`--capacity must be a number above 0, such as 3000, not ${quotedValue(wrong)}`);
   if (texts.length > 0 && texts.length !== track.length)
-    throw usage(
+    throw usageError(
       `the group tracks ${plural(track.length, 'load')}; give --capacity once for each, in the order of Track`,
     );
   return texts.map(Number);
@@ -71,8 +73,8 @@ const chosenGroup = (documents: readonly SpecDocument[], id: string | undefined)
   const flavors = flavorRegistry();
   const named = documents.filter(({ ID }) => id === undefined || ID === id);
   if (named.length === 0)
-    throw usage(
-      `the file has no group ${quoted(id ?? '')}; it has: ${documents.map(({ ID }) => ID).join(', ')}`,
+    throw usageError(
+      `the file has no group ${quotedValue(id ?? '')}; it has: ${documents.map(({ ID }) => ID).join(', ')}`,
     );
   const tracking = named.flatMap((document) => {
     const parsed = parseGroup(document.ID, document.Properties, flavors);
@@ -81,24 +83,28 @@ const chosenGroup = (documents: readonly SpecDocument[], id: string | undefined)
   });
   const [first, second] = tracking;
   if (first === undefined)
-    throw usage(
+    throw usageError(
       `${named.length === 1 ? `group "${named[0]?.ID}" has no` : 'no group of the file has a'} Scaling.Track, which says how much load one instance takes; add one`,
     );
   if (second !== undefined)
-    throw usage(
+    throw usageError(
       `several groups track a load: ${tracking.map(({ spec }) => spec.id).join(', ')}; choose one with --group`,
     );
   return first;
 };
 
-async function fromCloudWatch(context: Context, given: Given, Spec: SpecDocument): Promise<Loaded> {
+async function fromCloudWatch(
+  context: CommandContext,
+  given: CommandArguments,
+  Spec: SpecDocument,
+): Promise<Loaded> {
   if (context.choice.kind !== 'stack' && given.text('url') === undefined)
-    throw usage(
+    throw usageError(
       'there is no load to replay; give a CSV file with --load, or --stack to read two weeks from CloudWatch',
     );
   for (const [name, flag] of Object.entries(FILE_FLAGS))
     if (name === 'column' ? given.texts(name).length > 0 : given.text(name) !== undefined)
-      throw usage(`${flag} applies only to a file; give one with --load`);
+      throw usageError(`${flag} applies only to a file; give one with --load`);
   const { From, Loads } = await (await context.target()).call('Group.LoadHistory', { Spec });
   const silent = Loads.find(({ Totals }) => !Totals.some(Boolean));
   if (silent !== undefined) {
@@ -106,7 +112,7 @@ async function fromCloudWatch(context: Context, given: Given, Spec: SpecDocument
       silent.Source === '% of CPU'
         ? `CPU use of members of "${Spec.ID}"`
         : silent.Source.replace(/^of /, 'data of ');
-    throw new Failure(
+    throw new CommandFailure(
       'NotFound',
       `CloudWatch has no ${what} in the last two weeks; check Scaling.Track, or give --load`,
     );
@@ -122,11 +128,16 @@ async function fromCloudWatch(context: Context, given: Given, Spec: SpecDocument
   };
 }
 
-async function fromFile(context: Context, given: Given, path: string, { scaling }: Spec): Promise<Loaded> {
+async function fromFile(
+  context: CommandContext,
+  given: CommandArguments,
+  path: string,
+  { scaling }: Spec,
+): Promise<Loaded> {
   const { track, schedules } = scaling;
   const columns = given.texts('column');
   if (columns.length > 0 && columns.length !== track.length)
-    throw usage(
+    throw usageError(
       `the group tracks ${plural(track.length, 'load')}; give --column once for each, in the order of Track`,
     );
   const per = given.text('per');
@@ -137,15 +148,15 @@ async function fromFile(context: Context, given: Given, path: string, { scaling 
     decimal: decimalOf(given.text('decimal')),
     timeZone: zoneOf(given.text('timeZone')),
   };
-  const { file, bytes } = await readBytes(context, path, MAX_LOAD_BYTES);
+  const { file, bytes } = await readFileBytes(context, path, MAX_LOAD_BYTES);
   const { startsAt, loads, columns: read, stepSeconds, notes, assumed } = readLoadFile(file, bytes, options);
   if (per !== undefined && !track.some(isSum))
-    throw usage('--per applies only to requests, and to metrics with a Stat of Sum or SampleCount');
-  const step = durationText(stepSeconds * 1000);
+    throw usageError('--per applies only to requests, and to metrics with a Stat of Sum or SampleCount');
+  const step = compactDurationText(stepSeconds * 1000);
   /** The seconds over which each value of a sum was counted, if the user or the file says so. */
   const periods = read.map(({ unit, kind }, index) =>
     isSum(track[index])
-      ? (perSeconds ?? periodOf(unit) ?? (kind === 'sum' ? Math.max(1, stepSeconds) : undefined))
+      ? (perSeconds ?? ratePeriodSeconds(unit) ?? (kind === 'sum' ? Math.max(1, stepSeconds) : undefined))
       : undefined,
   );
   const unsure = read.filter((_, index) => isSum(track[index]) && periods[index] === undefined);
@@ -168,7 +179,7 @@ async function fromFile(context: Context, given: Given, path: string, { scaling 
     sources: read.map(({ name, unit }, index) => {
       const seconds = periods[index] ?? 60;
       const converted =
-        seconds === 60 ? '' : `, converted from ${durationText(seconds * 1000)} to one minute`;
+        seconds === 60 ? '' : `, converted from ${compactDurationText(seconds * 1000)} to one minute`;
       return `${name} of ${file}${unit && `, in ${unit}`}${converted}`;
     }),
     notes: [...notes, ...spacing, ...doubts, ...(schedules.length > 0 ? assumed : [])].map(
@@ -186,7 +197,7 @@ const decimalOf = (text: string | undefined): DecimalMark | undefined => {
   if (text === undefined) return undefined;
   if (text === 'point' || text === '.') return '.';
   if (text === 'comma' || text === ',') return ',';
-  throw usage(`--decimal must be point or comma, not ${quoted(text)}`);
+  throw usageError(`--decimal must be point or comma, not ${quotedValue(text)}`);
 };
 
 const zoneOf = (timeZone: string | undefined): string | undefined => {
@@ -195,6 +206,8 @@ const zoneOf = (timeZone: string | undefined): string | undefined => {
       ? undefined
       : new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
   } catch {
-    throw usage(`--time-zone must be an IANA time zone such as Europe/Berlin, not ${quoted(timeZone ?? '')}`);
+    throw usageError(
+      `--time-zone must be an IANA time zone such as Europe/Berlin, not ${quotedValue(timeZone ?? '')}`,
+    );
   }
 };

@@ -12,7 +12,7 @@ export interface CloudInstance {
   readonly CutOff?: true;
 }
 
-export interface CloudThing {
+export interface CloudResource {
   readonly ID: string;
   /** The resource's attributes, which depend on its kind. */
   readonly About: JsonObject;
@@ -48,9 +48,9 @@ export interface CloudApi {
     result: { Tags: Readonly<Record<string, string>> };
   };
   /** Lists the account's other resources: `images`, `subnets` and so on. */
-  'Cloud.Things': { params: { Kind: string }; result: { Things: readonly CloudThing[] } };
+  'Cloud.Things': { params: { Kind: string }; result: { Things: readonly CloudResource[] } };
   /** Adds or updates such a resource. */
-  'Cloud.Add': { params: { Kind: string; ID: string; Fields: JsonObject }; result: CloudThing };
+  'Cloud.Add': { params: { Kind: string; ID: string; Fields: JsonObject }; result: CloudResource };
   /** Calls an AWS operation as the account's owner. Dates are strings. */
   'Cloud.Call': {
     params: { Service: 'Auto Scaling' | 'EC2'; Operation: string; Input: Json };

@@ -1,8 +1,13 @@
 import type { CloudFormationClient, StackResourceSummary } from '@aws-sdk/client-cloudformation';
-import { planeOfFunction, planeOfMarker, TEAM_ALIAS } from '../../core/deployment.js';
-import { Failure } from '../failure.js';
-import { onAws } from './on-aws.js';
-import { type ApiFunction, apiFunction, chosenPlane, type PlaneChoice } from './stack-outputs.js';
+import { controlPlaneOfFunction, controlPlaneOfMarker, TEAM_ALIAS_PREFIX } from '../../core/deployment.js';
+import { CommandFailure } from '../failure.js';
+import { withAwsErrorsAsFailures } from './on-aws.js';
+import {
+  type ApiFunction,
+  apiFunctionFromOutputs,
+  type ControlPlaneChoice,
+  selectControlPlane,
+} from './stack-outputs.js';
 
 /**
  * Finds the group API's function of a stack in any state. A stack has no outputs while its status is `IN_PROGRESS`
@@ -10,25 +15,32 @@ import { type ApiFunction, apiFunction, chosenPlane, type PlaneChoice } from './
  */
 export async function findApiFunction(
   client: CloudFormationClient,
-  choice: PlaneChoice,
+  choice: ControlPlaneChoice,
   signal?: AbortSignal,
 ): Promise<ApiFunction> {
   const { DescribeStacksCommand } = await import('@aws-sdk/client-cloudformation');
   const { stack: StackName } = choice;
-  const { Stacks } = await onAws(() => client.send(new DescribeStacksCommand({ StackName })), signal);
+  const { Stacks } = await withAwsErrorsAsFailures(
+    () => client.send(new DescribeStacksCommand({ StackName })),
+    signal,
+  );
   const { Outputs = [], StackStatus: status } = Stacks?.[0] ?? {};
   if (Outputs.length > 0 || status === undefined || status.endsWith('_COMPLETE'))
-    return apiFunction(Outputs, choice);
+    return apiFunctionFromOutputs(Outputs, choice);
   const state = `stack "${StackName}" is ${status}`;
-  const resources = await onAws(() => existingResources(client, StackName), signal).catch((cause) => {
-    if (!(cause instanceof Failure) || !cause.code.startsWith('AccessDenied')) throw cause;
-    const remedy =
-      'allow cloudformation:ListStackResources on it, so that the CLI can find the control plane';
-    throw new Failure(cause.code, `${state}, and has no outputs now: ${remedy}. ${cause.message}`, { cause });
-  });
+  const resources = await withAwsErrorsAsFailures(() => existingResources(client, StackName), signal).catch(
+    (cause) => {
+      if (!(cause instanceof CommandFailure) || !cause.code.startsWith('AccessDenied')) throw cause;
+      const remedy =
+        'allow cloudformation:ListStackResources on it, so that the CLI can find the control plane';
+      throw new CommandFailure(cause.code, `${state}, and has no outputs now: ${remedy}. ${cause.message}`, {
+        cause,
+      });
+    },
+  );
   const planes = planesOf(resources, choice.plane);
-  if (planes.size === 0) throw new Failure('NotFound', `${state}, and has no control plane now`);
-  return chosenPlane(planes, choice, ` while it is ${status}`);
+  if (planes.size === 0) throw new CommandFailure('NotFound', `${state}, and has no control plane now`);
+  return selectControlPlane(planes, choice, ` while it is ${status}`);
 }
 
 async function existingResources(client: CloudFormationClient, StackName: string) {
@@ -50,13 +62,15 @@ function planesOf(
 ): ReadonlyMap<string, ApiFunction> {
   const planes = resources.flatMap(({ ResourceType, LogicalResourceId: id = '', PhysicalResourceId }) => {
     if (ResourceType !== 'AWS::Lambda::Function') return [];
-    const own = planeOfFunction(id);
-    const marked = resources.flatMap((it) => planeOfMarker(it.LogicalResourceId ?? '', id) ?? []);
+    const own = controlPlaneOfFunction(id);
+    const marked = resources.flatMap((it) => controlPlaneOfMarker(it.LogicalResourceId ?? '', id) ?? []);
     const plane = marked.find((it) => it === wanted) ?? marked[0] ?? own;
     if (plane === undefined) return [];
     const name = PhysicalResourceId ?? '';
     // The physical ID of an alias is its ARN.
-    const teams = resources.flatMap((it) => it.PhysicalResourceId?.split(`:${name}:${TEAM_ALIAS}`)[1] ?? []);
+    const teams = resources.flatMap(
+      (it) => it.PhysicalResourceId?.split(`:${name}:${TEAM_ALIAS_PREFIX}`)[1] ?? [],
+    );
     return [{ plane, own, id, api: { name, teams } }];
   });
   const uses = (name: string) => planes.filter(({ plane }) => plane === name).length;

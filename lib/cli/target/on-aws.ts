@@ -1,21 +1,21 @@
-import { Failure, usage } from '../failure.js';
+import { CommandFailure, usageError } from '../failure.js';
 import { NoAnswerError } from './target.js';
-import { untrustedCertificate } from './untrusted-certificate.js';
+import { untrustedCertificateAdvice } from './untrusted-certificate.js';
 
 /** Reports an AWS error under its own name, and a missing response as unanswered. */
-export async function onAws<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+export async function withAwsErrorsAsFailures<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   try {
     return await ask();
   } catch (error) {
-    if (!(error instanceof Error) || error instanceof Failure) throw error;
+    if (!(error instanceof Error) || error instanceof CommandFailure) throw error;
     if (signal?.aborted) throw new NoAnswerError('interrupted', true, { cause: error });
     if ('$fault' in error || error.name === 'CredentialsProviderError') {
-      throw new Failure(error.name, `AWS says ${error.name}: ${error.message}`, { cause: error });
+      throw new CommandFailure(error.name, `AWS says ${error.name}: ${error.message}`, { cause: error });
     }
     if (error.message === 'Region is missing') {
-      throw usage('no AWS region; give --region, or set AWS_REGION');
+      throw usageError('no AWS region; give --region, or set AWS_REGION');
     }
-    const untrusted = untrustedCertificate(error);
+    const untrusted = untrustedCertificateAdvice(error);
     if (untrusted !== undefined) throw new NoAnswerError(untrusted, false, { cause: error });
     throw new NoAnswerError(
       `no answer from AWS (${error.message}); the request may have taken effect`,

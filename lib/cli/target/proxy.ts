@@ -3,13 +3,13 @@ import { Agent as DirectAgent } from 'node:https';
 import { Agent, type AgentConnectOpts } from 'agent-base';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { getProxyForUrl } from 'proxy-from-env';
-import { Failure } from '../failure.js';
+import { CommandFailure } from '../failure.js';
 
 const TUNNEL_MS = 15_000;
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1)$/;
 
 /** Whether `NO_PROXY` exempts a host, or it is this machine. An entry also covers its subdomains, which the library grants only after a dot. */
-export const isDirect = (host: string, port: number): boolean =>
+export const bypassesProxy = (host: string, port: number): boolean =>
   LOOPBACK.test(host) ||
   host.split('.').some((_, from, labels) => {
     const url = `https://${labels.slice(from).join('.')}:${port}`;
@@ -29,15 +29,15 @@ class ProxyAgent extends Agent {
   /** Messages omit the URL, which may hold a password. */
   async connect(request: ClientRequest, options: AgentConnectOpts) {
     const { host = '', port } = options;
-    if (isDirect(host, port)) return this.#direct;
+    if (bypassesProxy(host, port)) return this.#direct;
     if (!/^https?:/i.test(this.#url) || !URL.canParse(this.#url))
-      throw new Failure(
+      throw new CommandFailure(
         'Unreachable',
         `HTTPS_PROXY is not a URL such as http://proxy:3128; correct it, or add ${host} to NO_PROXY`,
       );
     const tunnel = new HttpsProxyAgent(this.#url, { timeout: TUNNEL_MS });
     const failure = (why: string) =>
-      new Failure(
+      new CommandFailure(
         'Unreachable',
         `the proxy ${tunnel.proxy.host} did not connect to ${host} (${why}); check HTTPS_PROXY and NO_PROXY`,
       );
@@ -57,7 +57,7 @@ class ProxyAgent extends Agent {
  * The settings that send an SDK client's HTTPS calls through `HTTPS_PROXY`. The local cloud and the metadata service use HTTP and
  * connections of their own, so they never reach the proxy.
  */
-export function viaProxy(timeouts: object = {}) {
+export function proxyClientConfig(timeouts: object = {}) {
   const url = process.env.https_proxy || process.env.HTTPS_PROXY;
   const requestHandler = { ...timeouts, ...(url ? { httpsAgent: new ProxyAgent(url) } : {}) };
   // The SDK's providers for IAM Identity Center do not inherit the handler; they read `clientConfig` (`resolveSSOCredentials`).

@@ -1,7 +1,7 @@
-import type { Method, Params, Result } from '../../app/api-types.js';
-import { allInstances } from '../all-instances.js';
-import { Failure, usage } from '../failure.js';
-import type { Member, Target } from './target.js';
+import type { ApiMethod, ApiParams, ApiResult } from '../../app/api-types.js';
+import { describeAllInstances } from '../all-instances.js';
+import { CommandFailure, usageError } from '../failure.js';
+import type { ControlPlaneClient, LabelledTarget } from './target.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,21 +10,21 @@ type Fields = Readonly<Record<string, unknown>>;
  * request without a group goes to all stacks if it only lists. Otherwise it is refused, so that no stack is changed by
  * accident.
  */
-export function severalTargets(members: readonly Member[]): Target {
+export function combineTargets(members: readonly LabelledTarget[]): ControlPlaneClient {
   const labels = members.map(({ label }) => label).join(', ');
 
-  const ofAll = <M extends Method>(
+  const ofAll = <M extends ApiMethod>(
     method: M,
-    params: Params<M>,
-    ask = (target: Target) => target.call(method, params),
-  ): Promise<readonly Result<M>[]> =>
+    params: ApiParams<M>,
+    ask = (target: ControlPlaneClient) => target.call(method, params),
+  ): Promise<readonly ApiResult<M>[]> =>
     Promise.all(
       members.map(async ({ label, target }) => {
         try {
           return qualified(await ask(target), label);
         } catch (error) {
-          if (!(error instanceof Failure)) throw error;
-          throw new Failure(error.code, `${label}: ${error.message}`, {
+          if (!(error instanceof CommandFailure)) throw error;
+          throw new CommandFailure(error.code, `${label}: ${error.message}`, {
             exitCode: error.exitCode,
             cause: error,
           });
@@ -33,21 +33,21 @@ export function severalTargets(members: readonly Member[]): Target {
     );
 
   /** A name without a stack is enough where only one has such a group. */
-  const memberOf = async (id: string): Promise<{ readonly member: Member; readonly own: string }> => {
+  const memberOf = async (id: string): Promise<{ readonly member: LabelledTarget; readonly own: string }> => {
     const named = members.find(({ label }) => id.startsWith(`${label}/`));
     if (named !== undefined) return { member: named, own: id.slice(named.label.length + 1) };
     const known = (await ofAll('Group.List', {})).flatMap(({ Groups }) => Groups.map(({ ID }) => ID));
     const found = members.filter(({ label }) => known.includes(`${label}/${id}`));
     const [member] = found;
-    if (member === undefined) throw new Failure('NotFound', `no group "${id}" in ${labels}`);
+    if (member === undefined) throw new CommandFailure('NotFound', `no group "${id}" in ${labels}`);
     if (found.length > 1)
-      throw usage(
+      throw usageError(
         `"${id}" is in several stacks; give ${found.map(({ label }) => `${label}/${id}`).join(' or ')}`,
       );
     return { member, own: id };
   };
 
-  const call = async (method: Method, params: Fields): Promise<unknown> => {
+  const call = async (method: ApiMethod, params: Fields): Promise<unknown> => {
     if (typeof params.ID === 'string') {
       const { member, own } = await memberOf(params.ID);
       const [revision] = Object.values(params.BasedOn ?? {});
@@ -57,12 +57,13 @@ export function severalTargets(members: readonly Member[]): Target {
     if (method === 'Group.List')
       return { Groups: (await ofAll('Group.List', {})).flatMap(({ Groups }) => Groups) };
     if (method === 'Instance.DescribeInstances') {
-      const paged = (target: Target) => allInstances((page) => target.call(method, page), params);
+      const paged = (target: ControlPlaneClient) =>
+        describeAllInstances((page) => target.call(method, page), params);
       return { Instances: (await ofAll(method, params, paged)).flatMap(({ Instances }) => Instances) };
     }
     if (method === 'Volume.List')
       return { Volumes: (await ofAll('Volume.List', {})).flatMap(({ Volumes }) => Volumes) };
-    throw usage(`"${method}" is for one stack, and --stack names ${labels}; name one`);
+    throw usageError(`"${method}" is for one stack, and --stack names ${labels}; name one`);
   };
 
   return {
@@ -71,7 +72,7 @@ export function severalTargets(members: readonly Member[]): Target {
     // Results are cast here for the same reason as in `rpcTarget`.
     call: async (method, params) => (await call(method, params as Fields)) as never,
     cloud: async () => {
-      throw usage('cloud commands are for the local cloud only; leave out --stack');
+      throw usageError('cloud commands are for the local cloud only; leave out --stack');
     },
     whyReadOnly: async () => {
       const reasons = await Promise.all(members.map(({ target }) => target.whyReadOnly()));

@@ -1,4 +1,4 @@
-import { usage } from '../failure.js';
+import { usageError } from '../failure.js';
 
 interface StackOutput {
   readonly OutputKey?: string;
@@ -9,7 +9,7 @@ interface StackOutput {
 const FUNCTION_OUTPUT = /^(.*?)GroupApiFunction(?:Name|Arn)?(?:[0-9A-F]{8})?$/;
 const TEAMS_OUTPUT = /^(.*?)GroupApiTeams$/;
 
-export interface PlaneChoice {
+export interface ControlPlaneChoice {
   readonly stack: string;
   readonly plane?: string;
 }
@@ -25,31 +25,38 @@ export interface ApiFunction {
  * Finds the group API's function in a stack's outputs. The outputs' prefixes distinguish several control planes in one
  * stack.
  */
-export function apiFunction(outputs: readonly StackOutput[], choice: PlaneChoice): ApiFunction {
+export function apiFunctionFromOutputs(
+  outputs: readonly StackOutput[],
+  choice: ControlPlaneChoice,
+): ApiFunction {
   const teams = valuesByPlane(outputs, TEAMS_OUTPUT);
   const planes = [...valuesByPlane(outputs, FUNCTION_OUTPUT)].map(
     ([plane, name]) => [plane, { name, teams: teams.get(plane)?.split(' ') ?? [] }] as const,
   );
   if (planes.length === 0) {
-    throw usage(`stack "${choice.stack}" has no output GroupApiFunction; is it a stack with a ControlPlane?`);
+    throw usageError(
+      `stack "${choice.stack}" has no output GroupApiFunction; is it a stack with a ControlPlane?`,
+    );
   }
-  return chosenPlane(new Map(planes), choice);
+  return selectControlPlane(new Map(planes), choice);
 }
 
 /** Selects one of a stack's control planes. `when` qualifies the errors, if the names are only temporary. */
-export function chosenPlane(
+export function selectControlPlane(
   byPlane: ReadonlyMap<string, ApiFunction>,
-  choice: PlaneChoice,
+  choice: ControlPlaneChoice,
   when = '',
 ): ApiFunction {
   const planes = [...byPlane.keys()];
   if (choice.plane === undefined && planes.length > 1) {
     const names = planes.map((name) => `--stack ${choice.stack}/${name}`).join(', ');
-    throw usage(`stack "${choice.stack}" has ${planes.length} control planes${when}; name one: ${names}`);
+    throw usageError(
+      `stack "${choice.stack}" has ${planes.length} control planes${when}; name one: ${names}`,
+    );
   }
   const found = byPlane.get(choice.plane ?? planes[0] ?? '');
   if (found !== undefined) return found;
-  throw usage(
+  throw usageError(
     `stack "${choice.stack}" has no control plane "${choice.plane}"${when}; it has ${planes.join(', ')}`,
   );
 }

@@ -8,7 +8,7 @@ const UNKNOWN_ISSUER: ReadonlySet<unknown> = new Set([
 ]);
 
 /** The advice for a TLS handshake that failed on the certificate's issuer; `undefined` for any other error. */
-export const untrustedCertificate = (error: Error): string | undefined =>
+export const untrustedCertificateAdvice = (error: Error): string | undefined =>
   'code' in error && UNKNOWN_ISSUER.has(error.code)
     ? `the endpoint's certificate is not trusted (${error.message}), so nothing was sent; if a proxy inspects TLS, set NODE_EXTRA_CA_CERTS to the file of its CA (AWS_CA_BUNDLE is not read)`
     : undefined;

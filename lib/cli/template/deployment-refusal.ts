@@ -1,21 +1,21 @@
-import type { Committed } from '../../app/api-types.js';
+import type { GroupCommitResult } from '../../app/api-types.js';
 import type { Json } from '../../core/base/json.js';
 import { plural } from '../../core/text/plural.js';
-import { objectOf } from './template.js';
+import { asObjectOrEmpty } from './template.js';
 
 /** A deployment cannot ask for confirmation, so the group's properties give it. */
-export const confirmsItself = (properties: Json): boolean =>
-  [objectOf(properties).Allow].flat().includes('shrink');
+export const allowsShrinkInAdvance = (properties: Json): boolean =>
+  [asObjectOrEmpty(properties).Allow].flat().includes('shrink');
 
 /** Why a stack's request with this plan would fail, or `undefined` if it needs no confirmation that it lacks. */
-export function whyDeploymentFails(plan: Committed, properties: Json): string | undefined {
-  if (confirmsItself(properties)) return undefined;
+export function whyDeploymentFails(plan: GroupCommitResult, properties: Json): string | undefined {
+  if (allowsShrinkInAdvance(properties)) return undefined;
   if (plan.Destroys === 0)
     return plan.Question && `it needs "Allow": ["shrink"] in the group's properties: ${plan.Question}`;
   return `it would terminate ${plural(plan.Destroys, 'instance')} at once: add "Allow": ["shrink"] to the group's properties, or shrink it in steps`;
 }
 
-export function withDeploymentWarning(plan: Committed, properties: Json): Committed {
+export function withDeploymentWarning(plan: GroupCommitResult, properties: Json): GroupCommitResult {
   const why = whyDeploymentFails(plan, properties);
   if (why === undefined) return plan;
   return { ...plan, Warnings: [...plan.Warnings, `the deployment will fail, because ${why}`] };

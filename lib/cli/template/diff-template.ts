@@ -1,20 +1,26 @@
-import { mapInFlight } from '../../core/base/in-flight.js';
-import type { CommandResult, Context, Given } from '../command.js';
+import { mapConcurrently } from '../../core/base/in-flight.js';
+import type { CommandArguments, CommandContext, CommandResult } from '../command.js';
 import { destroyWarnings } from '../destroy-warnings.js';
-import { Failure, failureText, usage } from '../failure.js';
+import { CommandFailure, commandFailureText, usageError } from '../failure.js';
 import { markdownPlans, type PlannedGroup } from '../render/markdown-plan.js';
-import { plansResult, warningLines } from '../render/plan.js';
-import { oneLine } from '../render/terminal-text.js';
-import { changedLines, specTexts, storedIfReadable } from '../spec-change.js';
+import { plansCommandResult, warningLines } from '../render/plan.js';
+import { escapeToOneLine } from '../render/terminal-text.js';
+import { specDiffLines, specTextsBeforeAndAfter, storedSpecIfReadable } from '../spec-change.js';
 import { findApiFunction } from '../target/find-api-function.js';
-import { onAws } from '../target/on-aws.js';
+import { withAwsErrorsAsFailures } from '../target/on-aws.js';
 import type { ApiFunction } from '../target/stack-outputs.js';
 import { withDeploymentWarning } from './deployment-refusal.js';
-import { readStack } from './read-stack.js';
+import { readDeployedStack } from './read-stack.js';
 import type { SynthesizedStack } from './read-template.js';
-import { objectOf } from './template.js';
+import { asObjectOrEmpty } from './template.js';
 import { type TemplateChange, templateChanges } from './template-changes.js';
-import { refusedRemoval, removal, type Unplanned, unknownChange, unplanned } from './unplanned.js';
+import {
+  describeGroupRemoval,
+  describeRefusedRemoval,
+  describeUnknownChange,
+  type UnplannedChange,
+  unplannedChange,
+} from './unplanned.js';
 
 type Commit = Extract<TemplateChange, { kind: 'commit' }>;
 
@@ -23,21 +29,28 @@ const AT_ONCE = 4;
 
 /** Says what deploying a template would do to its groups. Changes nothing. */
 export async function diffTemplate(
-  context: Context,
-  given: Given,
+  context: CommandContext,
+  given: CommandArguments,
   synthesized: SynthesizedStack,
 ): Promise<CommandResult> {
   const { template, stack } = synthesized;
   const { choice, world, io } = context;
   const { accountClients } = world;
   if (choice.kind !== 'stack' || accountClients === undefined)
-    throw usage("a template is compared with its stack on AWS: name the control plane's stack with --stack");
+    throw usageError(
+      "a template is compared with its stack on AWS: name the control plane's stack with --stack",
+    );
   if (given.flag('changed') || given.flag('strict'))
-    throw usage('--changed and --strict are for config documents; a template shows only its changed groups');
+    throw usageError(
+      '--changed and --strict are for config documents; a template shows only its changed groups',
+    );
   const { profile, region } = choice;
   const where = { ...(profile && { profile }), ...(region && { region }) };
-  const clients = await onAws(() => accountClients(where), io.signal);
-  const changes = templateChanges(await onAws(() => readStack(clients, synthesized), io.signal), template);
+  const clients = await withAwsErrorsAsFailures(() => accountClients(where), io.signal);
+  const changes = templateChanges(
+    await withAwsErrorsAsFailures(() => readDeployedStack(clients, synthesized), io.signal),
+    template,
+  );
   let api: Promise<ApiFunction> | undefined;
   const isHere = async ({ apiFunction }: { readonly apiFunction: string }): Promise<boolean> => {
     api ??= findApiFunction(clients.cloudFormation, choice, io.signal);
@@ -45,40 +58,44 @@ export async function diffTemplate(
     return apiFunction === '' || `:${name}`.endsWith(`:${apiFunction}`);
   };
   const stored = (change: Extract<TemplateChange, { apiFunction: string }>) =>
-    storedIfReadable(async () => ((await isHere(change)) ? context.target() : undefined), change.id);
+    storedSpecIfReadable(async () => ((await isHere(change)) ? context.target() : undefined), change.id);
   const destroyed = changes.flatMap((it) => (it.kind === 'removed' && it.policy === 'destroy' ? it.id : []));
   const removalOf = async (change: Extract<TemplateChange, { kind: 'removed' }>) => {
     const properties = change.policy === 'destroy' ? await stored(change) : undefined;
-    if (properties === undefined) return removal(change, undefined);
+    if (properties === undefined) return describeGroupRemoval(change, undefined);
     const { warnings } = await destroyWarnings(await context.target(), change.id, properties, destroyed);
     // The CLI may have set `Protect`, which no deployment checks.
-    const isProtected = change.isProtected || objectOf(properties).Protect === true;
-    return removal({ ...change, isProtected }, warnings);
+    const isProtected = change.isProtected || asObjectOrEmpty(properties).Protect === true;
+    return describeGroupRemoval({ ...change, isProtected }, warnings);
   };
   const markdown = given.flag('markdown');
-  const look: Context = markdown ? { ...context, paint: (_, text) => text } : context;
-  const outcomes = await mapInFlight(AT_ONCE, changes, async (change): Promise<PlannedGroup | Unplanned> => {
-    switch (change.kind) {
-      case 'commit':
-        return (await isHere(change))
-          ? planOf(look, change)
-          : unplanned({ kind: 'elsewhere', id: change.id }, [
-              'changes, but belongs to another control plane. Name that one with --stack',
-            ]);
-      case 'unknown':
-        return unknownChange(change, change.documents && (await stored(change)), look);
-      case 'removed':
-        return removalOf(change);
-      case 'dropped':
-        return refusedRemoval(change);
-      default:
-        return unplanned(change, ['is a nested stack that changes. Its groups cannot be compared']);
-    }
-  });
+  const look: CommandContext = markdown ? { ...context, paint: (_, text) => text } : context;
+  const outcomes = await mapConcurrently(
+    AT_ONCE,
+    changes,
+    async (change): Promise<PlannedGroup | UnplannedChange> => {
+      switch (change.kind) {
+        case 'commit':
+          return (await isHere(change))
+            ? planOf(look, change)
+            : unplannedChange({ kind: 'elsewhere', id: change.id }, [
+                'changes, but belongs to another control plane. Name that one with --stack',
+              ]);
+        case 'unknown':
+          return describeUnknownChange(change, change.documents && (await stored(change)), look);
+        case 'removed':
+          return removalOf(change);
+        case 'dropped':
+          return describeRefusedRemoval(change);
+        default:
+          return unplannedChange(change, ['is a nested stack that changes. Its groups cannot be compared']);
+      }
+    },
+  );
   const planned = outcomes.filter((it) => 'plan' in it);
   const others = outcomes.filter((it) => 'says' in it);
   const details = new Map(planned.map(({ plan, lines }) => [plan.ID, lines]));
-  const plans = plansResult(
+  const plans = plansCommandResult(
     planned.map(({ plan }) => plan),
     'pretended',
     context,
@@ -95,38 +112,44 @@ export async function diffTemplate(
     text: markdown
       ? markdownPlans([...planned, ...others.map(asSection)])
       : lines.join('\n') || `Deploying ${stack.name} would change no group`,
-    json: { ...objectOf(plans.json), unplanned: others.map(({ json }) => json) },
+    json: { ...asObjectOrEmpty(plans.json), unplanned: others.map(({ json }) => json) },
     exitCode,
   };
 }
 
-async function planOf(context: Context, { id, properties }: Commit): Promise<PlannedGroup | Unplanned> {
+async function planOf(
+  context: CommandContext,
+  { id, properties }: Commit,
+): Promise<PlannedGroup | UnplannedChange> {
   const target = await context.target();
   try {
     const plan = await target.call('Group.DescribeUpdate', { Spec: { ID: id, Properties: properties } });
     if (!plan.Changed) return { plan, lines: [] };
-    const { before, after } = await specTexts(target, id, properties);
+    const { before, after } = await specTextsBeforeAndAfter(target, id, properties);
     return {
       plan: withDeploymentWarning(plan, properties),
-      lines: changedLines(before, after, context.paint),
+      lines: specDiffLines(before, after, context.paint),
     };
   } catch (error) {
-    if (!(error instanceof Failure) || !['InvalidInput', 'Refused'].includes(error.code)) throw error;
-    const reason = error.issues.length > 0 ? failureText(error).replaceAll('\n', '; ') : error.message;
-    return unplanned({ kind: 'refused', id, reason }, [
+    if (!(error instanceof CommandFailure) || !['InvalidInput', 'Refused'].includes(error.code)) throw error;
+    const reason = error.issues.length > 0 ? commandFailureText(error).replaceAll('\n', '; ') : error.message;
+    return unplannedChange({ kind: 'refused', id, reason }, [
       `would be refused, unless the deployment first changes the control plane or the resource named here: ${reason}`,
     ]);
   }
 }
 
-const asSection = ({ id, says, warnings, lines }: Unplanned): PlannedGroup => ({
+const asSection = ({ id, says, warnings, lines }: UnplannedChange): PlannedGroup => ({
   plan: { ID: id, Plan: says.join('\n'), Changed: true, Destroys: 0, Warnings: warnings },
   lines,
 });
 
-const unplannedLines = ({ id, says: [first, ...more], warnings, lines }: Unplanned, context: Context) => [
-  oneLine(`${id}: ${first}`),
-  ...more.map((line) => `  ${oneLine(line)}`),
-  ...warningLines(warnings.map(oneLine), context),
+const unplannedLines = (
+  { id, says: [first, ...more], warnings, lines }: UnplannedChange,
+  context: CommandContext,
+) => [
+  escapeToOneLine(`${id}: ${first}`),
+  ...more.map((line) => `  ${escapeToOneLine(line)}`),
+  ...warningLines(warnings.map(escapeToOneLine), context),
   ...lines.map((line) => `  ${line}`),
 ];

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/base/json.js';
-import { agreeAt, getAt, keysAt } from '../../core/base/json-path.js';
-import { readable } from './references.js';
+import { areEqualAtPath, getAtPath, keysAtPath } from '../../core/base/json-path.js';
+import { withReadablePlaceholders } from './references.js';
 
 /** The effect of a commit on a group's pets, as far as it follows from the two documents. */
 export type MemberChanges = {
@@ -17,24 +17,26 @@ const VOLUMES = ['Instance', 'Properties', 'Volumes'];
 const interfaceOf = (logicalId: string) => ['Instance', 'Properties', 'NetworkInterfaceIds', logicalId];
 
 const logicalIdsOf = (properties: Json): readonly string[] =>
-  [getAt(properties, ['Allocation', 'LogicalIDs']) ?? []].flat().map(String);
+  [getAtPath(properties, ['Allocation', 'LogicalIDs']) ?? []].flat().map(String);
 
 export function memberChanges(before: Json, after: Json): MemberChanges {
   const [was, is] = [logicalIdsOf(before), logicalIdsOf(after)];
-  const names = keysAt([after], VOLUMES);
+  const names = keysAtPath([after], VOLUMES);
   return {
-    leave: was.filter((id) => !is.includes(id)).map(readable),
-    come: is.filter((id) => !was.includes(id)).map(readable),
-    move: is.filter((id) => was.includes(id) && !agreeAt(before, after, interfaceOf(id))).map(readable),
+    leave: was.filter((id) => !is.includes(id)).map(withReadablePlaceholders),
+    come: is.filter((id) => !was.includes(id)).map(withReadablePlaceholders),
+    move: is
+      .filter((id) => was.includes(id) && !areEqualAtPath(before, after, interfaceOf(id)))
+      .map(withReadablePlaceholders),
     volumesLeft: was.flatMap((id) =>
-      keysAt([before], VOLUMES)
+      keysAtPath([before], VOLUMES)
         .filter((name) => !is.includes(id) || !names.includes(name))
-        .map((name) => ({ logicalId: readable(id), name })),
+        .map((name) => ({ logicalId: withReadablePlaceholders(id), name })),
     ),
   };
 }
 
-export const memberLines = ({ leave, come, move, volumesLeft }: MemberChanges): readonly string[] =>
+export const memberChangeLines = ({ leave, come, move, volumesLeft }: MemberChanges): readonly string[] =>
   Object.entries({
     'Members that leave, and are terminated': leave,
     'New members, which get no volume of another member': come,

@@ -9,11 +9,17 @@ import { GetParameterCommand, SSMServiceException } from '@aws-sdk/client-ssm';
 import { parse } from 'yaml';
 import { contentHash } from '../../core/base/content-hash.js';
 import type { Json } from '../../core/base/json.js';
-import { type AccountClients, allOf } from '../doctor/account.js';
-import { Failure, usage } from '../failure.js';
+import { type AccountClients, collectPages } from '../doctor/account.js';
+import { CommandFailure, usageError } from '../failure.js';
 import type { SynthesizedStack } from './read-template.js';
-import { References } from './references.js';
-import { type DeployedStack, objectOf, type Producer, sectionOf, type Template } from './template.js';
+import { ReferenceResolver } from './references.js';
+import {
+  asObjectOrEmpty,
+  type CfnTemplate,
+  type DeployedStack,
+  type ProducerStack,
+  templateSectionOf,
+} from './template.js';
 
 type Clients = Pick<AccountClients, 'region' | 'cloudFormation' | 'ssm'>;
 
@@ -21,7 +27,7 @@ type Clients = Pick<AccountClients, 'region' | 'cloudFormation' | 'ssm'>;
 const EMPTY = ['REVIEW_IN_PROGRESS', 'ROLLBACK_COMPLETE'];
 
 /** Reads the stack that a template would update. `readers`: the stacks that led to this one, by reading its outputs. */
-export async function readStack(
+export async function readDeployedStack(
   clients: Clients,
   synthesized: SynthesizedStack,
   readers: readonly string[] = [],
@@ -30,24 +36,29 @@ export async function readStack(
   const { cloudFormation: client, region } = clients;
   const { name: StackName } = wanted;
   if ((wanted.region ?? region) !== region)
-    throw usage(
+    throw usageError(
       `stack "${StackName}" is for ${wanted.region}, not ${region}: give --region ${wanted.region}`,
     );
   const stack = await describeStack(clients, StackName);
   const [, partition, , , account] = stack?.StackId?.split(':') ?? [];
   if (account !== undefined && (wanted.account ?? account) !== account)
-    throw usage(`stack "${StackName}" is for account ${wanted.account}, not ${account}: give its --profile`);
+    throw usageError(
+      `stack "${StackName}" is for account ${wanted.account}, not ${account}: give its --profile`,
+    );
   // The CDK sends a small template as YAML.
   const body = stack && (await client.send(new GetTemplateCommand({ StackName }))).TemplateBody;
-  const template = objectOf(
+  const template = asObjectOrEmpty(
     body?.startsWith('{') ? JSON.parse(body) : parse(body ?? '', { logLevel: 'error' }),
   );
   const resources = stack
-    ? await allOf(paginateListStackResources({ client }, { StackName }), (it) => it.StackResourceSummaries)
+    ? await collectPages(
+        paginateListStackResources({ client }, { StackName }),
+        (it) => it.StackResourceSummaries,
+      )
     : [];
   const imports = JSON.stringify([template, next]).includes('"Fn::ImportValue"');
-  const exports = imports ? await allOf(paginateListExports({ client }, {}), (it) => it.Exports) : [];
-  const producers = new Map<string, Producer>();
+  const exports = imports ? await collectPages(paginateListExports({ client }, {}), (it) => it.Exports) : [];
+  const producers = new Map<string, ProducerStack>();
   const path = [...readers, StackName];
   for (const name of new Set(producersIn([template, next], region)))
     if (!path.includes(name))
@@ -63,7 +74,7 @@ export async function readStack(
     'AWS::StackId': stack?.StackId,
     'AWS::URLSuffix': partition === 'aws' ? 'amazonaws.com' : undefined,
   });
-  const hidden = sectionOf(template, 'Parameters');
+  const hidden = templateSectionOf(template, 'Parameters');
   const given = (stack?.Parameters ?? []).filter(
     (it) => String(hidden.get(it.ParameterKey ?? '')?.NoEcho) !== 'true',
   );
@@ -83,7 +94,7 @@ export async function readStack(
 /** The names of the stacks of this account and region whose outputs a template reads. */
 function producersIn(value: Json | undefined, region: string): readonly string[] {
   if (typeof value !== 'object' || value === null) return [];
-  const { StackName, Region, RoleArn } = objectOf(objectOf(value)['Fn::GetStackOutput']);
+  const { StackName, Region, RoleArn } = asObjectOrEmpty(asObjectOrEmpty(value)['Fn::GetStackOutput']);
   if (typeof StackName !== 'string') return Object.values(value).flatMap((it) => producersIn(it, region));
   return RoleArn === undefined && (typeof Region !== 'string' || Region === region) ? [StackName] : [];
 }
@@ -94,11 +105,12 @@ async function readProducer(
   synthesized: SynthesizedStack | undefined,
   reader: Stack | undefined,
   readers: readonly string[],
-): Promise<Producer> {
+): Promise<ProducerStack> {
   const stack = await describeStack(clients, name);
   const outputs = mapOf((stack?.Outputs ?? []).map((it) => [it.OutputKey, it.OutputValue]));
   const references =
-    synthesized && References.of(await readStack(clients, synthesized, readers), synthesized.template);
+    synthesized &&
+    ReferenceResolver.of(await readDeployedStack(clients, synthesized, readers), synthesized.template);
   const changes = (key: string) =>
     references !== undefined &&
     contentHash(references.before.output(key)) !== contentHash(references.after.output(key));
@@ -131,7 +143,7 @@ async function describeStack({ cloudFormation }: Clients, StackName: string): Pr
   const status = stack?.StackStatus ?? '';
   if (stack === undefined || EMPTY.includes(status)) return undefined;
   if (status.endsWith('_COMPLETE')) return stack;
-  throw new Failure(
+  throw new CommandFailure(
     'Refused',
     `stack "${StackName}" is ${status}, so its resources may differ from its template: compare it once it is complete`,
   );
@@ -144,10 +156,10 @@ async function describeStack({ cloudFormation }: Clients, StackName: string): Pr
 function nextParameters(
   { ssm }: Clients,
   stack: Stack | undefined,
-  next: Template,
+  next: CfnTemplate,
 ): Promise<readonly Entry[]> {
   const used = JSON.stringify([next.Resources, next.Conditions]);
-  const parameters = [...sectionOf(next, 'Parameters')].filter(([id]) => used.includes(id));
+  const parameters = [...templateSectionOf(next, 'Parameters')].filter(([id]) => used.includes(id));
   return Promise.all(
     parameters.map(async ([id, { Type, Default, NoEcho }]): Promise<Entry> => {
       const previous = stack?.Parameters?.find((it) => it.ParameterKey === id)?.ParameterValue;

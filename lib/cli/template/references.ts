@@ -1,7 +1,7 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { RESOURCE_TYPES } from './resource-types.js';
-import { type DeployedStack, objectOf, sectionOf, type Template } from './template.js';
+import { CFN_RESOURCE_TYPES } from './resource-types.js';
+import { asObjectOrEmpty, type CfnTemplate, type DeployedStack, templateSectionOf } from './template.js';
 
 /** Characters of Unicode's private use area enclose the text that stands for an unknown value. */
 const UNKNOWN = /\uE000([^\uE000\uE001]*)\uE001/g;
@@ -12,40 +12,40 @@ const unknown = (reference: string, basis: Json): string =>
   `\uE000${reference.replace(/["\\{}\p{Cc}\p{Co}]/gu, '')} ${contentHash(basis).slice(0, 16)}\uE001`;
 
 /** The references in a resolved value that have no known value. */
-export const unknownsOf = (value: Json): readonly string[] => [
+export const unknownReferencesIn = (value: Json): readonly string[] => [
   ...new Set(
     [...JSON.stringify(value).matchAll(UNKNOWN)].map(([, it = '']) => it.slice(0, it.lastIndexOf(' '))),
   ),
 ];
 
 /** Shows each placeholder in a text as `<REFERENCE>`. */
-export const readable = (text: string): string =>
+export const withReadablePlaceholders = (text: string): string =>
   text.replace(UNKNOWN, (_, it: string) => `<${it.slice(0, it.lastIndexOf(' '))}>`);
 
-const isKnown = (value: Json): boolean => unknownsOf(value).length === 0;
+const isKnown = (value: Json): boolean => unknownReferencesIn(value).length === 0;
 const isScalar = (value: Json | undefined): value is string | number =>
   typeof value === 'string' || typeof value === 'number';
 
 /** The references of the deployed template, and those of the next. */
-export type Sides = Readonly<Record<'before' | 'after', References>>;
+export type ReferencesBeforeAndAfter = Readonly<Record<'before' | 'after', ReferenceResolver>>;
 
 /** Resolves a template's references as its deployment did or will, with a placeholder for each value that cannot be known. */
-export class References {
-  readonly #template: Template;
+export class ReferenceResolver {
+  readonly #template: CfnTemplate;
   readonly #resources: ReadonlyMap<string, JsonObject>;
   readonly #stack: DeployedStack;
   /** The references of the deployed template; absent for that template itself. */
-  readonly #deployed: References | undefined;
+  readonly #deployed: ReferenceResolver | undefined;
   readonly #properties = new Map<string, JsonObject>();
 
-  static of(stack: DeployedStack, template: Template): Sides {
-    const before = new References(stack.template, stack, undefined);
-    return { before, after: new References(template, stack, before) };
+  static of(stack: DeployedStack, template: CfnTemplate): ReferencesBeforeAndAfter {
+    const before = new ReferenceResolver(stack.template, stack, undefined);
+    return { before, after: new ReferenceResolver(template, stack, before) };
   }
 
-  private constructor(template: Template, stack: DeployedStack, deployed: References | undefined) {
+  private constructor(template: CfnTemplate, stack: DeployedStack, deployed: ReferenceResolver | undefined) {
     this.#template = template;
-    this.#resources = sectionOf(template, 'Resources');
+    this.#resources = templateSectionOf(template, 'Resources');
     this.#stack = stack;
     this.#deployed = deployed;
   }
@@ -56,13 +56,13 @@ export class References {
     if (known !== undefined) return known;
     // CloudFormation refuses a cycle, and this ends one.
     this.#properties.set(id, {});
-    const resolved = objectOf(this.#resolve(this.#resources.get(id)?.Properties ?? {}));
+    const resolved = asObjectOrEmpty(this.#resolve(this.#resources.get(id)?.Properties ?? {}));
     this.#properties.set(id, resolved);
     return resolved;
   }
 
   output(name: string): Json {
-    return this.#resolve(sectionOf(this.#template, 'Outputs').get(name)?.Value ?? null);
+    return this.#resolve(templateSectionOf(this.#template, 'Outputs').get(name)?.Value ?? null);
   }
 
   /** Whether a resource exists after this template's deployment, or else a placeholder. */
@@ -114,13 +114,14 @@ export class References {
     if (entries.length !== 1 || (name !== 'Ref' && !name.startsWith('Fn::')))
       return Object.fromEntries(entries);
     const basis = name === 'Fn::If' ? [argument, this.#conditions()] : argument;
-    const result = this.#call(name, argument) ?? unknown([name, ...unknownsOf(argument)].join(' of '), basis);
+    const result =
+      this.#call(name, argument) ?? unknown([name, ...unknownReferencesIn(argument)].join(' of '), basis);
     // The CDK joins a dynamic reference from its parts.
     return typeof result === 'string' ? this.#resolve(result) : result;
   }
 
   #call(name: string, argument: Json): Json | undefined {
-    if (name === 'Fn::GetStackOutput') return this.#stackOutput(objectOf(argument));
+    if (name === 'Fn::GetStackOutput') return this.#stackOutput(asObjectOrEmpty(argument));
     const [first, second, third]: readonly (Json | undefined)[] = Array.isArray(argument)
       ? argument
       : [argument];
@@ -132,7 +133,9 @@ export class References {
       case 'Fn::GetAtt':
         return this.#named(isScalar(second) ? `${text}.${second}` : text);
       case 'Fn::ImportValue':
-        return this.#stack.exports.get(text) ?? this.#undecided(`export ${unknownsOf(text)[0] ?? text}`);
+        return (
+          this.#stack.exports.get(text) ?? this.#undecided(`export ${unknownReferencesIn(text)[0] ?? text}`)
+        );
       case 'Fn::Join':
         return Array.isArray(second) && second.every(isScalar) ? second.join(text) : undefined;
       case 'Fn::Split':
@@ -140,16 +143,17 @@ export class References {
       case 'Fn::Select':
         return Array.isArray(second) ? second[Number(text)] : undefined;
       case 'Fn::FindInMap': {
-        const mapping = objectOf(objectOf(this.#template.Mappings)[text]);
+        const mapping = asObjectOrEmpty(asObjectOrEmpty(this.#template.Mappings)[text]);
         return (
-          objectOf(mapping[String(second)])[String(third)] ?? unknown(`mapping ${text}`, [argument, mapping])
+          asObjectOrEmpty(mapping[String(second)])[String(third)] ??
+          unknown(`mapping ${text}`, [argument, mapping])
         );
       }
       case 'Fn::Sub':
         return text.replace(/\$\{([^${}]*)\}/g, (_, variable: string) =>
           variable.startsWith('!')
             ? `\${${variable.slice(1)}}`
-            : String(objectOf(second)[variable] ?? this.#named(variable)),
+            : String(asObjectOrEmpty(second)[variable] ?? this.#named(variable)),
         );
       default:
         return undefined;
@@ -172,7 +176,7 @@ export class References {
     if (resource === undefined) return this.#parameter(id);
     const physicalId = this.#stack.resources.get(id);
     if (physicalId === undefined || this.#mayReplace(id)) return this.#undecided(reference);
-    const type = RESOURCE_TYPES.get(String(resource.Type));
+    const type = CFN_RESOURCE_TYPES.get(String(resource.Type));
     if (type !== undefined && path.length === 0) return physicalId;
     const properties = this.properties(id);
     const attribute = new Map(Object.entries(type?.attributes ?? {})).get(path.join('.'));
@@ -194,7 +198,7 @@ export class References {
     const { parameters, nextParameters } = this.#stack;
     const value = (this.#deployed === undefined ? parameters : nextParameters).get(name);
     if (value === undefined) return this.#undecided(`parameter ${name}`);
-    return String(sectionOf(this.#template, 'Parameters').get(name)?.Type).includes('List')
+    return String(templateSectionOf(this.#template, 'Parameters').get(name)?.Type).includes('List')
       ? value.split(',').map((it) => it.trim())
       : value;
   }
@@ -210,7 +214,7 @@ export class References {
   #identity(id: string): string {
     const { Type = null } = this.#resources.get(id) ?? {};
     const properties = this.properties(id);
-    const keys = RESOURCE_TYPES.get(String(Type))?.replacedBy;
+    const keys = CFN_RESOURCE_TYPES.get(String(Type))?.replacedBy;
     return contentHash([Type, keys?.map((key) => properties[key] ?? null) ?? properties]);
   }
 }

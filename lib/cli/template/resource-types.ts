@@ -19,7 +19,7 @@ const itself = ({ id }: Named) => id;
  * The types whose `Ref` is their physical ID. `replacedBy` has the `createOnlyProperties` and `conditionalCreateOnlyProperties`
  * of each type's resource provider schema. A reference to any other type has no known value.
  */
-export const RESOURCE_TYPES: ReadonlyMap<string, ResourceType> = new Map(
+export const CFN_RESOURCE_TYPES: ReadonlyMap<string, ResourceType> = new Map(
   Object.entries<ResourceType>({
     'AWS::CloudWatch::Alarm': { replacedBy: ['AlarmName'] },
     'AWS::EC2::NetworkInterface': {

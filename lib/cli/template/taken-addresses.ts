@@ -1,9 +1,9 @@
-import type { References, Sides } from './references.js';
+import type { ReferenceResolver, ReferencesBeforeAndAfter } from './references.js';
 
 /** The addresses of the referenced interfaces that another network interface of the stack has, before or after the deployment. */
 export const takenAddresses = (
   references: readonly string[],
-  { before, after }: Sides,
+  { before, after }: ReferencesBeforeAndAfter,
 ): readonly string[] => {
   const wanted = interfacesOf(after);
   const held = [...interfacesOf(before), ...wanted];
@@ -13,7 +13,7 @@ export const takenAddresses = (
     .map(({ address }) => address);
 };
 
-const interfacesOf = (references: References) =>
+const interfacesOf = (references: ReferenceResolver) =>
   references.existing('AWS::EC2::NetworkInterface').flatMap((id) => {
     const { SubnetId, PrivateIpAddress: address } = references.properties(id);
     return typeof address === 'string' ? { id, address, place: JSON.stringify([SubnetId, address]) } : [];

@@ -1,13 +1,13 @@
 import { isProtectedInStack } from '../../config/declared-data.js';
 import { contentHash } from '../../core/base/content-hash.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
-import { GROUP_API_FUNCTION } from '../../core/deployment.js';
-import { droppedGroups } from '../../core/group/group-listing.js';
-import { hashedParts } from '../../core/spec/config-hash.js';
+import { GROUP_API_FUNCTION_VARIABLE } from '../../core/deployment.js';
+import { droppedProtectedGroups } from '../../core/group/group-listing.js';
+import { hashedConfigParts } from '../../core/spec/config-hash.js';
 import { flavorRegistry } from '../../flavors/index.js';
-import { References, type Sides, unknownsOf } from './references.js';
+import { ReferenceResolver, type ReferencesBeforeAndAfter, unknownReferencesIn } from './references.js';
 import { takenAddresses } from './taken-addresses.js';
-import { type DeployedStack, objectOf, sectionOf, type Template } from './template.js';
+import { asObjectOrEmpty, type CfnTemplate, type DeployedStack, templateSectionOf } from './template.js';
 
 /** The effect of a deployment on a group, or on a nested stack that may declare some. */
 export type TemplateChange =
@@ -55,8 +55,8 @@ interface Declared {
 const GROUP_LIST = 'Custom::HoldfastGroupAlarms';
 
 /** Compares a template with the deployed one. An unchanged resource commits nothing, whatever an operator has committed since. */
-export function templateChanges(stack: DeployedStack, template: Template): readonly TemplateChange[] {
-  const references = References.of(stack, template);
+export function templateChanges(stack: DeployedStack, template: CfnTemplate): readonly TemplateChange[] {
+  const references = ReferenceResolver.of(stack, template);
   const before = groupsOf(stack.template, references.before);
   const after = groupsOf(template, references.after);
   const isBehind = [...stack.producers.values()].some(({ isNewer }) => isNewer);
@@ -86,35 +86,37 @@ export function templateChanges(stack: DeployedStack, template: Template): reado
   ];
 }
 
-const droppedByLists = (deployed: Template, next: Template) => {
+const droppedByLists = (deployed: CfnTemplate, next: CfnTemplate) => {
   const lists = new Map(resourcesOfType(next, GROUP_LIST));
   return resourcesOfType(deployed, GROUP_LIST)
     .flatMap(([id, { Properties }]) =>
-      droppedGroups(objectOf(Properties), objectOf(lists.get(id)?.Properties)),
+      droppedProtectedGroups(asObjectOrEmpty(Properties), asObjectOrEmpty(lists.get(id)?.Properties)),
     )
     .map((entry) => ({ kind: 'dropped', id: entry.slice(entry.indexOf('/') + 1), entry }) as const);
 };
 
 const isSame = (one: Json, other: Json): boolean => contentHash(one) === contentHash(other);
 
-const nameOf = (groupId: string): string => unknownsOf(groupId)[0] ?? groupId;
+const nameOf = (groupId: string): string => unknownReferencesIn(groupId)[0] ?? groupId;
 
-const resourcesOfType = (template: Template, type: string) =>
-  [...sectionOf(template, 'Resources')].filter(([, { Type }]) => Type === type);
+const resourcesOfType = (template: CfnTemplate, type: string) =>
+  [...templateSectionOf(template, 'Resources')].filter(([, { Type }]) => Type === type);
 
-function groupsOf(template: Template, references: References): ReadonlyMap<string, Declared> {
+function groupsOf(template: CfnTemplate, references: ReferenceResolver): ReadonlyMap<string, Declared> {
   const groups = new Map<string, Declared>();
   for (const [id, { Properties, DeletionPolicy }] of resourcesOfType(template, 'Custom::HoldfastGroup')) {
     const exists = references.exists(id);
     if (exists === false) continue;
     const { ServiceToken: _, ...request } = references.properties(id);
-    const [handler] = [objectOf(objectOf(Properties).ServiceToken)['Fn::GetAtt']].flat();
-    const variables = objectOf(objectOf(references.properties(String(handler)).Environment).Variables);
+    const [handler] = [asObjectOrEmpty(asObjectOrEmpty(Properties).ServiceToken)['Fn::GetAtt']].flat();
+    const variables = asObjectOrEmpty(
+      asObjectOrEmpty(references.properties(String(handler)).Environment).Variables,
+    );
     const isRetained = String(DeletionPolicy).startsWith('Retain');
     groups.set(String(request.GroupId), {
       request,
       exists,
-      apiFunction: variables[GROUP_API_FUNCTION] ?? '',
+      apiFunction: variables[GROUP_API_FUNCTION_VARIABLE] ?? '',
       isRetained,
       readsOutputs: JSON.stringify(Properties ?? null).includes('"Fn::GetStackOutput"'),
     });
@@ -127,19 +129,23 @@ function changeOf(
   id: string,
   before: Declared | undefined,
   after: Declared,
-  { isBehind, sides }: { readonly isBehind: boolean; readonly sides: Sides },
+  { isBehind, sides }: { readonly isBehind: boolean; readonly sides: ReferencesBeforeAndAfter },
 ): TemplateChange | undefined {
   const { request, exists, apiFunction } = after;
   const isInDoubt = isBehind && after.readsOutputs;
   if (exists === true && !isInDoubt && before !== undefined && isSame(before.request, request))
     return undefined;
-  const references = unknownsOf([exists, id, request.Properties ?? null, apiFunction]);
+  const references = unknownReferencesIn([exists, id, request.Properties ?? null, apiFunction]);
   const properties = propertiesOf(after);
   if (references.length === 0)
     return { kind: 'commit', id, properties: properties ?? null, apiFunction: String(apiFunction) };
   const old = before && propertiesOf(before);
   const isKept =
-    exists === true && !isInDoubt && old && properties && isSame(hashedParts(old), hashedParts(properties));
+    exists === true &&
+    !isInDoubt &&
+    old &&
+    properties &&
+    isSame(hashedConfigParts(old), hashedConfigParts(properties));
   return {
     kind: 'unknown',
     id: nameOf(id),

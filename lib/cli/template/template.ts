@@ -1,11 +1,11 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 
 /** A CloudFormation template. Any of its parts may be missing or malformed. */
-export type Template = JsonObject;
+export type CfnTemplate = JsonObject;
 
 /** The state of a stack in CloudFormation before a deployment. A stack that does not exist has an empty template. */
 export interface DeployedStack {
-  readonly template: Template;
+  readonly template: CfnTemplate;
   /** Physical IDs, by logical ID. */
   readonly resources: ReadonlyMap<string, string>;
   /** The values of parameters and pseudo parameters in the last deployment. */
@@ -14,11 +14,11 @@ export interface DeployedStack {
   readonly nextParameters: ReadonlyMap<string, string>;
   readonly exports: ReadonlyMap<string, string>;
   /** The stacks of this region whose outputs it reads with `Fn::GetStackOutput`, by name. */
-  readonly producers: ReadonlyMap<string, Producer>;
+  readonly producers: ReadonlyMap<string, ProducerStack>;
 }
 
 /** Unlike an export, an output can change while another stack uses it. */
-export interface Producer {
+export interface ProducerStack {
   readonly outputs: ReadonlyMap<string, string>;
   /** The outputs that deploying the app may change. */
   readonly changing: ReadonlySet<string>;
@@ -26,8 +26,8 @@ export interface Producer {
   readonly isNewer: boolean;
 }
 
-export const objectOf = (value: Json | undefined): JsonObject => (isJsonObject(value) ? value : {});
+export const asObjectOrEmpty = (value: Json | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
 /** The entries of a section, such as `Resources`. */
-export const sectionOf = (template: Template, name: string): ReadonlyMap<string, JsonObject> =>
-  new Map(Object.entries(objectOf(template[name])).map(([id, entry]) => [id, objectOf(entry)]));
+export const templateSectionOf = (template: CfnTemplate, name: string): ReadonlyMap<string, JsonObject> =>
+  new Map(Object.entries(asObjectOrEmpty(template[name])).map(([id, entry]) => [id, asObjectOrEmpty(entry)]));

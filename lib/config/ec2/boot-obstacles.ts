@@ -2,7 +2,7 @@ import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.j
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { installsSsmAgent } from '../../core/spec/user-data.js';
 import type { FlavorRegistry } from '../../ports/flavor.js';
-import { instancePlugin } from './ec2-instance.js';
+import { builtInInstancePlugin } from './ec2-instance.js';
 
 /** A reason why instances that converge on the local cloud would not work on AWS. */
 export interface BootObstacle {
@@ -89,7 +89,7 @@ export function bootObstacles(
 ): readonly BootObstacle[] {
   const { Plugin, Properties } = objectOf(Instance);
   const { RunInstancesInput: input = {}, ImageIds } = objectOf(Properties);
-  if (instancePlugin(String(Plugin)) === undefined || !isJsonObject(input)) return [];
+  if (builtInInstancePlugin(String(Plugin)) === undefined || !isJsonObject(input)) return [];
   const parts = partsOf(Flavor, flavors);
   const cluster = parts.find(({ isCluster }) => isCluster);
   const aliases = [input.ImageId, ...Object.values(objectOf(ImageIds))]
@@ -156,7 +156,10 @@ function lacks(
 }
 
 /** The part of a parsed group that `bootObstacles` reads. */
-export const pluginsOf = ({ instance, flavor }: Pick<GroupSpec, 'instance' | 'flavor'>): JsonObject => ({
+export const pluginSectionsOf = ({
+  instance,
+  flavor,
+}: Pick<GroupSpec, 'instance' | 'flavor'>): JsonObject => ({
   Instance: { Plugin: instance.plugin, Properties: instance.properties },
   Flavor: { Plugin: flavor.plugin, Properties: flavor.properties },
 });

@@ -1,27 +1,27 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { OWN_TAGS } from '../../core/member/tags.js';
-import type { Pins, Pool } from '../../core/spec/group-spec.js';
-import { EC2_INSTANCE } from '../../core/spec/instance-plugin.js';
-import { MAX_TYPES } from '../../core/spec/instance-types.js';
+import { RESERVED_TAGS } from '../../core/member/tags.js';
+import type { LaunchPool, PinnedValues } from '../../core/spec/group-spec.js';
+import { EC2_INSTANCE_PLUGIN } from '../../core/spec/instance-plugin.js';
+import { MAX_INSTANCE_TYPES } from '../../core/spec/instance-types.js';
 import { MAX_USER_DATA_BYTES } from '../../core/spec/user-data.js';
-import type { Path } from '../../core/text/issue-path.js';
-import { type Mistake, quoted, schemaMistakes } from '../../core/text/schema-issues.js';
-import { describeKey, refused } from '../values.js';
-import { imageIdsSchema, instanceRequirementsSchema, typeChoiceMistakes } from './instance-requirements.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
+import { type DocumentMistake, quotedValue, schemaMistakes } from '../../core/text/schema-issues.js';
+import { describeKey, refusedKeySchema } from '../values.js';
+import { imageIdsSchema, instanceRequirementsSchema, instanceTypeMistakes } from './instance-requirements.js';
 import { declaredInterfaces, interfaceIdsSchema } from './interface-rules.js';
 import { runInstancesInputSchema } from './run-instances-input.js';
 import { volumesSchema } from './volumes-schema.js';
 
 /** The canonical name, followed by InfraKit's aliases. */
-export const EC2_INSTANCE_NAMES = [EC2_INSTANCE, 'instance-aws', 'instance-aws/ec2-instance'] as const;
+export const EC2_INSTANCE_NAMES = [EC2_INSTANCE_PLUGIN, 'instance-aws', 'instance-aws/ec2-instance'] as const;
 
 /** The canonical names of the built-in instance plugins. */
-export const INSTANCE_PLUGINS: readonly string[] = [EC2_INSTANCE];
+export const BUILT_IN_INSTANCE_PLUGINS: readonly string[] = [EC2_INSTANCE_PLUGIN];
 
 /** The canonical name of a built-in instance plugin, or `undefined` for any other name. */
-export const instancePlugin = (name: string): string | undefined =>
-  EC2_INSTANCE_NAMES.some((known) => known === name) ? EC2_INSTANCE : undefined;
+export const builtInInstancePlugin = (name: string): string | undefined =>
+  EC2_INSTANCE_NAMES.some((known) => known === name) ? EC2_INSTANCE_PLUGIN : undefined;
 
 const subnet = z.string().regex(/^subnet-[0-9a-zA-Z-]+$/, { error: 'must be an id such as "subnet-0abc"' });
 const instanceType = z
@@ -29,7 +29,7 @@ const instanceType = z
   .regex(/^[a-z][a-z0-9-]*\.[a-z0-9-]+$/, { error: 'must be an instance type such as "t3.small"' });
 
 /** Source: ELB API Reference, "Amazon resource names": `arn:<partition>:elasticloadbalancing:<region>:<account>:targetgroup/<name>/<id>`. */
-export const targetGroupSchema = z
+export const targetGroupArnSchema = z
   .string()
   .regex(
     /^arn:aws[a-z-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:targetgroup\/[A-Za-z0-9-]{1,32}\/[0-9a-f]+$/,
@@ -88,7 +88,7 @@ export const ec2PropertiesSchema = z
     InstanceTypes: z
       .array(instanceType)
       .min(1)
-      .max(MAX_TYPES)
+      .max(MAX_INSTANCE_TYPES)
       .meta({
         ...describeKey('Instance types in order of preference; the first with capacity is used', [
           't3.small',
@@ -119,7 +119,7 @@ export const ec2PropertiesSchema = z
       })
       .optional(),
     TargetGroupARNs: z
-      .array(targetGroupSchema)
+      .array(targetGroupArnSchema)
       .max(5)
       .meta({
         ...describeKey('Load balancer target groups to register healthy instances with', [
@@ -145,7 +145,7 @@ export const ec2PropertiesSchema = z
         absent: 'created at each launch',
       })
       .optional(),
-    AttachVolumeInputs: refused(
+    AttachVolumeInputs: refusedKeySchema(
       'is not supported; use Volumes for disks that follow a logical ID, and BlockDeviceMappings for disks that are deleted with the instance',
     ),
   })
@@ -162,7 +162,7 @@ const ec2JsonSchema = (): Json => {
 };
 
 /** Every mistake in the properties of `aws/ec2-instance`, with paths relative to them. */
-export const ec2Mistakes = (properties: Json): readonly Mistake[] => {
+export const ec2PropertyMistakes = (properties: Json): readonly DocumentMistake[] => {
   if (properties === null) return [{ path: [], message: 'Properties must be set' }];
   const parsed = ec2PropertiesSchema.safeParse(properties);
   const shape = parsed.success ? [] : schemaMistakes(parsed.error.issues, properties, ec2JsonSchema);
@@ -173,12 +173,12 @@ export const ec2Mistakes = (properties: Json): readonly Mistake[] => {
  * Checks the rules between keys. It tolerates malformed input, so that these errors are reported together with the
  * schema's.
  */
-const ruleMistakes = (properties: JsonObject): readonly Mistake[] => {
-  const mistakes: Mistake[] = [];
+const ruleMistakes = (properties: JsonObject): readonly DocumentMistake[] => {
+  const mistakes: DocumentMistake[] = [];
   const input = isJsonObject(properties.RunInstancesInput) ? properties.RunInstancesInput : undefined;
-  const wrong = (message: string, ...path: Path) => mistakes.push({ path, message });
+  const wrong = (message: string, ...path: DocumentPath) => mistakes.push({ path, message });
   if (input !== undefined) {
-    const inside = (message: string, ...path: Path) => wrong(message, 'RunInstancesInput', ...path);
+    const inside = (message: string, ...path: DocumentPath) => wrong(message, 'RunInstancesInput', ...path);
     if ((input.ImageId ?? input.LaunchTemplate ?? properties.ImageIds) === undefined) {
       inside('is missing; give an image id such as "ami-0abc", or a LaunchTemplate', 'ImageId');
     }
@@ -187,7 +187,7 @@ const ruleMistakes = (properties: JsonObject): readonly Mistake[] => {
     const { UserData } = input;
     if (typeof UserData === 'string') {
       if (looksEncoded(UserData)) inside('must be plain text: it is encoded for you', 'UserData');
-      const problem = userDataIssue(Buffer.byteLength(UserData));
+      const problem = userDataSizeIssue(Buffer.byteLength(UserData));
       if (problem !== undefined) inside(problem, 'UserData');
     }
     if (properties.InstanceTypes !== undefined && input.InstanceType !== undefined) {
@@ -199,13 +199,13 @@ const ruleMistakes = (properties: JsonObject): readonly Mistake[] => {
     if (!Array.isArray(list)) continue;
     const seen = new Set<Json>();
     list.forEach((item: Json, index) => {
-      if (seen.has(item)) wrong(`${quoted(item)} specified more than once`, key, index);
+      if (seen.has(item)) wrong(`${quotedValue(item)} specified more than once`, key, index);
       seen.add(item);
     });
   }
   const encoded = encodedUserDataIssue(properties, input);
   if (encoded !== undefined) wrong(encoded, 'UserDataBase64');
-  return [...mistakes, ...typeChoiceMistakes(properties), ...tagMistakes(properties.Tags)];
+  return [...mistakes, ...instanceTypeMistakes(properties), ...tagMistakes(properties.Tags)];
 };
 
 const encodedUserDataIssue = (
@@ -220,11 +220,11 @@ const encodedUserDataIssue = (
   const bytes = Buffer.from(encoded, 'base64');
   // Node skips characters that are not base64, so only the round trip shows that nothing was lost.
   return bytes.toString('base64') === encoded
-    ? userDataIssue(bytes.length)
+    ? userDataSizeIssue(bytes.length)
     : 'must be base64 on one line, as `base64 -w0 FILE` prints it';
 };
 
-type Report = (message: string, ...path: Path) => void;
+type Report = (message: string, ...path: DocumentPath) => void;
 
 const launchTemplateRules = (input: JsonObject, inside: Report): void => {
   const template = input.LaunchTemplate;
@@ -270,23 +270,23 @@ const placeRules = (properties: JsonObject, input: JsonObject, inside: Report): 
  * EC2 allows 50 tags, including Holdfast's own, with keys of 128 and values of 256 characters (EC2 User Guide, "Tag
  * restrictions").
  */
-export const MAX_TAGS = 50 - OWN_TAGS.length;
+export const MAX_USER_TAGS = 50 - RESERVED_TAGS.length;
 
 /** Validates the tags that a plugin adds. The paths start at `Tags`. */
-export const tagMistakes = (tags: Json | undefined): readonly Mistake[] => {
+export const tagMistakes = (tags: Json | undefined): readonly DocumentMistake[] => {
   if (!isJsonObject(tags)) return [];
-  const mistakes: Mistake[] = [];
+  const mistakes: DocumentMistake[] = [];
   const keys = Object.keys(tags);
-  if (keys.length > MAX_TAGS) {
-    mistakes.push({ path: ['Tags'], message: `must have at most ${MAX_TAGS} tags, not ${keys.length}` });
+  if (keys.length > MAX_USER_TAGS) {
+    mistakes.push({ path: ['Tags'], message: `must have at most ${MAX_USER_TAGS} tags, not ${keys.length}` });
   }
   for (const key of keys) {
     const path = ['Tags', key];
     const value = tags[key];
-    if (OWN_TAGS.includes(key))
-      mistakes.push({ path, message: `tag ${quoted(key)} is written by Holdfast; remove it` });
+    if (RESERVED_TAGS.includes(key))
+      mistakes.push({ path, message: `tag ${quotedValue(key)} is written by Holdfast; remove it` });
     else if (key.toLowerCase().startsWith('aws:')) {
-      mistakes.push({ path, message: `tag ${quoted(key)} is reserved by AWS; remove it` });
+      mistakes.push({ path, message: `tag ${quotedValue(key)} is reserved by AWS; remove it` });
     } else if (key.length === 0 || key.length > 128) {
       mistakes.push({ path, message: 'must have a key of 1 to 128 characters' });
     }
@@ -298,7 +298,7 @@ export const tagMistakes = (tags: Json | undefined): readonly Mistake[] => {
 };
 
 /** The error for user data that is too large, if any. `bytes` is the size before base64. */
-export const userDataIssue = (bytes: number): string | undefined =>
+export const userDataSizeIssue = (bytes: number): string | undefined =>
   bytes > MAX_USER_DATA_BYTES
     ? `user data must be at most ${MAX_USER_DATA_BYTES} bytes, not ${bytes}; remove ${bytes - MAX_USER_DATA_BYTES}, or fetch the rest from elsewhere at boot`
     : undefined;
@@ -320,11 +320,12 @@ const textsOf = (value: Json | undefined): readonly string[] =>
  * The capacity pools of valid properties, in order of preference: each subnet for each type. A subnet may come from the
  * first network interface.
  */
-export const ec2Pools = (properties: Json, pins: Pins): readonly Pool[] => {
+export const ec2CapacityPools = (properties: Json, pins: PinnedValues): readonly LaunchPool[] => {
   const object = isJsonObject(properties) ? properties : {};
   const input = isJsonObject(object.RunInstancesInput) ? object.RunInstancesInput : {};
   const types = pins.types?.map(({ name }) => name) ?? textsOf(object.InstanceTypes);
-  const typed: readonly Pool[] = types.length === 0 ? [{}] : types.map((type) => ({ instanceType: type }));
+  const typed: readonly LaunchPool[] =
+    types.length === 0 ? [{}] : types.map((type) => ({ instanceType: type }));
   const places = placesOf(object, input, pins);
   return typed.flatMap((pool) => places.map((place) => ({ ...pool, ...place })));
 };
@@ -333,8 +334,8 @@ export const ec2Pools = (properties: Json, pins: Pins): readonly Pool[] => {
 export const ec2TargetGroups = (properties: Json): readonly string[] =>
   isJsonObject(properties) ? textsOf(properties.TargetGroupARNs) : [];
 
-const placesOf = (properties: JsonObject, input: JsonObject, pins: Pins): readonly Pool[] => {
-  const facts = (id: string): Pool => {
+const placesOf = (properties: JsonObject, input: JsonObject, pins: PinnedValues): readonly LaunchPool[] => {
+  const facts = (id: string): LaunchPool => {
     const found = pins.subnets.find((candidate) => candidate.id === id);
     return found === undefined ? {} : { zone: found.zone, cidr: found.cidr };
   };

@@ -26,7 +26,7 @@ const LISTS: readonly string[] = [
 ];
 
 /** Normalizes the properties of `aws/ec2-instance` by dropping nulls and fields that have no effect. */
-export const ec2Meant = (properties: Json): Json => {
+export const normalizeEc2Properties = (properties: Json): Json => {
   const set = withoutNulls(properties);
   if (!isJsonObject(set) || !isJsonObject(set.RunInstancesInput)) return set;
   const input = Object.entries(set.RunInstancesInput).filter(

@@ -1,10 +1,14 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { ARCHITECTURES, ignoredRequirements, requirementsOf } from '../../core/spec/instance-types.js';
-import type { Path } from '../../core/text/issue-path.js';
-import { type Mistake, quoted } from '../../core/text/schema-issues.js';
+import {
+  CPU_ARCHITECTURES,
+  ignoredRequirements,
+  instanceRequirementsOf,
+} from '../../core/spec/instance-types.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
+import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
 import { describeKey } from '../values.js';
-import { imageId } from './run-instances-input.js';
+import { imageIdSchema } from './run-instances-input.js';
 
 const whole = z.int().min(0);
 const fraction = z.number().min(0);
@@ -39,7 +43,7 @@ const typePatterns = z
 export const instanceRequirementsSchema = z.strictObject({
   VCpuCount: fromMinimum.meta(describeKey('vCPUs', { Min: 2, Max: 4 })),
   MemoryMiB: fromMinimum.meta(describeKey('Memory in MiB', { Min: 4096 })),
-  ArchitectureTypes: words(...ARCHITECTURES)
+  ArchitectureTypes: words(...CPU_ARCHITECTURES)
     .meta({
       ...describeKey('CPU architectures; more than one requires ImageIds', ['arm64']),
       absent: "the images' architectures",
@@ -154,10 +158,10 @@ export const instanceRequirementsSchema = z.strictObject({
 });
 
 export const imageIdsSchema = z.strictObject({
-  x86_64: imageId
+  x86_64: imageIdSchema
     .meta({ ...describeKey('The AMI or alias for x86 types', 'ami-0abc'), absent: 'none' })
     .optional(),
-  arm64: imageId
+  arm64: imageIdSchema
     .meta({ ...describeKey('The AMI or alias for Arm types', 'ami-0arm'), absent: 'none' })
     .optional(),
 });
@@ -168,7 +172,7 @@ const EXCLUSIVE = [
 ] as const;
 
 /** Rules between `InstanceRequirements`, `ImageIds` and their neighbours, with paths from the instance's properties on. */
-export const typeChoiceMistakes = (properties: JsonObject): readonly Mistake[] => {
+export const instanceTypeMistakes = (properties: JsonObject): readonly DocumentMistake[] => {
   const {
     InstanceRequirements: requirements,
     ImageIds: images,
@@ -176,8 +180,8 @@ export const typeChoiceMistakes = (properties: JsonObject): readonly Mistake[] =
     RunInstancesInput,
   } = properties;
   const input = isJsonObject(RunInstancesInput) ? RunInstancesInput : {};
-  const mistakes: Mistake[] = [];
-  const wrong = (message: string, ...path: Path) => mistakes.push({ path, message });
+  const mistakes: DocumentMistake[] = [];
+  const wrong = (message: string, ...path: DocumentPath) => mistakes.push({ path, message });
   const beside = (other: string) => `cannot be set together with ${other}; keep one of them`;
   if (isJsonObject(images)) {
     if (input.ImageId !== undefined) wrong(beside('ImageIds'), 'RunInstancesInput', 'ImageId');
@@ -201,13 +205,13 @@ export const typeChoiceMistakes = (properties: JsonObject): readonly Mistake[] =
       wrong(`must be at least Min, which is ${Min}, not ${Max}`, 'InstanceRequirements', key, 'Max');
   }
   const { ArchitectureTypes: listed } = requirements;
-  const wanted = ARCHITECTURES.filter((name) => Array.isArray(listed) && listed.includes(name));
+  const wanted = CPU_ARCHITECTURES.filter((name) => Array.isArray(listed) && listed.includes(name));
   const imageless = isJsonObject(images)
     ? wanted.filter((name) => images[name] === undefined)
     : wanted.slice(1);
   for (const name of imageless)
     wrong(
-      `has no image for ${quoted(name)}; name one for each architecture in ImageIds`,
+      `has no image for ${quotedValue(name)}; name one for each architecture in ImageIds`,
       'InstanceRequirements',
       'ArchitectureTypes',
     );
@@ -216,7 +220,7 @@ export const typeChoiceMistakes = (properties: JsonObject): readonly Mistake[] =
 
 /** Warns of requirements that are accepted, and part of the config hash, but never sent to EC2. */
 export const requirementWarnings = (properties: Json): readonly string[] =>
-  ignoredRequirements(requirementsOf(properties) ?? {}).map(
+  ignoredRequirements(instanceRequirementsOf(properties) ?? {}).map(
     (key) =>
       `Instance.Properties.InstanceRequirements.${key}: has no effect, because EC2 does not support it when it lists types; limit the cost with AllowedInstanceTypes or Max values. Removing the key replaces the instances`,
   );

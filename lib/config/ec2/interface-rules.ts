@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { LogicalId } from '../../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import type { GroupSpec, Pins } from '../../core/spec/group-spec.js';
-import type { Interfaces } from '../../core/spec/network-interface.js';
-import { type Mistake, quoted } from '../../core/text/schema-issues.js';
+import type { GroupSpec, PinnedValues } from '../../core/spec/group-spec.js';
+import type { InterfacesByLogicalId } from '../../core/spec/network-interface.js';
+import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
 
 export const interfaceIdsSchema = z.record(
   z.string(),
@@ -17,11 +17,11 @@ export const declaredInterfaces = (properties: Json): Readonly<Record<string, st
 };
 
 /** The pinned interfaces of the declared pets, or `undefined` if each launch creates its own. */
-export const interfacesOf = (
+export const pinnedInterfacesOf = (
   properties: Json,
   allocation: GroupSpec['allocation'],
-  { interfaces = [] }: Pins,
-): Interfaces | undefined => {
+  { interfaces = [] }: PinnedValues,
+): InterfacesByLogicalId | undefined => {
   const declared = declaredInterfaces(properties);
   if (Object.keys(declared).length === 0 || allocation.kind === 'size') return undefined;
   const pinned = new Map(interfaces.map((one) => [one.id, one]));
@@ -39,7 +39,7 @@ const BROUGHT = ['Ipv6AddressCount', 'NetworkInterfaces', 'SecurityGroupIds', 'S
 export const interfaceMistakes = (
   { Instance }: JsonObject,
   allocation: GroupSpec['allocation'] | undefined,
-): readonly Mistake[] => {
+): readonly DocumentMistake[] => {
   const properties = isJsonObject(Instance) && isJsonObject(Instance.Properties) ? Instance.Properties : {};
   const parsed = interfaceIdsSchema.safeParse(properties.NetworkInterfaceIds);
   if (!parsed.success) return [];
@@ -59,20 +59,20 @@ const placeMistakes = (
   ids: Readonly<Record<string, string>>,
   allocation: GroupSpec['allocation'] | undefined,
   path: readonly string[],
-): readonly Mistake[] => {
+): readonly DocumentMistake[] => {
   const message =
     'needs LogicalIDs: an instance that is only counted has no identity that an interface could belong to';
   if (allocation?.kind === 'size') return [{ path, message }];
-  const missing = (slot: LogicalId): readonly Mistake[] =>
+  const missing = (slot: LogicalId): readonly DocumentMistake[] =>
     ids[slot] === undefined
-      ? [{ path, message: `must have an interface for each logical ID, also for ${quoted(slot)}` }]
+      ? [{ path, message: `must have an interface for each logical ID, also for ${quotedValue(slot)}` }]
       : [];
   const slots = Object.entries(ids);
-  const doubled = slots.flatMap(([slot, id], index): readonly Mistake[] => {
+  const doubled = slots.flatMap(([slot, id], index): readonly DocumentMistake[] => {
     const [other] = slots.slice(0, index).find(([, before]) => before === id) ?? [];
     return other === undefined
       ? []
-      : [{ path: [...path, slot], message: `is the interface of ${quoted(other)} already` }];
+      : [{ path: [...path, slot], message: `is the interface of ${quotedValue(other)} already` }];
   });
   return [...(allocation?.logicalIds ?? []).flatMap(missing), ...doubled];
 };

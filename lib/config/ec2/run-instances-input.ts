@@ -1,23 +1,23 @@
 import * as z from 'zod';
-import { describeKey, refused } from '../values.js';
+import { describeKey, refusedKeySchema } from '../values.js';
 import {
-  blockDeviceMapping,
-  capacityReservation,
-  cpuOptions,
-  instanceMarketOptions,
-  launchTemplate,
-  metadataOptions,
-  networkInterface,
-  placement,
-  privateDnsNameOptions,
-  SECURITY_GROUP,
-  SUBNET,
-  secondaryInterface,
-  text,
+  blockDeviceMappingSchema,
+  capacityReservationSchema,
+  cpuOptionsSchema,
+  launchTemplateSchema,
+  marketOptionsSchema,
+  metadataOptionsSchema,
+  networkInterfaceSchema,
+  nonEmptyStringSchema,
+  placementSchema,
+  privateDnsOptionsSchema,
+  SECURITY_GROUP_ID_SCHEMA,
+  SUBNET_ID_SCHEMA,
+  secondaryInterfaceSchema,
 } from './run-instances-parts.js';
 
 /** `resolve:ssm:/aws/service/…` is looked up when the group is committed and pinned in the revision. */
-export const imageId = text()
+export const imageIdSchema = nonEmptyStringSchema()
   .regex(/^(?:ami-[0-9a-zA-Z-]+|resolve:ssm:[A-Za-z0-9_.:/-]+)$/, {
     error: 'must be an image id such as "ami-0abc", or an alias such as "resolve:ssm:/my/image"',
   })
@@ -35,23 +35,25 @@ const PROFILE = "the stack's instance profile";
 /** The fields of RunInstances (API version 2016-11-15). Fields that would interfere with reconciliation are refused. */
 export const runInstancesInputSchema = z
   .strictObject({
-    ImageId: imageId.optional(),
-    InstanceType: text()
+    ImageId: imageIdSchema.optional(),
+    InstanceType: nonEmptyStringSchema()
       .regex(/^[a-z][a-z0-9-]*\.[a-z0-9-]+$/, { error: 'must be an instance type such as "t3.small"' })
       .meta(describeKey('Instance type; alternative to InstanceTypes', 't3.small'))
       .optional(),
-    KeyName: text().meta(describeKey('Key pair for SSH', 'ops')).optional(),
-    SubnetId: SUBNET.meta(describeKey('Subnet ID; alternative to Subnets', 'subnet-0abc')).optional(),
+    KeyName: nonEmptyStringSchema().meta(describeKey('Key pair for SSH', 'ops')).optional(),
+    SubnetId: SUBNET_ID_SCHEMA.meta(
+      describeKey('Subnet ID; alternative to Subnets', 'subnet-0abc'),
+    ).optional(),
     SecurityGroupIds: z
-      .array(SECURITY_GROUP)
+      .array(SECURITY_GROUP_ID_SCHEMA)
       .meta(describeKey('Security group IDs', ['sg-0abc']))
       .optional(),
     SecurityGroups: z
-      .array(text())
+      .array(nonEmptyStringSchema())
       .meta(describeKey('Security group names, in a default VPC', ['web']))
       .optional(),
     BlockDeviceMappings: z
-      .array(blockDeviceMapping)
+      .array(blockDeviceMappingSchema)
       .meta(
         describeKey("Block devices; these override the image's mappings", [
           { DeviceName: '/dev/xvda', Ebs: { VolumeSize: 20, VolumeType: 'gp3' } },
@@ -60,7 +62,7 @@ export const runInstancesInputSchema = z
       .optional(),
     IamInstanceProfile: z
       .strictObject({
-        Arn: text()
+        Arn: nonEmptyStringSchema()
           .meta({
             ...describeKey(
               'Instance profile ARN; alternative to Name',
@@ -69,7 +71,7 @@ export const runInstancesInputSchema = z
             absent: PROFILE,
           })
           .optional(),
-        Name: text()
+        Name: nonEmptyStringSchema()
           .meta({ ...describeKey('Instance profile name; alternative to Arn', 'web'), absent: PROFILE })
           .optional(),
       })
@@ -88,7 +90,7 @@ export const runInstancesInputSchema = z
       .strictObject({
         Enabled: z.boolean().meta(describeKey('Enables detailed (one-minute) monitoring')),
         MetricCategoryIds: z
-          .array(text())
+          .array(nonEmptyStringSchema())
           .meta(describeKey('IDs of additional metric categories', ['category']))
           .optional(),
       })
@@ -99,7 +101,7 @@ export const runInstancesInputSchema = z
       .meta(describeKey('Enables EBS optimization on older instance types'))
       .optional(),
     NetworkInterfaces: z
-      .array(networkInterface)
+      .array(networkInterfaceSchema)
       .meta(
         describeKey('Network interfaces, in place of SubnetId and SecurityGroupIds', [
           { DeviceIndex: 0, AssociatePublicIpAddress: true, Groups: ['sg-0abc'] },
@@ -107,16 +109,16 @@ export const runInstancesInputSchema = z
       )
       .optional(),
     SecondaryInterfaces: z
-      .array(secondaryInterface)
+      .array(secondaryInterfaceSchema)
       .meta(describeKey('Interfaces in a secondary network', [{ SecondarySubnetId: 'subnet-0abc' }]))
       .optional(),
-    Placement: placement
+    Placement: placementSchema
       .meta(describeKey('Zone, placement group and tenancy', { GroupName: 'close' }))
       .optional(),
-    MetadataOptions: metadataOptions
+    MetadataOptions: metadataOptionsSchema
       .meta(describeKey('Instance metadata service (IMDS) options', { HttpPutResponseHopLimit: 2 }))
       .optional(),
-    InstanceMarketOptions: instanceMarketOptions
+    InstanceMarketOptions: marketOptionsSchema
       .meta(describeKey('Spot instances or capacity blocks', { MarketType: 'spot' }))
       .optional(),
     CreditSpecification: z
@@ -129,8 +131,8 @@ export const runInstancesInputSchema = z
       })
       .meta(describeKey('CPU credits of burstable types', { CpuCredits: 'unlimited' }))
       .optional(),
-    CpuOptions: cpuOptions.meta(describeKey('Cores and threads', { ThreadsPerCore: 1 })).optional(),
-    LaunchTemplate: launchTemplate
+    CpuOptions: cpuOptionsSchema.meta(describeKey('Cores and threads', { ThreadsPerCore: 1 })).optional(),
+    LaunchTemplate: launchTemplateSchema
       .meta(
         describeKey('A launch template; fields of this request override it', {
           LaunchTemplateName: 'web',
@@ -142,7 +144,7 @@ export const runInstancesInputSchema = z
       .strictObject({ Configured: z.boolean().meta(describeKey('Whether instances can hibernate')) })
       .meta(describeKey('Hibernation', { Configured: false }))
       .optional(),
-    CapacityReservationSpecification: capacityReservation
+    CapacityReservationSpecification: capacityReservationSchema
       .meta(describeKey('Capacity reservations to run in', { CapacityReservationPreference: 'open' }))
       .optional(),
     EnclaveOptions: z
@@ -156,7 +158,7 @@ export const runInstancesInputSchema = z
     LicenseSpecifications: z
       .array(
         z.strictObject({
-          LicenseConfigurationArn: text().meta(
+          LicenseConfigurationArn: nonEmptyStringSchema().meta(
             describeKey(
               'License configuration ARN',
               'arn:aws:license-manager:eu-west-1:123456789012:license-configuration:lic-0abc',
@@ -191,7 +193,7 @@ export const runInstancesInputSchema = z
       })
       .meta(describeKey('Bandwidth weighting', { BandwidthWeighting: 'vpc-1' }))
       .optional(),
-    PrivateDnsNameOptions: privateDnsNameOptions
+    PrivateDnsNameOptions: privateDnsOptionsSchema
       .meta(describeKey('Host names', { HostnameType: 'resource-name' }))
       .optional(),
     InstanceInitiatedShutdownBehavior: z
@@ -199,29 +201,35 @@ export const runInstancesInputSchema = z
       .meta(describeKey('Whether a shutdown from inside the instance stops or terminates it', 'terminate'))
       .optional(),
     Ipv6AddressCount: z.int().min(0).meta(describeKey('Number of IPv6 addresses', 1)).optional(),
-    KernelId: text().meta(describeKey('Kernel of a paravirtual image', 'aki-0abc')).optional(),
-    RamdiskId: text().meta(describeKey('RAM disk of a paravirtual image', 'ari-0abc')).optional(),
+    KernelId: nonEmptyStringSchema()
+      .meta(describeKey('Kernel of a paravirtual image', 'aki-0abc'))
+      .optional(),
+    RamdiskId: nonEmptyStringSchema()
+      .meta(describeKey('RAM disk of a paravirtual image', 'ari-0abc'))
+      .optional(),
     DisableApiStop: z
       .boolean()
       .meta(describeKey('Enables stop protection, which also blocks every termination'))
       .optional(),
 
-    MinCount: refused('cannot be set: Allocation says how many'),
-    MaxCount: refused('cannot be set: Allocation says how many'),
-    ClientToken: refused('cannot be set: each launch has a token of its own, so that none happens twice'),
-    DryRun: refused('cannot be set: nothing would ever be launched; use `group commit --pretend`'),
-    Operator: refused('cannot be set: it is for services of AWS that launch instances for you'),
-    AdditionalInfo: refused('cannot be set: EC2 reserves it'),
-    PrivateIpAddress: refused('cannot be set: list the addresses as LogicalIDs'),
-    Ipv6Addresses: refused(
+    MinCount: refusedKeySchema('cannot be set: Allocation says how many'),
+    MaxCount: refusedKeySchema('cannot be set: Allocation says how many'),
+    ClientToken: refusedKeySchema(
+      'cannot be set: each launch has a token of its own, so that none happens twice',
+    ),
+    DryRun: refusedKeySchema('cannot be set: nothing would ever be launched; use `group commit --pretend`'),
+    Operator: refusedKeySchema('cannot be set: it is for services of AWS that launch instances for you'),
+    AdditionalInfo: refusedKeySchema('cannot be set: EC2 reserves it'),
+    PrivateIpAddress: refusedKeySchema('cannot be set: list the addresses as LogicalIDs'),
+    Ipv6Addresses: refusedKeySchema(
       'cannot be set: the same address cannot be shared by several instances; use Ipv6AddressCount',
     ),
-    TagSpecifications: refused('cannot be set: use Tags beside RunInstancesInput'),
-    DisableApiTermination: refused(
+    TagSpecifications: refusedKeySchema('cannot be set: use Tags beside RunInstancesInput'),
+    DisableApiTermination: refusedKeySchema(
       'cannot be set: EC2 would refuse to destroy instances; use Protect on the group',
     ),
-    ElasticGpuSpecification: refused('cannot be set: EC2 no longer offers it'),
-    ElasticInferenceAccelerators: refused('cannot be set: EC2 no longer offers it'),
+    ElasticGpuSpecification: refusedKeySchema('cannot be set: EC2 no longer offers it'),
+    ElasticInferenceAccelerators: refusedKeySchema('cannot be set: EC2 no longer offers it'),
   })
   .meta(
     describeKey("The EC2 RunInstances request, with EC2's field names", {

@@ -1,21 +1,23 @@
 import * as z from 'zod';
-import { describeKey, refused } from '../values.js';
+import { describeKey, refusedKeySchema } from '../values.js';
 
 /** Objects within EC2's RunInstances that a group may set, in EC2's own names. */
 
-export const text = () => z.string().min(1);
+export const nonEmptyStringSchema = () => z.string().min(1);
 const id = (prefix: string, example: string) =>
-  text().regex(new RegExp(`^${prefix}-[0-9a-zA-Z-]+$`), { error: `must be an id such as "${example}"` });
+  nonEmptyStringSchema().regex(new RegExp(`^${prefix}-[0-9a-zA-Z-]+$`), {
+    error: `must be an id such as "${example}"`,
+  });
 const flag = (description: string) => z.boolean().meta(describeKey(description)).optional();
 const switched = (description: string) =>
   z.enum(['enabled', 'disabled']).meta(describeKey(description, 'enabled')).optional();
 const counted = (description: string, least: 0 | 1, example: number) =>
   (least === 0 ? z.int().min(0) : z.int().positive()).meta(describeKey(description, example)).optional();
 const named = (description: string, example: string) =>
-  text().meta(describeKey(description, example)).optional();
+  nonEmptyStringSchema().meta(describeKey(description, example)).optional();
 
-export const SUBNET = id('subnet', 'subnet-0abc');
-export const SECURITY_GROUP = id('sg', 'sg-0abc');
+export const SUBNET_ID_SCHEMA = id('subnet', 'subnet-0abc');
+export const SECURITY_GROUP_ID_SCHEMA = id('sg', 'sg-0abc');
 
 const ebs = z.strictObject({
   DeleteOnTermination: flag('Whether the volume is deleted when the instance terminates'),
@@ -37,12 +39,12 @@ const ebs = z.strictObject({
     .optional(),
   VolumeInitializationRate: counted('Rate in MiB/s at which snapshot blocks are downloaded', 1, 100),
   EbsCardIndex: counted('EBS card, on types that have several', 0, 0),
-  AvailabilityZone: refused('cannot be set: a volume is in the zone of its instance'),
-  AvailabilityZoneId: refused('cannot be set: a volume is in the zone of its instance'),
+  AvailabilityZone: refusedKeySchema('cannot be set: a volume is in the zone of its instance'),
+  AvailabilityZoneId: refusedKeySchema('cannot be set: a volume is in the zone of its instance'),
 });
 
-export const blockDeviceMapping = z.strictObject({
-  DeviceName: text().meta(describeKey('Device name', '/dev/xvda')),
+export const blockDeviceMappingSchema = z.strictObject({
+  DeviceName: nonEmptyStringSchema().meta(describeKey('Device name', '/dev/xvda')),
   Ebs: ebs
     .meta(describeKey('An EBS volume that is created at launch', { VolumeSize: 20, VolumeType: 'gp3' }))
     .optional(),
@@ -50,7 +52,7 @@ export const blockDeviceMapping = z.strictObject({
   VirtualName: named('An instance store volume', 'ephemeral0'),
 });
 
-export const networkInterface = z.strictObject({
+export const networkInterfaceSchema = z.strictObject({
   AssociatePublicIpAddress: flag('Whether the interface gets a public IPv4 address'),
   AssociateCarrierIpAddress: flag('Whether the interface gets a carrier IP address, in a Wavelength Zone'),
   DeleteOnTermination: z
@@ -62,7 +64,7 @@ export const networkInterface = z.strictObject({
   Description: z.string().meta(describeKey("The interface's description", 'web')).optional(),
   DeviceIndex: counted('Index of the interface on its network card; 0 is the primary interface', 0, 0),
   Groups: z
-    .array(SECURITY_GROUP)
+    .array(SECURITY_GROUP_ID_SCHEMA)
     .meta(describeKey('Security groups of the interface', ['sg-0abc']))
     .optional(),
   InterfaceType: named('Interface type', 'efa'),
@@ -72,7 +74,9 @@ export const networkInterface = z.strictObject({
   NetworkCardIndex: counted('Network card, on types that have several', 0, 0),
   PrimaryIpv6: flag('Whether the first IPv6 address is the primary one and stays'),
   SecondaryPrivateIpAddressCount: counted('Number of secondary private IPv4 addresses', 0, 1),
-  SubnetId: SUBNET.meta(describeKey('Subnet ID; cannot be combined with Subnets', 'subnet-0abc')).optional(),
+  SubnetId: SUBNET_ID_SCHEMA.meta(
+    describeKey('Subnet ID; cannot be combined with Subnets', 'subnet-0abc'),
+  ).optional(),
   ConnectionTrackingSpecification: z
     .strictObject({
       TcpEstablishedTimeout: counted('Idle timeout of established TCP connections, in seconds', 1, 350),
@@ -92,33 +96,33 @@ export const networkInterface = z.strictObject({
     })
     .meta(describeKey('ENA Express', { EnaSrdEnabled: true }))
     .optional(),
-  Ipv4Prefixes: refused(
+  Ipv4Prefixes: refusedKeySchema(
     'cannot be set: one prefix cannot be shared by several instances; use Ipv4PrefixCount',
   ),
-  Ipv6Prefixes: refused(
+  Ipv6Prefixes: refusedKeySchema(
     'cannot be set: one prefix cannot be shared by several instances; use Ipv6PrefixCount',
   ),
-  NetworkInterfaceId: refused('cannot be set: one interface cannot be shared by several instances'),
-  PrivateIpAddress: refused('cannot be set: list the addresses as LogicalIDs'),
-  PrivateIpAddresses: refused('cannot be set: list the addresses as LogicalIDs'),
-  Ipv6Addresses: refused(
+  NetworkInterfaceId: refusedKeySchema('cannot be set: one interface cannot be shared by several instances'),
+  PrivateIpAddress: refusedKeySchema('cannot be set: list the addresses as LogicalIDs'),
+  PrivateIpAddresses: refusedKeySchema('cannot be set: list the addresses as LogicalIDs'),
+  Ipv6Addresses: refusedKeySchema(
     'cannot be set: the same address cannot be shared by several instances; use Ipv6AddressCount',
   ),
 });
 
-export const secondaryInterface = z.strictObject({
+export const secondaryInterfaceSchema = z.strictObject({
   DeleteOnTermination: z.literal(true).meta(describeKey('Must be true')).optional(),
   DeviceIndex: counted('Index of the interface on its network card', 0, 0),
   PrivateIpAddressCount: counted('Number of private IPv4 addresses', 0, 1),
   SecondarySubnetId: named('The secondary subnet', 'subnet-0abc'),
   InterfaceType: z.literal('secondary').meta(describeKey('Must be "secondary"')).optional(),
   NetworkCardIndex: counted('Network card, which must support secondary interfaces', 0, 0),
-  PrivateIpAddresses: refused(
+  PrivateIpAddresses: refusedKeySchema(
     'cannot be set: the same address cannot be shared by several instances; use PrivateIpAddressCount',
   ),
 });
 
-export const placement = z.strictObject({
+export const placementSchema = z.strictObject({
   Affinity: named('"host" ties a stopped instance to its dedicated host', 'host'),
   AvailabilityZone: named('Availability Zone, if no subnet is given', 'eu-west-1a'),
   AvailabilityZoneId: named('Availability Zone ID', 'euw1-az1'),
@@ -130,14 +134,14 @@ export const placement = z.strictObject({
     'arn:aws:resource-groups:eu-west-1:123456789012:group/hosts',
   ),
   PartitionNumber: counted('Partition of a placement group with the partition strategy', 1, 1),
-  SpreadDomain: refused('cannot be set: EC2 reserves it'),
+  SpreadDomain: refusedKeySchema('cannot be set: EC2 reserves it'),
   Tenancy: z
     .enum(['default', 'dedicated', 'host'])
     .meta(describeKey('Instance tenancy', 'dedicated'))
     .optional(),
 });
 
-export const metadataOptions = z.strictObject({
+export const metadataOptionsSchema = z.strictObject({
   HttpEndpoint: switched('Enables the instance metadata service'),
   HttpProtocolIpv6: switched('Enables the IPv6 endpoint of the metadata service'),
   HttpPutResponseHopLimit: z
@@ -153,7 +157,7 @@ export const metadataOptions = z.strictObject({
   InstanceMetadataTags: switched('Whether an instance can read its tags as metadata'),
 });
 
-export const instanceMarketOptions = z.strictObject({
+export const marketOptionsSchema = z.strictObject({
   MarketType: z.enum(['spot', 'capacity-block']).meta(describeKey('Purchasing option', 'spot')).optional(),
   SpotOptions: z
     .strictObject({
@@ -161,7 +165,7 @@ export const instanceMarketOptions = z.strictObject({
         .literal('terminate', { error: 'must be "terminate": a stopped instance is not a member' })
         .meta(describeKey('Must be "terminate": a stopped instance cannot be a member'))
         .optional(),
-      MaxPrice: text()
+      MaxPrice: nonEmptyStringSchema()
         .meta({
           ...describeKey('Maximum hourly price, in US dollars', '0.02'),
           absent: 'the on-demand price',
@@ -177,21 +181,21 @@ export const instanceMarketOptions = z.strictObject({
           ),
         )
         .optional(),
-      BlockDurationMinutes: refused('cannot be set: EC2 no longer offers it'),
-      ValidUntil: refused('cannot be set: the group is kept for as long as it is watched'),
+      BlockDurationMinutes: refusedKeySchema('cannot be set: EC2 no longer offers it'),
+      ValidUntil: refusedKeySchema('cannot be set: the group is kept for as long as it is watched'),
     })
     .meta(describeKey('Spot options', { MaxPrice: '0.02' }))
     .optional(),
 });
 
-export const cpuOptions = z.strictObject({
+export const cpuOptionsSchema = z.strictObject({
   AmdSevSnp: switched('Whether memory is encrypted by AMD SEV-SNP'),
   NestedVirtualization: switched('Whether the instance can run virtual machines'),
   CoreCount: counted('Number of CPU cores', 1, 2),
   ThreadsPerCore: counted('Threads per core; 1 disables hyperthreading', 1, 1),
 });
 
-export const launchTemplate = z.strictObject({
+export const launchTemplateSchema = z.strictObject({
   LaunchTemplateId: id('lt', 'lt-0abc')
     .meta(describeKey('Launch template ID; alternative to LaunchTemplateName', 'lt-0abc'))
     .optional(),
@@ -212,7 +216,7 @@ export const launchTemplate = z.strictObject({
     .optional(),
 });
 
-export const capacityReservation = z.strictObject({
+export const capacityReservationSchema = z.strictObject({
   CapacityReservationPreference: z
     .enum(['capacity-reservations-only', 'open', 'none'])
     .meta(describeKey('Which capacity reservations instances may run in', 'open'))
@@ -229,7 +233,7 @@ export const capacityReservation = z.strictObject({
     .optional(),
 });
 
-export const privateDnsNameOptions = z.strictObject({
+export const privateDnsOptionsSchema = z.strictObject({
   HostnameType: z
     .enum(['ip-name', 'resource-name'])
     .meta(describeKey('Whether the hostname is based on the IP address or the instance ID', 'resource-name'))

@@ -1,4 +1,4 @@
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 
 interface Field {
   readonly name: string;
@@ -22,7 +22,7 @@ const FIELDS: readonly Field[] = [
  * Validates a five-field cron expression. A valid one has the same meaning in croner, and matches at least once in four
  * years.
  */
-export const cronProblem = (cron: string): string | undefined => {
+export const cronExpressionError = (cron: string): string | undefined => {
   const parts = cron.trim().split(/\s+/);
   if (parts.length !== FIELDS.length || cron.length > 200) {
     return 'must have five fields: minute, hour, day of month, month, day of week, such as "0 2 * * SUN"';
@@ -34,21 +34,24 @@ export const cronProblem = (cron: string): string | undefined => {
   }
   const [, , days = [], months = []] = values;
   // If a day of the week is given too, either field may match.
-  if (parts[4] !== '*' || months.some((month) => days.some((day) => day <= (LONGEST[month - 1] ?? 0)))) {
+  if (
+    parts[4] !== '*' ||
+    months.some((month) => days.some((day) => day <= (MAX_DAYS_BY_MONTH[month - 1] ?? 0)))
+  ) {
     return undefined;
   }
-  return `never comes: no month of ${quoted(parts[3] ?? '')} has a day of ${quoted(parts[2] ?? '')}`;
+  return `never comes: no month of ${quotedValue(parts[3] ?? '')} has a day of ${quotedValue(parts[2] ?? '')}`;
 };
 
 /** The values of the five fields, minutes first, or `undefined` if a field is invalid. */
-export const cronValues = (cron: string): readonly (readonly number[])[] | undefined => {
+export const cronFieldValues = (cron: string): readonly (readonly number[])[] | undefined => {
   const parts = cron.trim().split(/\s+/);
   const values = FIELDS.flatMap((field, index) => [valuesOf(parts[index] ?? '', field) ?? []]);
   return parts.length === FIELDS.length && values.every(({ length }) => length > 0) ? values : undefined;
 };
 
 /** Days of each month in a leap year. */
-const LONGEST = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+const MAX_DAYS_BY_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /** The values that a field matches, or `undefined` if it is invalid. */
 const valuesOf = (text: string, field: Field): readonly number[] | undefined => {

@@ -1,10 +1,10 @@
 import type { JsonObject } from '../../core/base/json.js';
 import { declaredEncryption } from '../../core/spec/encryption.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { KeyRules } from './key-rules.js';
 
 /** `encrypts`: the group's flavor supports `Encryption`. */
-const encryptionMistakes = (properties: JsonObject, encrypts: boolean): readonly Mistake[] =>
+const encryptionMistakes = (properties: JsonObject, encrypts: boolean): readonly DocumentMistake[] =>
   declaredEncryption(properties) === undefined || encrypts
     ? []
     : [

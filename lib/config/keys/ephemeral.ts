@@ -1,10 +1,10 @@
 import { isJsonObject, type JsonObject } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
-import { lastingSchema } from '../values.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
+import { nonZeroDurationSchema } from '../values.js';
 import type { KeyRules } from './key-rules.js';
 
-export const scaleInTimeout = lastingSchema.meta({
+export const scaleInTimeoutSchema = nonZeroDurationSchema.meta({
   description:
     'Time for jobs to finish, with Ephemeral: the group scales in by not replacing finished runners, and terminates the remaining surplus after this time. Set it above your longest job',
   absent: 'none: surplus runners are terminated at once',
@@ -16,7 +16,7 @@ const ephemeralMistakes = (
   { Ephemeral, Instance, ScaleInTimeout }: JsonObject,
   allocation: Allocation | undefined,
   hasQuorum: boolean,
-): readonly Mistake[] => {
+): readonly DocumentMistake[] => {
   if (Ephemeral !== true)
     return ScaleInTimeout === undefined
       ? []

@@ -1,16 +1,19 @@
 import * as z from 'zod';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import { valueAt } from '../../core/text/schema-issues.js';
-import { DEFAULTS } from '../default-values.js';
-import { durationSeconds, lastingSchema } from '../values.js';
-import type { GroupFacts, KeyRules } from './key-rules.js';
+import { valueAtPath } from '../../core/text/schema-issues.js';
+import { KEY_DEFAULTS } from '../default-values.js';
+import { durationSeconds, nonZeroDurationSchema } from '../values.js';
+import type { KeyRuleContext, KeyRules } from './key-rules.js';
 
 /** The maximum of EC2 Auto Scaling (API Reference, "PutLifecycleHook"). */
-const LONGEST_HOURS = 48;
+const MAX_HOOK_TIMEOUT_HOURS = 48;
 
-const timeoutSchema = lastingSchema.refine((text) => !(durationSeconds(text) > LONGEST_HOURS * 3600), {
-  error: `must be at most "${LONGEST_HOURS}h"`,
-});
+const timeoutSchema = nonZeroDurationSchema.refine(
+  (text) => !(durationSeconds(text) > MAX_HOOK_TIMEOUT_HOURS * 3600),
+  {
+    error: `must be at most "${MAX_HOOK_TIMEOUT_HOURS}h"`,
+  },
+);
 
 const functionSchema = z
   .string()
@@ -29,7 +32,7 @@ const beforeService = z.strictObject({
   Timeout: timeoutSchema
     .meta({
       description: 'How long to wait for a response',
-      default: DEFAULTS.BeforeService.Timeout,
+      default: KEY_DEFAULTS.BeforeService.Timeout,
       examples: ['5m'],
     })
     .optional(),
@@ -38,7 +41,7 @@ const beforeService = z.strictObject({
     .meta({
       description:
         'On timeout, fail replaces the instance as one that never became healthy, and continue puts it in service',
-      default: DEFAULTS.BeforeService.OnTimeout,
+      default: KEY_DEFAULTS.BeforeService.OnTimeout,
       examples: ['continue'],
     })
     .optional(),
@@ -49,7 +52,7 @@ const beforeEnd = z.strictObject({
   Timeout: timeoutSchema
     .meta({
       description: 'How long to wait for a response',
-      default: DEFAULTS.BeforeEnd.Timeout,
+      default: KEY_DEFAULTS.BeforeEnd.Timeout,
       examples: ['10m'],
     })
     .optional(),
@@ -58,13 +61,13 @@ const beforeEnd = z.strictObject({
     .meta({
       description:
         'After a failure or a timeout, retain keeps the instance, out of service, until you terminate it',
-      default: DEFAULTS.BeforeEnd.OnFailure,
+      default: KEY_DEFAULTS.BeforeEnd.OnFailure,
       examples: ['retain'],
     })
     .optional(),
 });
 
-export const hooks = z
+export const hooksSchema = z
   .strictObject({
     BeforeService: beforeService
       .meta({
@@ -89,18 +92,21 @@ export const hooks = z
     examples: [{ BeforeEnd: { Timeout: '10m' } }],
   });
 
-export type HooksProperties = z.infer<typeof hooks>;
+export type HooksProperties = z.infer<typeof hooksSchema>;
 
 const functionOf = ({ Function: named }: { readonly Function?: string | undefined }) =>
   named === undefined ? {} : { function: named };
 
-export const toHooks = ({ BeforeService, BeforeEnd }: HooksProperties): NonNullable<GroupSpec['hooks']> => ({
+export const toLifecycleHooks = ({
+  BeforeService,
+  BeforeEnd,
+}: HooksProperties): NonNullable<GroupSpec['hooks']> => ({
   ...(BeforeService === undefined
     ? {}
     : {
         beforeService: {
-          timeoutSeconds: durationSeconds(BeforeService.Timeout ?? DEFAULTS.BeforeService.Timeout),
-          onTimeout: BeforeService.OnTimeout ?? DEFAULTS.BeforeService.OnTimeout,
+          timeoutSeconds: durationSeconds(BeforeService.Timeout ?? KEY_DEFAULTS.BeforeService.Timeout),
+          onTimeout: BeforeService.OnTimeout ?? KEY_DEFAULTS.BeforeService.OnTimeout,
           ...functionOf(BeforeService),
         },
       }),
@@ -108,14 +114,14 @@ export const toHooks = ({ BeforeService, BeforeEnd }: HooksProperties): NonNulla
     ? {}
     : {
         beforeEnd: {
-          timeoutSeconds: durationSeconds(BeforeEnd.Timeout ?? DEFAULTS.BeforeEnd.Timeout),
+          timeoutSeconds: durationSeconds(BeforeEnd.Timeout ?? KEY_DEFAULTS.BeforeEnd.Timeout),
           ...(BeforeEnd.OnFailure === 'retain' ? { retains: true } : {}),
           ...functionOf(BeforeEnd),
         },
       }),
 });
 
-const whyNotRetained = ({ allocation, hasQuorum }: GroupFacts): string | undefined => {
+const whyNotRetained = ({ allocation, hasQuorum }: KeyRuleContext): string | undefined => {
   if (hasQuorum)
     return 'cannot be "retain" in a quorum: a new member must not join beside one that may come back';
   return allocation?.kind === 'logicalIds'
@@ -126,7 +132,7 @@ const whyNotRetained = ({ allocation, hasQuorum }: GroupFacts): string | undefin
 export const hookRules: KeyRules = {
   mistakes: ({ Hooks }, group) => {
     const path = ['BeforeEnd', 'OnFailure'];
-    const message = valueAt(Hooks ?? null, path) === 'retain' ? whyNotRetained(group) : undefined;
+    const message = valueAtPath(Hooks ?? null, path) === 'retain' ? whyNotRetained(group) : undefined;
     return message === undefined ? [] : [{ path: ['Hooks', ...path], message }];
   },
 };

@@ -79,20 +79,20 @@ const NAMES: Readonly<Record<string, string>> = {
     Samoa`,
 };
 
-export const allZones: readonly string[] = Object.entries(NAMES).flatMap(([area, places]) =>
+export const ianaTimeZones: readonly string[] = Object.entries(NAMES).flatMap(([area, places]) =>
   places
     .split(/\s+/)
     .filter((place) => place !== '')
     .map((place) => (area === '' ? place : `${area}/${place}`)),
 );
 
-const byLowerCase = new Map(allZones.map((name) => [name.toLowerCase(), name]));
+const byLowerCase = new Map(ianaTimeZones.map((name) => [name.toLowerCase(), name]));
 
 /** The name as IANA spells it; `undefined` for one that it does not have. */
-export const ianaName = (name: string): string | undefined => byLowerCase.get(name.toLowerCase());
+export const ianaTimeZoneName = (name: string): string | undefined => byLowerCase.get(name.toLowerCase());
 
 /** Finds a zone by its city, such as `Europe/London` for `London`. */
-export const zoneOfPlace = (place: string): string | undefined => {
+export const timeZoneOfCity = (place: string): string | undefined => {
   const end = `/${place.trim().toLowerCase().replaceAll(' ', '_')}`;
   return [...byLowerCase].find(([name]) => name.endsWith(end))?.[1];
 };

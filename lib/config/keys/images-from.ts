@@ -2,10 +2,10 @@ import * as z from 'zod';
 import { GROUP_ID_PATTERN, groupId } from '../../core/base/ids.js';
 import { isJsonObject, type JsonObject } from '../../core/base/json.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
-import { lifetimeSeconds, spanSchema } from '../values.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
+import { daysOrDurationSchema, daysOrDurationSeconds } from '../values.js';
 
-export const imagesFrom = z.strictObject({
+export const imagesFromSchema = z.strictObject({
   Group: z
     .string()
     .regex(GROUP_ID_PATTERN, { error: 'must be the ID of a group' })
@@ -13,20 +13,20 @@ export const imagesFrom = z.strictObject({
       description: 'The group to take images from; it must use the same alias or launch template',
       examples: ['web-staging'],
     }),
-  Healthy: spanSchema.meta({
+  Healthy: daysOrDurationSchema.meta({
     description: 'How long that group must have been healthy with an image',
     examples: ['3d'],
   }),
 });
 
-export type ImagesFromProperties = z.infer<typeof imagesFrom>;
+export type ImagesFromProperties = z.infer<typeof imagesFromSchema>;
 
 export const toImagesFrom = ({ Group, Healthy }: ImagesFromProperties): GroupSpec['imagesFrom'] & {} => ({
   group: groupId(Group),
-  healthySeconds: lifetimeSeconds(Healthy),
+  healthySeconds: daysOrDurationSeconds(Healthy),
 });
 
-export const imagesFromMistakes = ({ ImagesFrom }: JsonObject, id: unknown): readonly Mistake[] =>
+export const imagesFromMistakes = ({ ImagesFrom }: JsonObject, id: unknown): readonly DocumentMistake[] =>
   isJsonObject(ImagesFrom) && ImagesFrom.Group === id
     ? [
         {

@@ -13,7 +13,7 @@ import { ssmAgentRules } from './ssm-agent.js';
 import { tagRules } from './tags.js';
 import { updatingRules } from './updating.js';
 import { volumeRules } from './volumes.js';
-import { warmRules } from './warm.js';
+import { warmPoolRules } from './warm.js';
 import { windowRules } from './window.js';
 
 /** The rules of all keys, in the order in which their mistakes are reported. */
@@ -30,7 +30,7 @@ export const KEY_RULES: readonly KeyRules[] = [
   volumeRules,
   leaderRules,
   backupRules,
-  warmRules,
+  warmPoolRules,
   tagRules,
   hookRules,
   { mistakes: (properties, { allocation }) => interfaceMistakes(properties, allocation) },

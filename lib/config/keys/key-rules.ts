@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { Flavor, FlavorRegistry } from '../../ports/flavor.js';
 
 /**
@@ -9,14 +9,17 @@ import type { Flavor, FlavorRegistry } from '../../ports/flavor.js';
  */
 export interface KeyRules {
   /** Rules within the key, and between it and other keys. */
-  readonly mistakes?: (properties: JsonObject, group: GroupFacts) => readonly Mistake[];
+  readonly mistakes?: (properties: JsonObject, group: KeyRuleContext) => readonly DocumentMistake[];
   /** Rules for new commits only. A stored spec may break them, and must still load. */
-  readonly newMistakes?: (properties: JsonObject) => readonly Mistake[];
+  readonly newMistakes?: (properties: JsonObject) => readonly DocumentMistake[];
   /** Rules between the key and a valid flavor. They run again when a plugin has prepared its boot scripts. */
-  readonly flavorMistakes?: (properties: JsonObject, flavor: ValidFlavor) => readonly Mistake[];
+  readonly flavorMistakes?: (
+    properties: JsonObject,
+    flavor: ValidatedFlavorConfig,
+  ) => readonly DocumentMistake[];
 }
 
-export interface GroupFacts {
+export interface KeyRuleContext {
   /** `undefined` when the Allocation is missing or malformed. */
   readonly allocation: Allocation | undefined;
   /** The flavor is valid, and its members form a quorum. */
@@ -26,7 +29,7 @@ export interface GroupFacts {
 }
 
 /** A flavor that has accepted its properties with this allocation. */
-export interface ValidFlavor {
+export interface ValidatedFlavorConfig {
   readonly flavor: Flavor;
   readonly properties: Json;
   readonly allocation: Allocation;

@@ -1,5 +1,5 @@
 import { isJsonObject } from '../../core/base/json.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { KeyRules } from './key-rules.js';
 
 /** A leader has to hand over before its termination, and shards have to move, so nothing may leave out the command that does it. */
@@ -7,7 +7,7 @@ export const leaderRules: KeyRules = {
   flavorMistakes: ({ Instance, Updating }, { flavor, properties, allocation }) => {
     const { leader, sharded } = flavor.quorum(properties, allocation) ?? {};
     if (leader === undefined && !sharded) return [];
-    const mistakes: Mistake[] = [];
+    const mistakes: DocumentMistake[] = [];
     if (isJsonObject(Updating) && Updating.SkipBeforeInstanceDestroy === 'drain')
       mistakes.push({
         path: ['Updating', 'SkipBeforeInstanceDestroy'],

@@ -1,17 +1,19 @@
 import * as z from 'zod';
 import type { JsonObject } from '../../core/base/json.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import { type Mistake, quoted } from '../../core/text/schema-issues.js';
-import { lifetimeSeconds, spanSchema } from '../values.js';
-import type { ValidFlavor } from './key-rules.js';
+import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
+import { daysOrDurationSchema, daysOrDurationSeconds } from '../values.js';
+import type { ValidatedFlavorConfig } from './key-rules.js';
 
 const DEFAULT_SNAPSHOTS = { Every: '6h', Keep: 28 } as const;
 /** A snapshot is pending for minutes, and a volume may have only a few pending at once. */
 const SHORTEST_SECONDS = 600;
 
 const scheduleSchema = z.strictObject({
-  Every: spanSchema
-    .refine((text) => lifetimeSeconds(text) >= SHORTEST_SECONDS, { error: 'must be at least 10 minutes' })
+  Every: daysOrDurationSchema
+    .refine((text) => daysOrDurationSeconds(text) >= SHORTEST_SECONDS, {
+      error: 'must be at least 10 minutes',
+    })
     .meta({
       description: 'Interval between scheduled sets',
       absent: DEFAULT_SNAPSHOTS.Every,
@@ -41,7 +43,7 @@ export const snapshotsSchema = z
     examples: [{ Every: '1h', Keep: 168 }, false],
   });
 
-type SnapshotFacts = Pick<ValidFlavor, 'flavor' | 'properties' | 'allocation'> & {
+type SnapshotFacts = Pick<ValidatedFlavorConfig, 'flavor' | 'properties' | 'allocation'> & {
   readonly isEphemeral: boolean;
 };
 
@@ -59,19 +61,19 @@ const whyNoSnapshots = ({
     return "cannot be used in a cluster without a leader: one member's disks cannot restore it";
   return flavor.keepsVolumes?.(properties)
     ? undefined
-    : `cannot be used with the flavor ${quoted(flavor.name)}: its members keep no data when they are replaced`;
+    : `cannot be used with the flavor ${quotedValue(flavor.name)}: its members keep no data when they are replaced`;
 };
 
 export const snapshotMistakes = (
   { Backup, Ephemeral }: JsonObject,
-  flavor: ValidFlavor,
-): readonly Mistake[] => {
+  flavor: ValidatedFlavorConfig,
+): readonly DocumentMistake[] => {
   const message = Object(Backup).Snapshots && whyNoSnapshots({ ...flavor, isEphemeral: Ephemeral === true });
   return message ? [{ path: ['Backup', 'Snapshots'], message }] : [];
 };
 
 /** The default is never written into a document, so it survives the rollback of an upgrade. `facts` is absent for an instance plugin. */
-export const toSnapshots = (
+export const toSnapshotSchedule = (
   written: z.infer<typeof snapshotsSchema> | undefined,
   facts: SnapshotFacts | undefined,
 ): Pick<GroupSpec, 'snapshots' | 'declinesSnapshots'> => {
@@ -80,5 +82,5 @@ export const toSnapshots = (
   if (written === undefined && facts.flavor.quorum(facts.properties, facts.allocation) !== undefined)
     return {};
   const { Every = DEFAULT_SNAPSHOTS.Every, Keep = DEFAULT_SNAPSHOTS.Keep } = written ?? {};
-  return { snapshots: { everySeconds: lifetimeSeconds(Every), keep: Keep } };
+  return { snapshots: { everySeconds: daysOrDurationSeconds(Every), keep: Keep } };
 };

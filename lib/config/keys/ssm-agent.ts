@@ -1,23 +1,26 @@
 import { isJsonObject, type JsonObject } from '../../core/base/json.js';
 import { installsSsmAgent } from '../../core/spec/user-data.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../../ports/flavor.js';
-import { ownScript } from '../own-script.js';
-import type { KeyRules, ValidFlavor } from './key-rules.js';
+import { declaredBootScript } from '../own-script.js';
+import type { KeyRules, ValidatedFlavorConfig } from './key-rules.js';
 
 /** The script with the agent's installer before it, if the instance's properties ask for that. */
-export const afterInstaller = (flavors: FlavorRegistry, instance: JsonObject, script: string): string =>
-  installsSsmAgent(instance) ? flavors.withSsmAgent(script) : script;
+export const withSsmAgentInstaller = (
+  flavors: FlavorRegistry,
+  instance: JsonObject,
+  script: string,
+): string => (installsSsmAgent(instance) ? flavors.withSsmAgent(script) : script);
 
-const wrong = (message: string): readonly Mistake[] => [
+const wrong = (message: string): readonly DocumentMistake[] => [
   { path: ['Instance', 'Properties', 'InstallSsmAgent'], message },
 ];
 
 /** The boot script must be able to follow the installer. */
 const installerMistakes = (
   { Instance }: JsonObject,
-  { flavor, properties, allocation, flavors, sizeIssue }: ValidFlavor,
-): readonly Mistake[] => {
+  { flavor, properties, allocation, flavors, sizeIssue }: ValidatedFlavorConfig,
+): readonly DocumentMistake[] => {
   const instance = isJsonObject(Instance) ? Instance.Properties : undefined;
   if (!isJsonObject(instance) || !installsSsmAgent(instance)) return [];
   if (instance.UserDataBase64 !== undefined)
@@ -25,7 +28,7 @@ const installerMistakes = (
       'cannot be set together with UserDataBase64, which is passed on unchanged; write the script into RunInstancesInput.UserData',
     );
   for (const slot of allocation.kind === 'size' ? [undefined] : allocation.logicalIds) {
-    const script = ownScript(flavor, properties, allocation, slot, instance);
+    const script = declaredBootScript(flavor, properties, allocation, slot, instance);
     if (script === undefined)
       return wrong(
         "would replace the launch template's user data; write the boot script into RunInstancesInput.UserData, or into the flavor",

@@ -1,38 +1,38 @@
 import * as z from 'zod';
 import { groupId } from '../../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { OWN_PREFIXES, OWN_TAGS } from '../../core/member/tags.js';
+import { RESERVED_TAG_PREFIXES, RESERVED_TAGS } from '../../core/member/tags.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import {
   hasMetadataTags,
-  isAwsKey,
-  isMetadataKey,
+  isAwsTagKey,
+  isMetadataSafeTagKey,
   maxDeclaredTags,
-  type Tags,
-  tagsIn,
+  type ResourceTags,
+  tagsInProperties,
 } from '../../core/tags/tag-limits.js';
-import { type Mistake, quoted } from '../../core/text/schema-issues.js';
+import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
 import { tagMistakes } from '../ec2/ec2-instance.js';
-import type { KeyRules, ValidFlavor } from './key-rules.js';
+import type { KeyRules, ValidatedFlavorConfig } from './key-rules.js';
 
-export const tags = z.record(z.string(), z.string()).meta({
+export const groupTagsSchema = z.record(z.string(), z.string()).meta({
   description:
     'Tags of the instances and their `Volumes` that change in place; they override those in Instance and Flavor',
   absent: 'none',
   examples: [{ 'cost-center': '4711' }],
 });
 
-export const toTags = (written: Tags = {}): Pick<GroupSpec, 'tags'> =>
+export const toGroupTags = (written: ResourceTags = {}): Pick<GroupSpec, 'tags'> =>
   Object.keys(written).length === 0 ? {} : { tags: written };
 
 const instanceProperties = ({ Instance }: JsonObject): Json | undefined =>
   isJsonObject(Instance) ? Instance.Properties : undefined;
 
-const keyMistakes = (properties: JsonObject): readonly Mistake[] => {
+const keyMistakes = (properties: JsonObject): readonly DocumentMistake[] => {
   const general = tagMistakes(properties.Tags);
   const isMetadata = hasMetadataTags(instanceProperties(properties));
-  const keys = Object.keys(tagsIn(properties)).filter(
-    (key) => key.length > 0 && key.length <= 128 && !isAwsKey(key) && !OWN_TAGS.includes(key),
+  const keys = Object.keys(tagsInProperties(properties)).filter(
+    (key) => key.length > 0 && key.length <= 128 && !isAwsTagKey(key) && !RESERVED_TAGS.includes(key),
   );
   return [
     ...general,
@@ -45,11 +45,11 @@ const keyMistakes = (properties: JsonObject): readonly Mistake[] => {
 
 /** IAM ignores the case of the key in `aws:ResourceTag/<key>` (IAM User Guide, "AWS global condition context keys"). */
 const whyNot = (key: string, isMetadata: boolean): string | undefined => {
-  const prefix = OWN_PREFIXES.find((it) => key.toLowerCase().startsWith(it));
+  const prefix = RESERVED_TAG_PREFIXES.find((it) => key.toLowerCase().startsWith(it));
   if (prefix !== undefined)
-    return `tag ${quoted(key)} begins with ${quoted(prefix)}, which is reserved for Holdfast; rename it`;
-  return isMetadata && !isMetadataKey(key)
-    ? `tag ${quoted(key)} is not allowed with InstanceMetadataTags: use only letters, digits and + - = . , _ : @, and not ".", ".." or "_index"`
+    return `tag ${quotedValue(key)} begins with ${quotedValue(prefix)}, which is reserved for Holdfast; rename it`;
+  return isMetadata && !isMetadataSafeTagKey(key)
+    ? `tag ${quotedValue(key)} is not allowed with InstanceMetadataTags: use only letters, digits and + - = . , _ : @, and not ".", ".." or "_index"`
     : undefined;
 };
 
@@ -57,9 +57,9 @@ const NAMES = { stack: 'stack', group: groupId('group') };
 
 const countMistakes = (
   group: JsonObject,
-  { flavor, properties, allocation }: ValidFlavor,
-): readonly Mistake[] => {
-  const own = tagsIn(group);
+  { flavor, properties, allocation }: ValidatedFlavorConfig,
+): readonly DocumentMistake[] => {
+  const own = tagsInProperties(group);
   const declared = Object.keys(own).length;
   // More than that is reported already.
   if (declared === 0 || declared > maxDeclaredTags(false)) return [];
@@ -71,7 +71,7 @@ const countMistakes = (
   // Only a plugin's tags differ between pets.
   for (const slot of flavor.plugins?.(properties).length ? slots : slots.slice(0, 1)) {
     const ofFlavor = flavor.prepare(properties, { ...NAMES, allocation }, slot).tags;
-    const count = Object.keys({ ...tagsIn(instance), ...ofFlavor, ...own }).length;
+    const count = Object.keys({ ...tagsInProperties(instance), ...ofFlavor, ...own }).length;
     const limit = `at most ${most}${narrowedBy ? ` with ${narrowedBy}` : ''}`;
     if (count > most)
       return [

@@ -1,10 +1,10 @@
-import { quoted } from '../../core/text/schema-issues.js';
-import { ianaName, zoneOfPlace } from './iana-zones.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { ianaTimeZoneName, timeZoneOfCity } from './iana-zones.js';
 
 /**
  * Common abbreviations, with the zone that they usually mean. `Intl` reads some differently: its `BST` is Bangladesh.
  */
-const MEANT: Readonly<Record<string, string>> = {
+const ZONE_BY_ABBREVIATION: Readonly<Record<string, string>> = {
   BST: 'Europe/London',
   WEST: 'Europe/Lisbon',
   CEST: 'Europe/Berlin',
@@ -39,7 +39,7 @@ const FIXED: Readonly<Record<string, string>> = {
 };
 
 /** Whether this runtime accepts the name as a time zone, even if IANA does not list it. */
-export const isKnownZone = (name: string): boolean => {
+export const isKnownTimeZone = (name: string): boolean => {
   if (!/^[A-Za-z][A-Za-z0-9_+/-]{1,63}$/.test(name)) return false;
   try {
     new Intl.DateTimeFormat('en', { timeZone: name });
@@ -51,26 +51,28 @@ export const isKnownZone = (name: string): boolean => {
 };
 
 /** The error message for a time zone, which suggests the one that was probably meant. */
-export const zoneRule = (name: string): string => {
+export const timeZoneRuleText = (name: string): string => {
   const short = name.toUpperCase();
-  const meant = (Object.hasOwn(MEANT, short) ? MEANT[short] : undefined) ?? zoneOfPlace(name);
-  return `must be an IANA time zone such as ${quoted(meant ?? 'Europe/Berlin')}`;
+  const meant =
+    (Object.hasOwn(ZONE_BY_ABBREVIATION, short) ? ZONE_BY_ABBREVIATION[short] : undefined) ??
+    timeZoneOfCity(name);
+  return `must be an IANA time zone such as ${quotedValue(meant ?? 'Europe/Berlin')}`;
 };
 
 /** A new commit must use an IANA name, even if the runtime accepts others. */
-export const zoneMistake = (name: string): string | undefined =>
-  ianaName(name) === undefined ? `${zoneRule(name)}, not ${quoted(name)}` : undefined;
+export const timeZoneMistake = (name: string): string | undefined =>
+  ianaTimeZoneName(name) === undefined ? `${timeZoneRuleText(name)}, not ${quotedValue(name)}` : undefined;
 
 /** Warns about a zone that has no daylight saving time, if its name suggests otherwise. */
-export const zoneWarning = (name: string): string | undefined => {
-  const known = ianaName(name) ?? '';
+export const timeZoneWarning = (name: string): string | undefined => {
+  const known = ianaTimeZoneName(name) ?? '';
   if (/^Etc\/GMT[+-][1-9]/.test(known)) {
     const [, sign, hours] = /([+-])(\d+)/.exec(known) ?? [];
     const side = sign === '+' ? 'behind' : 'ahead of';
-    return `${quoted(known)} is ${hours} hours ${side} UTC all year: it has no summer time`;
+    return `${quotedValue(known)} is ${hours} hours ${side} UTC all year: it has no summer time`;
   }
   const summer = Object.hasOwn(FIXED, known) ? FIXED[known] : undefined;
   return summer === undefined
     ? undefined
-    : `${quoted(known)} has no summer time; write ${quoted(summer)} for clocks that have`;
+    : `${quotedValue(known)} has no summer time; write ${quotedValue(summer)} for clocks that have`;
 };

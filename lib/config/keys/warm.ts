@@ -1,20 +1,20 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 import { WARM_TAG } from '../../core/member/tags.js';
-import type { GroupSpec, WarmPool } from '../../core/spec/group-spec.js';
-import { type Mistake, quoted } from '../../core/text/schema-issues.js';
-import { DEFAULTS } from '../default-values.js';
-import { MAX_TAGS } from '../ec2/ec2-instance.js';
-import { ownScript } from '../own-script.js';
-import { durationSeconds, lastingSchema } from '../values.js';
-import type { KeyRules, ValidFlavor } from './key-rules.js';
-import { afterInstaller } from './ssm-agent.js';
+import type { GroupSpec, WarmPoolSpec } from '../../core/spec/group-spec.js';
+import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
+import { KEY_DEFAULTS } from '../default-values.js';
+import { MAX_USER_TAGS } from '../ec2/ec2-instance.js';
+import { declaredBootScript } from '../own-script.js';
+import { durationSeconds, nonZeroDurationSchema } from '../values.js';
+import type { KeyRules, ValidatedFlavorConfig } from './key-rules.js';
+import { withSsmAgentInstaller } from './ssm-agent.js';
 
 const MAX_WARM = 100;
 
 const READY = 'must be "stopped", or a duration such as "10m"';
 
-export const warm = z
+export const warmPoolSchema = z
   .strictObject({
     Size: z
       .int()
@@ -22,17 +22,17 @@ export const warm = z
       .max(MAX_WARM)
       .meta({
         description: "Number of warm instances, in addition to the group's size",
-        default: DEFAULTS.Warm.Size,
+        default: KEY_DEFAULTS.Warm.Size,
         examples: [2],
       })
       .optional(),
     Ready: z
-      .union([z.literal('stopped'), lastingSchema], { error: READY })
+      .union([z.literal('stopped'), nonZeroDurationSchema], { error: READY })
       .meta({
         description:
           'When a warm instance is ready: stopped means that its boot script succeeded and it shut down; a duration stops it at that age',
         shape: 'duration or `stopped`',
-        default: DEFAULTS.Warm.Ready,
+        default: KEY_DEFAULTS.Warm.Ready,
         examples: ['stopped', '10m'],
       })
       .optional(),
@@ -43,12 +43,12 @@ export const warm = z
     examples: [{ Size: 2 }],
   });
 
-export type WarmProperties = z.infer<typeof warm>;
+export type WarmPoolProperties = z.infer<typeof warmPoolSchema>;
 
-export const toWarm = ({
-  Size = DEFAULTS.Warm.Size,
-  Ready = DEFAULTS.Warm.Ready,
-}: WarmProperties): WarmPool => ({
+export const toWarmPool = ({
+  Size = KEY_DEFAULTS.Warm.Size,
+  Ready = KEY_DEFAULTS.Warm.Ready,
+}: WarmPoolProperties): WarmPoolSpec => ({
   size: Size,
   ...(Ready === 'stopped' ? {} : { readyAfterSeconds: durationSeconds(Ready) }),
 });
@@ -60,8 +60,8 @@ const propertiesOf = (instance: Json | undefined): JsonObject =>
 const warmMistakes = (
   { Instance, Ephemeral, Spot }: JsonObject,
   allocation: GroupSpec['allocation'] | undefined,
-): readonly Mistake[] => {
-  const mistakes: Mistake[] = [];
+): readonly DocumentMistake[] => {
+  const mistakes: DocumentMistake[] = [];
   const wrong = (message: string, ...path: readonly string[]) => mistakes.push({ path, message });
   if (allocation?.kind === 'logicalIds')
     wrong('needs Size: an instance with an identity cannot wait for it', 'Warm');
@@ -79,9 +79,9 @@ const warmMistakes = (
   if (input.InstanceInitiatedShutdownBehavior === 'terminate')
     wrong('must be "stop" with Warm, or left out', ...inside, 'InstanceInitiatedShutdownBehavior');
   const tags = isJsonObject(properties.Tags) ? Object.keys(properties.Tags) : [];
-  if (tags.length > MAX_TAGS - 1)
+  if (tags.length > MAX_USER_TAGS - 1)
     wrong(
-      `must have at most ${MAX_TAGS - 1} tags with Warm, not ${tags.length}`,
+      `must have at most ${MAX_USER_TAGS - 1} tags with Warm, not ${tags.length}`,
       'Instance',
       'Properties',
       'Tags',
@@ -90,12 +90,12 @@ const warmMistakes = (
 };
 
 /** The tag is reserved, because an instance that has it is kept out of service. */
-const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly Mistake[] =>
+const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly DocumentMistake[] =>
   Object.entries({ Instance, Flavor }).flatMap(([key, plugin]) => {
     const { Tags } = propertiesOf(plugin);
     if (!isJsonObject(Tags) || Tags[WARM_TAG] === undefined) return [];
     const path = [key, 'Properties', 'Tags', WARM_TAG];
-    return [{ path, message: `tag ${quoted(WARM_TAG)} is written by Holdfast; remove it` }];
+    return [{ path, message: `tag ${quotedValue(WARM_TAG)} is written by Holdfast; remove it` }];
   });
 
 /**
@@ -104,17 +104,17 @@ const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly Mistake[] =
  */
 const warmFlavorMistakes = (
   { Warm, Instance }: JsonObject,
-  { flavor, properties, allocation, flavors, sizeIssue }: ValidFlavor,
-): readonly Mistake[] => {
-  const { data } = warm.safeParse(Warm);
+  { flavor, properties, allocation, flavors, sizeIssue }: ValidatedFlavorConfig,
+): readonly DocumentMistake[] => {
+  const { data } = warmPoolSchema.safeParse(Warm);
   if (data === undefined) return [];
-  const { Ready = DEFAULTS.Warm.Ready } = data;
+  const { Ready = KEY_DEFAULTS.Warm.Ready } = data;
   if (!flavor.canBeWarm?.(properties)) {
-    const message = `cannot be used with the flavor ${quoted(flavor.name)}: its instances join their cluster when they first boot`;
+    const message = `cannot be used with the flavor ${quotedValue(flavor.name)}: its instances join their cluster when they first boot`;
     return [{ path: ['Warm'], message }];
   }
   if (Ready !== 'stopped' || allocation.kind !== 'size') return [];
-  const script = ownScript(flavor, properties, allocation, undefined, propertiesOf(Instance));
+  const script = declaredBootScript(flavor, properties, allocation, undefined, propertiesOf(Instance));
   const path = ['Warm', 'Ready'];
   if (propertiesOf(Instance).UserDataBase64 !== undefined)
     return [
@@ -140,11 +140,13 @@ const warmFlavorMistakes = (
           'must be a duration such as "10m" with this boot script: only after one that begins with "#!" the instance is turned off',
       },
     ];
-  const tooLong = sizeIssue(flavors.untilReady(afterInstaller(flavors, propertiesOf(Instance), script)));
+  const tooLong = sizeIssue(
+    flavors.untilReady(withSsmAgentInstaller(flavors, propertiesOf(Instance), script)),
+  );
   return tooLong === undefined ? [] : [{ path, message: `${tooLong}, with what turns the instance off` }];
 };
 
-export const warmRules: KeyRules = {
+export const warmPoolRules: KeyRules = {
   mistakes: (properties, { allocation }) =>
     properties.Warm === undefined ? [] : warmMistakes(properties, allocation),
   newMistakes: warmTagMistakes,

@@ -1,27 +1,27 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
-import type { Path } from '../../core/text/issue-path.js';
-import type { Mistake } from '../../core/text/schema-issues.js';
-import { DEFAULTS } from '../default-values.js';
-import { durationSeconds, lastingSchema } from '../values.js';
-import { cronProblem } from './cron.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
+import type { DocumentMistake } from '../../core/text/schema-issues.js';
+import { KEY_DEFAULTS } from '../default-values.js';
+import { durationSeconds, nonZeroDurationSchema } from '../values.js';
+import { cronExpressionError } from './cron.js';
 import type { KeyRules } from './key-rules.js';
-import { isKnownZone, zoneMistake, zoneRule } from './time-zone.js';
+import { isKnownTimeZone, timeZoneMistake, timeZoneRuleText } from './time-zone.js';
 
 const cronSchema = z.string().superRefine((cron, context) => {
-  const problem = cronProblem(cron);
+  const problem = cronExpressionError(cron);
   if (problem !== undefined) context.addIssue({ code: 'custom', message: problem });
 });
 
 /** The keys that maintenance windows and schedules share. */
-export const windowFields = {
+export const windowKeySchemas = {
   Cron: cronSchema.meta({
     description: 'When the window opens: minute, hour, day of month, month and day of week',
     shape: 'cron expression',
     examples: ['0 2 * * SAT-SUN'],
   }),
-  Duration: lastingSchema
+  Duration: nonZeroDurationSchema
     .meta({ description: 'Length of the window, in elapsed time', absent: 'none: Until', examples: ['3h'] })
     .optional(),
   Until: cronSchema
@@ -34,26 +34,26 @@ export const windowFields = {
     .optional(),
   TimeZone: z
     .string()
-    .refine(isKnownZone, { error: ({ input }) => zoneRule(String(input)) })
+    .refine(isKnownTimeZone, { error: ({ input }) => timeZoneRuleText(String(input)) })
     .meta({
       description: 'Time zone of Cron and Until',
       shape: 'IANA time zone',
-      default: DEFAULTS.Window.TimeZone,
+      default: KEY_DEFAULTS.Window.TimeZone,
       examples: ['Europe/Berlin'],
     })
     .optional(),
 };
 
-type Window = z.infer<z.ZodObject<typeof windowFields>>;
+type Window = z.infer<z.ZodObject<typeof windowKeySchemas>>;
 
-export const toWindow = ({ Cron, Duration, Until, TimeZone }: Window): MaintenanceWindow => ({
+export const toMaintenanceWindow = ({ Cron, Duration, Until, TimeZone }: Window): MaintenanceWindow => ({
   cron: Cron,
   durationSeconds: durationSeconds(Duration ?? '0s'),
   ...(Until === undefined ? {} : { until: Until }),
-  timeZone: TimeZone ?? DEFAULTS.Window.TimeZone,
+  timeZone: TimeZone ?? KEY_DEFAULTS.Window.TimeZone,
 });
 
-const mistakes = (properties: JsonObject): readonly Mistake[] =>
+const mistakes = (properties: JsonObject): readonly DocumentMistake[] =>
   windowsOf(properties).flatMap(({ window: { Duration, Until }, path }) => {
     if (Duration === undefined && Until === undefined)
       return [{ path, message: 'must have a Duration, such as "3h", or an Until, such as "0 7 * * MON"' }];
@@ -68,9 +68,9 @@ const mistakes = (properties: JsonObject): readonly Mistake[] =>
   });
 
 /** Rules for new commits only, because stored specs may have these zones. */
-const newMistakes = (properties: JsonObject): readonly Mistake[] =>
+const newMistakes = (properties: JsonObject): readonly DocumentMistake[] =>
   windowsOf(properties).flatMap(({ window: { TimeZone: zone }, path }) => {
-    const message = typeof zone === 'string' && isKnownZone(zone) ? zoneMistake(zone) : undefined;
+    const message = typeof zone === 'string' && isKnownTimeZone(zone) ? timeZoneMistake(zone) : undefined;
     return message === undefined ? [] : [{ path: [...path, 'TimeZone'], message }];
   });
 
@@ -82,7 +82,7 @@ const windowsOf = ({ Updating, Scaling }: JsonObject): readonly WindowAt[] => [
 
 interface WindowAt {
   readonly window: JsonObject;
-  readonly path: Path;
+  readonly path: DocumentPath;
 }
 
 const windowsIn = (part: Json | undefined, name: string, key: string): readonly WindowAt[] => {

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import { branchesOf } from '../reference/leaf-keys.js';
+import { schemaBranchesOf } from '../reference/leaf-keys.js';
 
 /** The words that YAML 1.1 reads as booleans, and YAML 1.2 as text. */
 const TRUE = /^(?:true|yes|on|y)$/i;
@@ -9,17 +9,17 @@ const FALSE = /^(?:false|no|off|n)$/i;
  * Coerces values to their schema's type: `yes` to a boolean, `"3"` to an integer. Never use it on hashed values,
  * because it would change the config hash.
  */
-export const asMeant = (value: Json, schema: Json | undefined): Json => {
-  const branches = isJsonObject(schema) ? [schema, ...branchesOf(schema).filter(isJsonObject)] : [];
+export const coerceToSchema = (value: Json, schema: Json | undefined): Json => {
+  const branches = isJsonObject(schema) ? [schema, ...schemaBranchesOf(schema).filter(isJsonObject)] : [];
   const below = (key: 'items' | 'properties') =>
     branches.map((branch) => branch[key]).find((part) => part !== undefined);
-  if (Array.isArray(value)) return value.map((item: Json) => asMeant(item, below('items')));
+  if (Array.isArray(value)) return value.map((item: Json) => coerceToSchema(item, below('items')));
   if (isJsonObject(value)) {
     const members = below('properties');
     const memberOf = (key: string) =>
       isJsonObject(members) && Object.hasOwn(members, key) ? members[key] : undefined;
     return Object.fromEntries(
-      Object.entries(value).map(([key, inner]) => [key, asMeant(inner ?? null, memberOf(key))]),
+      Object.entries(value).map(([key, inner]) => [key, coerceToSchema(inner ?? null, memberOf(key))]),
     );
   }
   if (typeof value !== 'string') return value;

@@ -1,28 +1,28 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import type { Path } from '../../core/text/issue-path.js';
-import { type Mistake, quoted, unknownKey } from '../../core/text/schema-issues.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
+import { type DocumentMistake, quotedValue, unknownKeyMistake } from '../../core/text/schema-issues.js';
 import { isGroupKey } from '../misplaced-keys.js';
 
 /** One group of a document in any format, before validation. */
-export interface DeclaredGroup {
+export interface UnvalidatedGroup {
   readonly id: Json | undefined;
-  readonly idPath: Path;
+  readonly idPath: DocumentPath;
   readonly properties: Json | undefined;
   /** The path of the Properties, even if they are missing. */
-  readonly path: Path;
+  readonly path: DocumentPath;
   readonly warnings?: readonly string[];
 }
 
-export interface Declared {
-  readonly groups: readonly DeclaredGroup[];
-  readonly mistakes: readonly Mistake[];
+export interface ExtractedGroups {
+  readonly groups: readonly UnvalidatedGroup[];
+  readonly mistakes: readonly DocumentMistake[];
 }
 
 const FORMS =
   'must be {"groups": {"<id>": {"Properties": {…}}}}, {"ID", "Properties"}, [{"Plugin": "group", "Properties": {"ID", "Properties"}}] or {"kind": "group", "metadata": {"name"}, "properties"}';
 
 /** Finds the groups in a document of any of the accepted forms, which all mean the same. */
-export const declaredGroups = (document: Json): Declared => {
+export const extractGroups = (document: Json): ExtractedGroups => {
   if (Array.isArray(document)) {
     if (document.length === 0) return wrong([], 'names no group');
     return together(document.map((item: Json, index) => single(item, [index])));
@@ -42,7 +42,11 @@ const keyOf = (object: JsonObject, name: string): string =>
 
 const has = (object: JsonObject, name: string): boolean => Object.hasOwn(object, keyOf(object, name));
 
-const unknownKeys = (value: JsonObject, known: readonly string[], path: Path): readonly Mistake[] => {
+const unknownKeys = (
+  value: JsonObject,
+  known: readonly string[],
+  path: DocumentPath,
+): readonly DocumentMistake[] => {
   const taken = known.map((name) => keyOf(value, name));
   return Object.keys(value)
     .filter((key) => !taken.includes(key))
@@ -50,13 +54,13 @@ const unknownKeys = (value: JsonObject, known: readonly string[], path: Path): r
       isGroupKey(key) && known.some((name) => name.toLowerCase() === 'properties')
         ? {
             path: [...path, key],
-            message: `unknown key ${quoted(key)}; it belongs in the group's Properties`,
+            message: `unknown key ${quotedValue(key)}; it belongs in the group's Properties`,
           }
-        : unknownKey([...path, key], key, known),
+        : unknownKeyMistake([...path, key], key, known),
     );
 };
 
-const byId = (document: JsonObject): Declared => {
+const byId = (document: JsonObject): ExtractedGroups => {
   const key = keyOf(document, 'groups');
   const groups = document[key];
   const strays = unknownKeys(document, ['groups', '$schema'], []);
@@ -64,7 +68,7 @@ const byId = (document: JsonObject): Declared => {
   if (Object.keys(groups).length === 0) return withMore(wrong([key], 'names no group'), strays);
   return withMore(
     together(
-      Object.entries(groups).map(([id, group]): Declared => {
+      Object.entries(groups).map(([id, group]): ExtractedGroups => {
         const path = [key, id];
         if (!isJsonObject(group)) return wrong(path, unlike('must be {"Properties": {…}}', group));
         return {
@@ -77,13 +81,16 @@ const byId = (document: JsonObject): Declared => {
   );
 };
 
-const propertiesOf = (group: JsonObject, path: Path): Pick<DeclaredGroup, 'properties' | 'path'> => {
+const propertiesOf = (
+  group: JsonObject,
+  path: DocumentPath,
+): Pick<UnvalidatedGroup, 'properties' | 'path'> => {
   const key = keyOf(group, 'Properties');
   return { properties: group[key], path: [...path, key] };
 };
 
-const single = (document: Json, path: Path): Declared => {
-  if (!isJsonObject(document)) return wrong(path, `${FORMS}, not ${quoted(document)}`);
+const single = (document: Json, path: DocumentPath): ExtractedGroups => {
+  if (!isJsonObject(document)) return wrong(path, `${FORMS}, not ${quotedValue(document)}`);
   if (has(document, 'kind') || has(document, 'metadata')) return v1(document, path);
   if (has(document, 'Plugin')) return listed(document, path);
   if (has(document, 'ID') || has(document, 'Properties')) return plain(document, path);
@@ -93,7 +100,7 @@ const single = (document: Json, path: Path): Declared => {
 };
 
 /** `{"ID": …, "Properties": …}`. */
-const plain = (document: JsonObject, path: Path): Declared => {
+const plain = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   const id = keyOf(document, 'ID');
   return {
     groups: [{ id: document[id], idPath: [...path, id], ...propertiesOf(document, path) }],
@@ -102,7 +109,7 @@ const plain = (document: JsonObject, path: Path): Declared => {
 };
 
 /** `{"Plugin": "group", "Properties": {"ID": …, "Properties": …}}`, an item of InfraKit's list. */
-const listed = (document: JsonObject, path: Path): Declared => {
+const listed = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   const mistakes = unknownKeys(document, ['Plugin', 'Properties', '$schema'], path);
   const plugin = keyOf(document, 'Plugin');
   if (document[plugin] !== 'group') {
@@ -123,7 +130,7 @@ const V1_REFUSED: Readonly<Record<string, string>> = {
 const V1_KEYS = ['kind', 'version', 'metadata', 'properties', '$schema', ...Object.keys(V1_REFUSED)];
 
 /** `{kind: group, metadata: {name, tags}, properties}`. A null is a key that is not set. */
-const v1 = (document: JsonObject, path: Path): Declared => {
+const v1 = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   const at = (name: string) => ({
     path: [...path, keyOf(document, name)],
     value: document[keyOf(document, name)] ?? undefined,
@@ -171,16 +178,19 @@ const TAGS =
 
 /** The message for a value that is missing or breaks a rule. */
 const unlike = (rule: string, value: Json | undefined): string =>
-  value === undefined ? `is missing; it ${rule}` : `${rule}, not ${quoted(value)}`;
+  value === undefined ? `is missing; it ${rule}` : `${rule}, not ${quotedValue(value)}`;
 
-const wrong = (path: Path, message: string): Declared => ({ groups: [], mistakes: [{ path, message }] });
+const wrong = (path: DocumentPath, message: string): ExtractedGroups => ({
+  groups: [],
+  mistakes: [{ path, message }],
+});
 
-const withMore = (declared: Declared, more: readonly Mistake[]): Declared => ({
+const withMore = (declared: ExtractedGroups, more: readonly DocumentMistake[]): ExtractedGroups => ({
   groups: declared.groups,
   mistakes: [...more, ...declared.mistakes],
 });
 
-const together = (all: readonly Declared[]): Declared => ({
+const together = (all: readonly ExtractedGroups[]): ExtractedGroups => ({
   groups: all.flatMap(({ groups }) => groups),
   mistakes: all.flatMap(({ mistakes }) => mistakes),
 });

@@ -1,19 +1,19 @@
 import type { ErrorCode } from 'yaml';
-import type { Remark } from './json-text.js';
+import type { OffsetMessage } from './json-text.js';
 
 /** An error of the YAML parser. */
-export interface FormError {
+export interface YamlSyntaxError {
   readonly code: ErrorCode;
   readonly message: string;
   readonly pos: readonly [number, number];
 }
 
 /** The most syntax errors that `formMistakes` reports. */
-const MOST = 10;
-/** This many parser errors are enough to find `MOST` distinct lines. */
-const LOOKED_AT = 200;
+const MAX_SYNTAX_MISTAKES = 10;
+/** This many parser errors are enough to find `MAX_SYNTAX_MISTAKES` distinct lines. */
+const MAX_EXAMINED_ERRORS = 200;
 
-export const TEMPLATE = 'this is a template: render it first';
+export const UNRENDERED_TEMPLATE_TEXT = 'this is a template: render it first';
 
 /** A Go template action at the start of a value or a line. */
 const ACTION = /(?:^|[:,[{-])[ \t]*(\{\{[^}]{0,200}\}\})/m;
@@ -21,27 +21,32 @@ const ACTION = /(?:^|[:,[{-])[ \t]*(\{\{[^}]{0,200}\}\})/m;
 const NO_FIELD = /\{\{-?\s*[^\s.{}-]/;
 
 /** Finds the real cause of the first syntax error: an unrendered template, or a title above the document. */
-export const causeOf = (source: string, first: number): Remark | undefined => {
+export const syntaxErrorCause = (source: string, first: number): OffsetMessage | undefined => {
   const template = templateIn(source, first);
-  return template === undefined ? titleIn(source) : { offset: template, message: TEMPLATE };
+  return template === undefined ? titleIn(source) : { offset: template, message: UNRENDERED_TEMPLATE_TEXT };
 };
 
 /** Rewords the parser's errors as fixes. Only the first of each line is kept, because it usually causes the rest. */
-export const formMistakes = (source: string, errors: readonly FormError[]): readonly Remark[] => {
+export const syntaxMistakes = (
+  source: string,
+  errors: readonly YamlSyntaxError[],
+): readonly OffsetMessage[] => {
   const lines = new Set<number>();
-  const first = errors.slice(0, LOOKED_AT).filter(({ pos }) => {
+  const first = errors.slice(0, MAX_EXAMINED_ERRORS).filter(({ pos }) => {
     const line = lineStart(source, pos[0]);
     const isNew = !lines.has(line);
     lines.add(line);
     return isNew;
   });
-  return first.slice(0, MOST).map((error) => ({ offset: error.pos[0], message: wordsOf(error, source) }));
+  return first
+    .slice(0, MAX_SYNTAX_MISTAKES)
+    .map((error) => ({ offset: error.pos[0], message: wordsOf(error, source) }));
 };
 
 /** The error message for a rejected value that contains a template action, or else `undefined`. */
-export const templateValue = (value: string): string | undefined =>
+export const unrenderedTemplateError = (value: string): string | undefined =>
   !value.includes('\n') && value.includes('{{') && value.includes('}}', value.indexOf('{{'))
-    ? TEMPLATE
+    ? UNRENDERED_TEMPLATE_TEXT
     : undefined;
 
 const templateIn = (source: string, error: number): number | undefined => {
@@ -54,7 +59,7 @@ const templateIn = (source: string, error: number): number | undefined => {
 };
 
 /** Finds a line of prose above a JSON document. */
-const titleIn = (source: string): Remark | undefined => {
+const titleIn = (source: string): OffsetMessage | undefined => {
   const [, blank = '', title = ''] = /^(\s*)([^\s{["'#%][^:\n]*)\n\s*[{[]/.exec(source) ?? [];
   return title === ''
     ? undefined
@@ -67,7 +72,7 @@ const WORDS: Partial<Readonly<Record<ErrorCode, string>>> = {
   TAB_AS_INDENT: 'is indented with a tab; use spaces',
 };
 
-const wordsOf = ({ code, message, pos }: FormError, source: string): string => {
+const wordsOf = ({ code, message, pos }: YamlSyntaxError, source: string): string => {
   if (message.startsWith('Unexpected alias')) return '"*" begins an alias in YAML; put the text in quotes';
   if (code === 'BAD_SCALAR_START')
     return `"${source.charAt(pos[0])}" cannot begin a text in YAML; put the text in quotes`;

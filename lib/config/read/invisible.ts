@@ -18,14 +18,14 @@ const NAMES: Readonly<Record<string, string>> = {
 const ALL = new RegExp(`[${Object.keys(NAMES).join('')}]`, 'u');
 
 /** A name such as `U+00A0, no-break space`, or `undefined` for a visible character. */
-export const invisibleName = (char: string): string | undefined => {
+export const invisibleCharacterName = (char: string): string | undefined => {
   const name = Object.hasOwn(NAMES, char) ? NAMES[char] : undefined;
   if (name === undefined) return undefined;
   return `U+${char.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}, ${name}`;
 };
 
 /** The offset of the first invisible character, or -1. */
-export const firstInvisible = (text: string): number => text.search(ALL);
+export const firstInvisibleOffset = (text: string): number => text.search(ALL);
 
-export const isBlank = (char: string): boolean =>
+export const isBlankCharacter = (char: string): boolean =>
   char === ' ' || char === '\t' || char === '\n' || char === '\r' || Object.hasOwn(NAMES, char);

@@ -1,15 +1,15 @@
-import { invisibleName, isBlank } from './invisible.js';
+import { invisibleCharacterName, isBlankCharacter } from './invisible.js';
 
 /** A message about an offset in a text. */
-export interface Remark {
+export interface OffsetMessage {
   readonly offset: number;
   readonly message: string;
 }
 
-export interface JsonText {
+export interface ScannedJsonText {
   /** The text with its comments replaced by spaces, which preserves all offsets. */
   readonly text: string;
-  readonly mistakes: readonly Remark[];
+  readonly mistakes: readonly OffsetMessage[];
   /** The offsets of unquoted strings, which are read literally. */
   readonly unquoted: readonly number[];
 }
@@ -19,7 +19,7 @@ export const looksLikeJson = (text: string): boolean => /[[{]/.test(text.charAt(
 
 const firstToken = (text: string): number => {
   for (let at = 0; ; ) {
-    while (isBlank(text.charAt(at))) at += 1;
+    while (isBlankCharacter(text.charAt(at))) at += 1;
     const end = commentEnd(text, at);
     if (end === undefined) return at;
     at = end;
@@ -30,11 +30,11 @@ const firstToken = (text: string): number => {
  * Prepares hand-written JSON for the YAML parser, which would read a misplaced comment, a missing quote or a line break
  * as part of a string. Comments are removed, and anything that would silently change a string is an error.
  */
-export const jsonText = (source: string): JsonText => new JsonScanner(source).scan();
+export const scanJsonText = (source: string): ScannedJsonText => new JsonScanner(source).scan();
 
 class JsonScanner {
   readonly #source: string;
-  readonly #mistakes = new Map<string, Remark>();
+  readonly #mistakes = new Map<string, OffsetMessage>();
   readonly #unquoted: number[] = [];
   readonly #pieces: string[] = [];
   #written = 0;
@@ -47,12 +47,12 @@ class JsonScanner {
     this.#source = source;
   }
 
-  scan(): JsonText {
+  scan(): ScannedJsonText {
     const source = this.#source;
     for (let at = 0; at < source.length; ) {
       const char = source.charAt(at);
-      if (isBlank(char)) {
-        if (invisibleName(char) !== undefined) this.#blank(at, at + 1);
+      if (isBlankCharacter(char)) {
+        if (invisibleCharacterName(char) !== undefined) this.#blank(at, at + 1);
         at += 1;
       } else at = this.#comment(at) ?? this.#token(at, char);
     }
@@ -194,10 +194,10 @@ const firstBehind = (text: string, from: number): Behind => {
   let behindLine = false;
   for (let at = from; at < text.length; ) {
     const char = text.charAt(at);
-    const end = isBlank(char) ? at + 1 : commentEnd(text, at);
+    const end = isBlankCharacter(char) ? at + 1 : commentEnd(text, at);
     if (end === undefined) return { char, behindLine, comment };
     if (char === '\n' || char === '\r') behindLine = true;
-    else if (!isBlank(char) && !behindLine) comment = true;
+    else if (!isBlankCharacter(char) && !behindLine) comment = true;
     at = end;
   }
   return { char: '', behindLine, comment };

@@ -5,7 +5,7 @@ import { isJsonObject, type Json } from '../../core/base/json.js';
  * `LogicalIDs` and `Type`. Other input is returned unchanged. The translated form is hashed, so moving to it, or adding
  * an address, replaces no instance.
  */
-export const fromOldestForm = (properties: Json): Json => {
+export const translateOldestFormat = (properties: Json): Json => {
   if (!isJsonObject(properties) || properties.Allocation !== undefined) return properties;
   const { Flavor } = properties;
   if (!isJsonObject(Flavor) || !isJsonObject(Flavor.Properties)) return properties;
@@ -20,11 +20,11 @@ export const fromOldestForm = (properties: Json): Json => {
 };
 
 /** Maps a path in the translated form back to the source. */
-export const writtenPath = (
+export const pathAsWritten = (
   path: readonly (string | number)[],
   properties: Json,
 ): readonly (string | number)[] => {
-  if (fromOldestForm(properties) === properties) return path;
+  if (translateOldestFormat(properties) === properties) return path;
   const [first, second, third, ...rest] = path;
   if (first === 'Allocation')
     return ['Flavor', 'Properties', 'IPs', ...(third === undefined ? [] : [third, ...rest])];

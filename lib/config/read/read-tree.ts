@@ -1,9 +1,9 @@
 import { isAlias, isMap, isScalar, isSeq, type Node, type Scalar } from 'yaml';
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import type { Path } from '../../core/text/issue-path.js';
-import { quoted } from '../../core/text/schema-issues.js';
-import { MAX_DEPTH, MAX_VALUES } from '../limits.js';
-import { keyProblem } from './key-problem.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
+import { MAX_DOCUMENT_VALUES, MAX_NESTING_DEPTH } from '../limits.js';
+import { forbiddenKeyError } from './key-problem.js';
 
 /** Offsets of a value, and of the key before it; the same shape as the value. */
 interface Located {
@@ -13,7 +13,7 @@ interface Located {
 }
 
 /** The offset of a key or its value, or of the nearest existing ancestor. */
-export const offsetOf = (root: Located, path: Path, what: 'key' | 'value'): number => {
+export const offsetOfPath = (root: Located, path: DocumentPath, what: 'key' | 'value'): number => {
   let at = root;
   for (const part of path) {
     const next = at.below.get(part);
@@ -31,21 +31,25 @@ interface Tree {
 }
 
 /** Turns the parser's nodes into values and offsets, aliases and merge keys expanded within a limit. */
-export class TreeReader {
+export class YamlTreeReader {
   count = 0;
   readonly #anchors = new Map<string, Node>();
   readonly #open = new Set<Node>();
   readonly #source: string;
-  readonly #report: (path: Path, message: string, offset: number) => void;
+  readonly #report: (path: DocumentPath, message: string, offset: number) => void;
   readonly #limit: number;
 
-  constructor(source: string, report: (path: Path, message: string, offset: number) => void, limit: number) {
+  constructor(
+    source: string,
+    report: (path: DocumentPath, message: string, offset: number) => void,
+    limit: number,
+  ) {
     this.#source = source;
     this.#report = report;
     this.#limit = limit;
   }
 
-  read(node: Node | null, path: Path, key?: number): Tree {
+  read(node: Node | null, path: DocumentPath, key?: number): Tree {
     const start = node?.range?.[0] ?? key ?? 0;
     const located = (below: ReadonlyMap<string | number, Located> = new Map()): Located => ({
       start,
@@ -59,13 +63,14 @@ export class TreeReader {
     this.count += 1;
     if (this.count > this.#limit) {
       return this.count === this.#limit + 1
-        ? wrong(`holds more than ${MAX_VALUES} values; split it into several files`)
+        ? wrong(`holds more than ${MAX_DOCUMENT_VALUES} values; split it into several files`)
         : { value: null, located: located() };
     }
     if (isAlias(node)) {
       const target = this.#anchors.get(node.source);
-      if (target === undefined) return wrong(`no anchor ${quoted(node.source)} is defined before this alias`);
-      if (this.#open.has(target)) return wrong(`the alias ${quoted(node.source)} holds itself`);
+      if (target === undefined)
+        return wrong(`no anchor ${quotedValue(node.source)} is defined before this alias`);
+      if (this.#open.has(target)) return wrong(`the alias ${quotedValue(node.source)} holds itself`);
       const tree = this.read(target, path, key);
       return { value: tree.value, located: located(), written: tree.written ?? tree.located };
     }
@@ -89,7 +94,7 @@ export class TreeReader {
       return wrong('must be text, a number, true, false or null; put it in quotes');
     }
     if (node === null) return { value: null, located: located() };
-    if (path.length > MAX_DEPTH) return wrong(`is nested deeper than ${MAX_DEPTH} levels`);
+    if (path.length > MAX_NESTING_DEPTH) return wrong(`is nested deeper than ${MAX_NESTING_DEPTH} levels`);
     this.#open.add(node);
     const tree = isSeq(node)
       ? this.#list(node.items as readonly (Node | null)[], path, located)
@@ -105,7 +110,11 @@ export class TreeReader {
     return !node.source && /^[ \t]*#[^\s#]/.test(this.#source.slice(start, start + 200));
   }
 
-  #list(items: readonly (Node | null)[], path: Path, located: (below: Located['below']) => Located): Tree {
+  #list(
+    items: readonly (Node | null)[],
+    path: DocumentPath,
+    located: (below: Located['below']) => Located,
+  ): Tree {
     const trees = items.map((item, index) => this.read(item, [...path, index]));
     return {
       value: trees.map(({ value }) => value),
@@ -113,7 +122,7 @@ export class TreeReader {
     };
   }
 
-  #object(items: readonly Pair[], path: Path, located: (below: Located['below']) => Located): Tree {
+  #object(items: readonly Pair[], path: DocumentPath, located: (below: Located['below']) => Located): Tree {
     const value: Record<string, Json> = {};
     const below = new Map<string | number, Located>();
     const merged: Tree[] = [];
@@ -129,9 +138,10 @@ export class TreeReader {
         continue;
       }
       const here = [...path, name];
-      const problem = keyProblem(name);
+      const problem = forbiddenKeyError(name);
       if (problem !== undefined) this.#report(here, problem, offset);
-      else if (below.has(name)) this.#report(here, `duplicate key ${quoted(name)}; keep one of them`, offset);
+      else if (below.has(name))
+        this.#report(here, `duplicate key ${quotedValue(name)}; keep one of them`, offset);
       else {
         const tree = this.read(item, here, offset);
         value[name] = tree.value;
@@ -151,7 +161,7 @@ export class TreeReader {
   }
 
   /** The objects that a merge key names: one, or a list of them. */
-  #mergedInto(item: Node | null, path: Path, offset: number): readonly Tree[] {
+  #mergedInto(item: Node | null, path: DocumentPath, offset: number): readonly Tree[] {
     const each = isSeq(item) ? (item.items as readonly (Node | null)[]) : [item];
     return each.flatMap((one) => {
       const tree = this.read(one, path, offset);

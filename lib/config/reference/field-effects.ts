@@ -1,21 +1,25 @@
-import { UNHASHED_KEYS, UNHASHED_OF_VOLUMES, unhashedOfFlavor } from '../../core/spec/config-hash.js';
+import {
+  UNHASHED_INSTANCE_KEYS,
+  UNHASHED_VOLUME_KEYS,
+  unhashedFlavorKeys,
+} from '../../core/spec/config-hash.js';
 
 /** The effect of changing a field on running instances. */
 export type FieldEffect = 'replaces instances' | 'replaces that instance' | 'never';
 
-const isShape = (key: string): boolean => UNHASHED_OF_VOLUMES.includes(key);
+const isShape = (key: string): boolean => UNHASHED_VOLUME_KEYS.includes(key);
 
 /**
  * The effect of changing the field at a dotted path. The config hash covers `Encryption`, and most keys of `Instance`
  * and `Flavor`. It is `undefined` for an object whose fields differ in their effects.
  */
-export const effectOf = (path: string): FieldEffect | undefined => {
+export const effectOfFieldChange = (path: string): FieldEffect | undefined => {
   const [part, below, key, , inner] = path.split('.');
   if (path === 'Flavor.Properties.Etcd') return undefined;
   if (path === 'Flavor.Properties.Etcd.Addresses') return 'never';
   // No other built-in flavor has a key that is named like one of these.
   if (part === 'Flavor')
-    return ['cluster', 'postgres'].flatMap(unhashedOfFlavor).includes(key ?? '')
+    return ['cluster', 'postgres'].flatMap(unhashedFlavorKeys).includes(key ?? '')
       ? 'never'
       : 'replaces instances';
   if (part === 'Encryption') return 'replaces instances';
@@ -26,5 +30,5 @@ export const effectOf = (path: string): FieldEffect | undefined => {
     return inner === undefined ? undefined : isShape(inner) ? 'never' : 'replaces instances';
   // The key is not hashed, so only the affected instance is replaced.
   if (key === 'NetworkInterfaceIds') return 'replaces that instance';
-  return UNHASHED_KEYS.includes(key) ? 'never' : 'replaces instances';
+  return UNHASHED_INSTANCE_KEYS.includes(key) ? 'never' : 'replaces instances';
 };

@@ -1,10 +1,10 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 
 /** The placeholder for a user-defined name in a path. */
-export const NAMED = '<name>';
+export const NAME_PLACEHOLDER = '<name>';
 
 /** A key of a JSON Schema that has no documented keys below it. */
-export interface Leaf {
+export interface SchemaLeaf {
   /**
    * The dotted path. List items share their list's path, and a map with user-defined keys is one leaf unless it holds
    * objects.
@@ -18,21 +18,26 @@ export interface Leaf {
 }
 
 /** Every leaf in schema order, once for each branch that has it. Refused keys are omitted. */
-export const leavesOf = (schema: Json, path = '', required = false, within?: string): readonly Leaf[] => {
-  if (!isJsonObject(schema) || isRefused(schema)) return [];
+export const schemaLeavesOf = (
+  schema: Json,
+  path = '',
+  required = false,
+  within?: string,
+): readonly SchemaLeaf[] => {
+  if (!isJsonObject(schema) || isRefusedKey(schema)) return [];
   const named = schema.additionalProperties;
   const below = [
-    ...branchesOf(schema).flatMap((branch) => leavesOf(branch, path, required, within)),
+    ...schemaBranchesOf(schema).flatMap((branch) => schemaLeavesOf(branch, path, required, within)),
     ...(isJsonObject(named) && isJsonObject(named.properties)
-      ? leavesOf(named, `${path}.${NAMED}`, false, within)
+      ? schemaLeavesOf(named, `${path}.${NAME_PLACEHOLDER}`, false, within)
       : []),
-    ...(isJsonObject(schema.items) ? leavesOf(schema.items, path, required, within) : []),
-    ...membersOf(schema).flatMap(([key, member]) =>
-      leavesOf(
+    ...(isJsonObject(schema.items) ? schemaLeavesOf(schema.items, path, required, within) : []),
+    ...schemaPropertiesOf(schema).flatMap(([key, member]) =>
+      schemaLeavesOf(
         member,
         path === '' ? key : `${path}.${key}`,
-        requires(schema, key),
-        requires(schema, key) ? within : key,
+        isKeyRequired(schema, key),
+        isKeyRequired(schema, key) ? within : key,
       ),
     ),
   ];
@@ -42,19 +47,19 @@ export const leavesOf = (schema: Json, path = '', required = false, within?: str
 
 /** The paths of all leaves, each once. */
 export const leafKeys = (schema: Json, path = ''): readonly string[] => [
-  ...new Set(leavesOf(schema, path).map((leaf) => leaf.path)),
+  ...new Set(schemaLeavesOf(schema, path).map((leaf) => leaf.path)),
 ];
 
-export const branchesOf = (schema: JsonObject): readonly Json[] =>
+export const schemaBranchesOf = (schema: JsonObject): readonly Json[] =>
   [schema.anyOf, schema.oneOf, schema.allOf].flatMap((list) => (Array.isArray(list) ? list : []));
 
-export const membersOf = (schema: JsonObject): readonly (readonly [string, JsonObject])[] =>
+export const schemaPropertiesOf = (schema: JsonObject): readonly (readonly [string, JsonObject])[] =>
   Object.entries(isJsonObject(schema.properties) ? schema.properties : {}).flatMap(([key, member]) =>
     isJsonObject(member) ? [[key, member] as const] : [],
   );
 
 /** Whether a key is in the schema only so that it can be refused with a reason. */
-export const isRefused = (schema: JsonObject): boolean => isJsonObject(schema.not);
+export const isRefusedKey = (schema: JsonObject): boolean => isJsonObject(schema.not);
 
-export const requires = (schema: JsonObject, key: string): boolean =>
+export const isKeyRequired = (schema: JsonObject, key: string): boolean =>
   Array.isArray(schema.required) && schema.required.includes(key);

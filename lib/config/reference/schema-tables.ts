@@ -1,10 +1,10 @@
 import type { JsonObject } from '../../core/base/json.js';
 import { type FlavorSchema, groupJsonSchema, rawJsonSchema } from '../document-schema.js';
-import { effectOf, type FieldEffect } from './field-effects.js';
-import { type Leaf, leavesOf } from './leaf-keys.js';
-import { limitTable } from './limit-table.js';
-import { typeWords } from './schema-types.js';
-import { defaultWords } from './schema-words.js';
+import { effectOfFieldChange, type FieldEffect } from './field-effects.js';
+import { type SchemaLeaf, schemaLeavesOf } from './leaf-keys.js';
+import { limitsMarkdownTable } from './limit-table.js';
+import { schemaTypeText } from './schema-types.js';
+import { defaultValueText } from './schema-words.js';
 
 const OF_INSTANCE = 'Instance.Properties';
 const REQUEST = `${OF_INSTANCE}.RunInstancesInput`;
@@ -25,26 +25,26 @@ const EFFECT_NOTES: Readonly<Record<FieldEffect, string>> = {
 /** Marks an exception to the page's rule that exactly the keys of `Instance` and `Flavor` replace instances. */
 const effectNote = (path: string): string => {
   const usual = /^(?:Instance|Flavor)\./.test(path) ? 'replaces instances' : 'never';
-  const effect = effectOf(path) ?? usual;
+  const effect = effectOfFieldChange(path) ?? usual;
   return effect === usual ? '' : `. *${EFFECT_NOTES[effect]}*`;
 };
 
-const defaultCell = ({ path, schema, required, within }: Leaf): string => {
-  const words = defaultWords(path, schema, required, code);
+const defaultCell = ({ path, schema, required, within }: SchemaLeaf): string => {
+  const words = defaultValueText(path, schema, required, code);
   return words === 'required' && within !== undefined ? `required in ${code(within)}` : words;
 };
 
-const cellsOf = (leaf: Leaf): string =>
+const cellsOf = (leaf: SchemaLeaf): string =>
   [
     defaultCell(leaf),
-    typeWords(leaf.schema),
+    schemaTypeText(leaf.schema),
     `${String(leaf.schema.description ?? '')}${effectNote(leaf.path)}`,
   ]
     .map((cell) => cell.replaceAll('|', '\\|'))
     .join(' | ');
 
 /** Keys with the same default, type and description share a row. */
-const table = (leaves: readonly Leaf[], prefix = ''): string => {
+const table = (leaves: readonly SchemaLeaf[], prefix = ''): string => {
   const names = new Map<string, readonly string[]>();
   for (const leaf of leaves.filter((it) => it === leaves.find(({ path }) => path === it.path)))
     names.set(cellsOf(leaf), [...(names.get(cellsOf(leaf)) ?? []), code(leaf.path.slice(prefix.length))]);
@@ -54,7 +54,7 @@ const table = (leaves: readonly Leaf[], prefix = ''): string => {
 
 /** A flavor's keys. A description that an earlier flavor has for the same key is referred to, not repeated. */
 const ofFlavor = (flavor: FlavorSchema, earlier: readonly FlavorSchema[]): string => {
-  const keysOf = ({ properties }: FlavorSchema) => leavesOf(rawJsonSchema(properties), OF_FLAVOR);
+  const keysOf = ({ properties }: FlavorSchema) => schemaLeavesOf(rawJsonSchema(properties), OF_FLAVOR);
   const known = earlier.flatMap((other) => keysOf(other).map((leaf) => ({ ...leaf, name: other.names[0] })));
   const leaves = keysOf(flavor).map((leaf) => {
     const first = known.find(
@@ -65,12 +65,12 @@ const ofFlavor = (flavor: FlavorSchema, earlier: readonly FlavorSchema[]): strin
   return table(leaves, `${OF_FLAVOR}.`);
 };
 
-const differsFromEc2 = ({ path, schema }: Leaf): boolean =>
+const differsFromEc2 = ({ path, schema }: SchemaLeaf): boolean =>
   OWN_MEANING.test(path) ||
   (path.startsWith(REQUEST) && (schema.default ?? schema.absent ?? schema.const) !== undefined);
 
 /** EC2 documents its own structures, so a field gets a row only where Holdfast differs. */
-const ofEc2 = (leaves: readonly Leaf[], prefix: string): string => {
+const ofEc2 = (leaves: readonly SchemaLeaf[], prefix: string): string => {
   const others = leaves
     .filter((leaf) => !differsFromEc2(leaf))
     .map(({ path }) => code(path.slice(prefix.length).split('.')[0] ?? ''));
@@ -78,9 +78,9 @@ const ofEc2 = (leaves: readonly Leaf[], prefix: string): string => {
 };
 
 /** The generated tables of config.md, by the names of their markers. */
-export const keyTables = (flavors: readonly FlavorSchema[]): ReadonlyMap<string, string> => {
+export const keyReferenceTables = (flavors: readonly FlavorSchema[]): ReadonlyMap<string, string> => {
   const schema = groupJsonSchema(flavors);
-  const leaves = leavesOf(schema);
+  const leaves = schemaLeavesOf(schema);
   const under = (path: string) => leaves.filter((leaf) => leaf.path.startsWith(`${path}.`));
   const outside = (parts: readonly string[], among = leaves) =>
     among.filter(({ path }) => !parts.some((part) => path.startsWith(`${part}.`)));
@@ -91,7 +91,7 @@ export const keyTables = (flavors: readonly FlavorSchema[]): ReadonlyMap<string,
         outside(['Updating', 'Scaling', OF_INSTANCE, OF_FLAVOR]).map((leaf) => ofAnyFlavor(leaf, flavors)),
       ),
     ],
-    ['limits', limitTable(outside([REQUEST, OF_FLAVOR]))],
+    ['limits', limitsMarkdownTable(outside([REQUEST, OF_FLAVOR]))],
     ['updating', table(under('Updating'))],
     ['scaling', table(under('Scaling'))],
     ['instance', table(outside([REQUEST, REQUIREMENTS], under(OF_INSTANCE)), `${OF_INSTANCE}.`)],
@@ -105,7 +105,7 @@ export const keyTables = (flavors: readonly FlavorSchema[]): ReadonlyMap<string,
 };
 
 /** Describes `Flavor.Plugin` and `Flavor.Properties` once for all flavors. */
-const ofAnyFlavor = (leaf: Leaf, flavors: readonly FlavorSchema[]): Leaf => {
+const ofAnyFlavor = (leaf: SchemaLeaf, flavors: readonly FlavorSchema[]): SchemaLeaf => {
   const said: Readonly<Record<string, JsonObject>> = {
     'Flavor.Plugin': { enum: flavors.map(({ names }) => names[0]), description: 'The flavor' },
     [OF_FLAVOR]: {
@@ -120,7 +120,7 @@ const ofAnyFlavor = (leaf: Leaf, flavors: readonly FlavorSchema[]): Leaf => {
 const PLACE = /^<!-- keys of ([^\s]+) -->\n[\s\S]{0,100000}?^<!-- end of keys -->$/gm;
 
 /** Regenerates each table between its markers, and keeps the surrounding text. */
-export const withKeyTables = (page: string, tables: ReadonlyMap<string, string>): string =>
+export const withKeyReferenceTables = (page: string, tables: ReadonlyMap<string, string>): string =>
   page.replace(PLACE, (_, name: string) => {
     const written = tables.get(name);
     if (written === undefined)

@@ -1,17 +1,17 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { inFigures } from '../../core/text/in-figures.js';
-import { branchesOf } from './leaf-keys.js';
+import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { schemaBranchesOf } from './leaf-keys.js';
 
 const code = (text: string): string => `\`${text}\``;
-const figure = (number: Json | undefined): string => inFigures(Number(number));
+const figure = (number: Json | undefined): string => withThousandsSeparators(Number(number));
 
 /** A value's type and bounds, for a table cell: "1 to 1,000", "list of strings, at most 20". */
-export const typeWords = (schema: JsonObject): string => {
+export const schemaTypeText = (schema: JsonObject): string => {
   if (typeof schema.shape === 'string') return schema.shape;
   if (schema.const !== undefined) return code(String(schema.const));
   if (Array.isArray(schema.enum)) return schema.enum.map((value: Json) => code(String(value))).join(', ');
-  const branches = branchesOf(schema).filter(isJsonObject).filter(isSaid);
-  if (branches.length > 0) return [...new Set(branches.map(typeWords))].join(' or ');
+  const branches = schemaBranchesOf(schema).filter(isJsonObject).filter(isSaid);
+  if (branches.length > 0) return [...new Set(branches.map(schemaTypeText))].join(' or ');
   switch (schema.type) {
     case 'integer':
       return integerWords(schema);
@@ -23,7 +23,7 @@ export const typeWords = (schema: JsonObject): string => {
       return listWords(schema);
     case 'object':
       return isJsonObject(schema.additionalProperties)
-        ? `map of ${typeWords(schema.additionalProperties)}s`
+        ? `map of ${schemaTypeText(schema.additionalProperties)}s`
         : 'object';
     default:
       return 'string';
@@ -41,7 +41,7 @@ const integerWords = ({ minimum, exclusiveMinimum, maximum }: JsonObject): strin
 };
 
 const listWords = ({ items, maxItems }: JsonObject): string => {
-  const item = isJsonObject(items) ? typeWords(items) : 'string';
+  const item = isJsonObject(items) ? schemaTypeText(items) : 'string';
   const plural = /^[a-z]+$/.test(item) ? `${item}s` : item;
   return `list of ${plural}${maxItems === undefined ? '' : `, at most ${figure(maxItems)}`}`;
 };

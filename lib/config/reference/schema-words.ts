@@ -1,12 +1,12 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { effectOf, type FieldEffect } from './field-effects.js';
-import { isRefused, NAMED, requires } from './leaf-keys.js';
+import { effectOfFieldChange, type FieldEffect } from './field-effects.js';
+import { isKeyRequired, isRefusedKey, NAME_PLACEHOLDER } from './leaf-keys.js';
 
 /** Path prefix of the EC2 request, whose absent fields take EC2's defaults. */
 const REQUEST = 'Instance.Properties.RunInstancesInput.';
 
 /** Describes a key's default. `code` formats a literal value. */
-export const defaultWords = (
+export const defaultValueText = (
   path: string,
   schema: JsonObject,
   required: boolean,
@@ -28,8 +28,8 @@ const EFFECT_WORDS: Readonly<Record<FieldEffect, string>> = {
 
 /** A key's description for editors, with its default and the effect of a change. */
 const sentences = (path: string, schema: JsonObject, required: boolean): string => {
-  const effect = effectOf(path);
-  const absent = defaultWords(path, schema, required);
+  const effect = effectOfFieldChange(path);
+  const absent = defaultValueText(path, schema, required);
   return [
     `${String(schema.description)}.`,
     ...(absent === 'required' ? ['Required.'] : absent === 'none' ? [] : [`Default: ${absent}.`]),
@@ -53,9 +53,9 @@ const withoutMarks = ({ absent: _, shape: __, ...schema }: JsonObject): JsonObje
  * Converts a JSON Schema for editors: our annotations (`absent`, `shape`) and the effect of a change become part of
  * each description. `path` is the schema's path in a group's Properties, or `undefined` outside them.
  */
-export const inWords = (schema: JsonObject, path?: string, required?: boolean): JsonObject => {
-  const told = required !== undefined && path !== undefined && !isRefused(schema);
-  const examples = schema.examples ?? (isRefused(schema) ? undefined : choiceExample(schema));
+export const toEditorSchema = (schema: JsonObject, path?: string, required?: boolean): JsonObject => {
+  const told = required !== undefined && path !== undefined && !isRefusedKey(schema);
+  const examples = schema.examples ?? (isRefusedKey(schema) ? undefined : choiceExample(schema));
   const changed: Record<string, Json> = {
     ...withoutMarks(schema),
     ...(told && schema.description !== undefined ? { description: sentences(path, schema, required) } : {}),
@@ -66,14 +66,17 @@ export const inWords = (schema: JsonObject, path?: string, required?: boolean): 
     if (Array.isArray(list)) changed[key] = list.map((branch: Json) => below(branch, path));
   }
   for (const key of ['items', 'additionalProperties', 'propertyNames']) {
-    const named = key === 'additionalProperties' && path !== undefined ? `${path}.${NAMED}` : path;
+    const named = key === 'additionalProperties' && path !== undefined ? `${path}.${NAME_PLACEHOLDER}` : path;
     if (schema[key] !== undefined) changed[key] = below(schema[key], named);
   }
   if (isJsonObject(schema.properties)) {
     changed.properties = Object.fromEntries(
       Object.entries(schema.properties).map(([key, member]) => {
         const at = path === undefined ? undefined : path === '' ? key : `${path}.${key}`;
-        return [key, isJsonObject(member) ? inWords(member, at, requires(schema, key)) : (member ?? null)];
+        return [
+          key,
+          isJsonObject(member) ? toEditorSchema(member, at, isKeyRequired(schema, key)) : (member ?? null),
+        ];
       }),
     );
   }
@@ -81,4 +84,4 @@ export const inWords = (schema: JsonObject, path?: string, required?: boolean): 
 };
 
 const below = (schema: Json, path: string | undefined): Json =>
-  isJsonObject(schema) ? inWords(schema, path) : schema;
+  isJsonObject(schema) ? toEditorSchema(schema, path) : schema;

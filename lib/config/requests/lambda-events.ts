@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { groupId, rolloutId } from '../../core/base/ids.js';
-import { EXECUTION_DUE, TASK_VERSION } from '../../core/deployment.js';
+import { EXECUTION_DUE_EVENT, TASK_VERSION } from '../../core/deployment.js';
 
 const poolSchema = z.object({
   subnet: z.string().optional(),
@@ -13,7 +13,7 @@ const poolSchema = z.object({
 const stateSchema = z.enum(['pending', 'running', 'stopping', 'stopped', 'shutting-down', 'terminated']);
 
 /** A message of the wake queue. */
-export const wakeSchema = z.strictObject({
+export const wakeMessageSchema = z.strictObject({
   group: z.string().min(1),
   impaired: z.enum(['same', 'changed']).optional(),
   due: z.number().optional(),
@@ -25,7 +25,7 @@ export const wakeSchema = z.strictObject({
 });
 
 /** The input of `reconcile`: queue messages, a rollout step, or an action that another function delegates. */
-export const reconcileSchema = z.union([
+export const reconcileInputSchema = z.union([
   z.object({ Records: z.array(z.object({ body: z.string() })).min(1) }),
   z.strictObject({
     dryRun: z.strictObject({ request: z.record(z.string(), z.json()), pools: z.array(poolSchema) }),
@@ -54,14 +54,14 @@ const version = z.literal(TASK_VERSION, {
 });
 
 /** Input of the rolling-update machine's step. */
-export const stepSchema = z.strictObject({ version, ...ofExecution, turn: z.int().min(1) });
+export const rolloutStepSchema = z.strictObject({ version, ...ofExecution, turn: z.int().min(1) });
 
 /** Input of the health-check machine's task: `startedAt` is when its execution started. */
-export const checkSchema = z.strictObject({ version, ...ofExecution, startedAt: eventTime });
+export const healthCheckTaskSchema = z.strictObject({ version, ...ofExecution, startedAt: eventTime });
 
 /** The event that requests an execution of the rolling-update state machine. */
 export const executionEventSchema = z.object({
-  'detail-type': z.literal(EXECUTION_DUE),
+  'detail-type': z.literal(EXECUTION_DUE_EVENT),
   detail: z.strictObject({
     ...ofExecution,
     stack: z.string().min(1),

@@ -1,9 +1,9 @@
-import { type SshKey, sshKey } from './ssh-key.js';
-import { isSignatureOf, type SshSignature, sshSignatures } from './ssh-signature.js';
-import { SshWire } from './ssh-wire.js';
+import { parseSshKey, type SshKey } from './ssh-key.js';
+import { isSignatureOf, parseSshSignatures, type SshSignature } from './ssh-signature.js';
+import { SshWireReader } from './ssh-wire.js';
 
 /** One of the signatures of a file. */
-export interface FittingSignature {
+export interface MatchingSignature {
   /** The signature's text in the file. */
   readonly armored: string;
   /** Fingerprint of its key. */
@@ -11,8 +11,8 @@ export interface FittingSignature {
 }
 
 /** The signatures over exactly this text, by any key. Signatures of earlier versions are omitted. */
-export const fittingSignatures = (text: string, armored: string): readonly FittingSignature[] =>
-  sshSignatures(armored).flatMap((signature) => {
+export const signaturesMatchingText = (text: string, armored: string): readonly MatchingSignature[] =>
+  parseSshSignatures(armored).flatMap((signature) => {
     const key = signature && keyOf(signature);
     if (signature === undefined || key === undefined) return [];
     return isSignatureOf(signature, key, Buffer.from(text))
@@ -22,7 +22,7 @@ export const fittingSignatures = (text: string, armored: string): readonly Fitti
 
 const keyOf = ({ blob }: SshSignature): SshKey | undefined => {
   try {
-    return sshKey(`${new SshWire(blob).string()} ${blob.toString('base64')}`);
+    return parseSshKey(`${new SshWireReader(blob).string()} ${blob.toString('base64')}`);
   } catch {
     return undefined;
   }

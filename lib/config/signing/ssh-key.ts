@@ -1,5 +1,5 @@
 import { createHash, createPublicKey, type KeyObject } from 'node:crypto';
-import { SshWire } from './ssh-wire.js';
+import { SshWireReader } from './ssh-wire.js';
 
 /** A public key of OpenSSH that may sign documents. */
 export interface SshKey {
@@ -10,20 +10,20 @@ export interface SshKey {
   readonly fingerprint: string;
   /** The key's comment, or else its fingerprint. */
   readonly name: string;
-  readonly algorithm: Algorithm;
+  readonly algorithm: SshKeyAlgorithm;
   readonly publicKey: KeyObject;
   /** A hardware key's application, such as `ssh:`. */
   readonly application?: Buffer;
 }
 
-export interface Algorithm {
+export interface SshKeyAlgorithm {
   /** Absent for Ed25519, which hashes internally. */
   readonly hash?: string;
   /** Bytes of each of the two numbers of an ECDSA signature. */
   readonly bytes?: number;
 }
 
-interface Type extends Algorithm {
+interface Type extends SshKeyAlgorithm {
   readonly curve: string;
   readonly isHardware?: true;
 }
@@ -42,7 +42,7 @@ const TYPES: Readonly<Record<string, Type>> = {
  * Parses the line of a `.pub` file: type, key and comment.
  * @throws {Error} for an invalid line.
  */
-export const sshKey = (line: string): SshKey => {
+export const parseSshKey = (line: string): SshKey => {
   const [, type = '', text = '', comment = ''] = /^(\S+)\s+(\S+)(?:\s+(\S.*))?$/.exec(line.trim()) ?? [];
   const known = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
   const shown = line.trim().slice(0, 40);
@@ -70,7 +70,7 @@ export const sshKey = (line: string): SshKey => {
 
 /** @throws for a truncated blob, or a point that is not on the curve. */
 const partsOf = (blob: Buffer, type: string, { curve, isHardware, bytes = 0 }: Type) => {
-  const wire = new SshWire(blob);
+  const wire = new SshWireReader(blob);
   if (wire.string().toString() !== type) throw new Error('is of another type');
   if (bytes > 0) wire.string();
   const point = wire.string();

@@ -1,6 +1,6 @@
 import { createHash, verify } from 'node:crypto';
 import type { SshKey } from './ssh-key.js';
-import { SshWire, sshString } from './ssh-wire.js';
+import { encodeSshString, SshWireReader } from './ssh-wire.js';
 
 /** A signature of `ssh-keygen -Y sign` (OpenSSH, PROTOCOL.sshsig). */
 export interface SshSignature {
@@ -18,16 +18,16 @@ const MAGIC = Buffer.from('SSHSIG');
 const ARMORED = /-----BEGIN SSH SIGNATURE-----\s([A-Za-z0-9+/=\s]*)-----END SSH SIGNATURE-----/g;
 
 /** Parses every signature in the text. A malformed one becomes `undefined`. */
-export const sshSignatures = (text: string): readonly (SshSignature | undefined)[] =>
+export const parseSshSignatures = (text: string): readonly (SshSignature | undefined)[] =>
   [...text.matchAll(ARMORED)].map(([armored, base64 = '']) => {
     try {
-      return { armored, ...read(new SshWire(Buffer.from(base64, 'base64'))) };
+      return { armored, ...read(new SshWireReader(Buffer.from(base64, 'base64'))) };
     } catch {
       return undefined;
     }
   });
 
-const read = (wire: SshWire): Omit<SshSignature, 'armored'> => {
+const read = (wire: SshWireReader): Omit<SshSignature, 'armored'> => {
   if (!wire.take(MAGIC.length).equals(MAGIC) || wire.number() !== 1) throw new Error('is of another version');
   const [blob, namespace, , hash] = [wire.string(), wire.string(), wire.string(), wire.string().toString()];
   const signature = wire.string();
@@ -41,13 +41,17 @@ export const isSignatureOf = (given: SshSignature, key: SshKey, bytes: Uint8Arra
     if (!given.blob.equals(key.blob)) return false;
     const { namespace, hash } = given;
     const parts = [namespace, '', hash, createHash(hash).update(bytes).digest()];
-    return holds(new SshWire(given.signature), key, Buffer.concat([MAGIC, ...parts.map(sshString)]));
+    return holds(
+      new SshWireReader(given.signature),
+      key,
+      Buffer.concat([MAGIC, ...parts.map(encodeSshString)]),
+    );
   } catch {
     return false;
   }
 };
 
-const holds = (wire: SshWire, key: SshKey, message: Buffer): boolean => {
+const holds = (wire: SshWireReader, key: SshKey, message: Buffer): boolean => {
   const { algorithm, publicKey, type, application } = key;
   if (wire.string().toString() !== type) return false;
   const signature = wire.string();
@@ -55,7 +59,7 @@ const holds = (wire: SshWire, key: SshKey, message: Buffer): boolean => {
   if (signed === undefined || !wire.isAtEnd) return false;
   const { hash, bytes } = algorithm;
   if (hash === undefined || bytes === undefined) return verify(null, signed, publicKey, signature);
-  const numbers = new SshWire(signature);
+  const numbers = new SshWireReader(signature);
   const both = Buffer.concat([ofLength(numbers.string(), bytes), ofLength(numbers.string(), bytes)]);
   return numbers.isAtEnd && verify(hash, signed, { key: publicKey, dsaEncoding: 'ieee-p1363' }, both);
 };
@@ -74,7 +78,7 @@ const TOUCHED = 1;
  * The bytes that a hardware key signs (OpenSSH, PROTOCOL.u2f, "SSH U2F Signatures"), or `undefined` without user
  * presence.
  */
-const byHardware = (wire: SshWire, application: Buffer, message: Buffer): Buffer | undefined => {
+const byHardware = (wire: SshWireReader, application: Buffer, message: Buffer): Buffer | undefined => {
   const [flags, counter] = [wire.take(1), wire.take(4)];
   const digest = (bytes: Buffer) => createHash('sha256').update(bytes).digest();
   if (((flags[0] ?? 0) & TOUCHED) === 0) return undefined;

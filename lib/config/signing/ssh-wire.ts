@@ -1,5 +1,5 @@
 /** Reads SSH's wire format (RFC 4251, section 5). */
-export class SshWire {
+export class SshWireReader {
   readonly #bytes: Buffer;
   #at = 0;
 
@@ -30,7 +30,7 @@ export class SshWire {
   }
 }
 
-export const sshString = (value: Uint8Array | string): Buffer => {
+export const encodeSshString = (value: Uint8Array | string): Buffer => {
   const bytes = Buffer.from(value);
   const length = Buffer.alloc(4);
   length.writeUInt32BE(bytes.length);

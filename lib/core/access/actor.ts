@@ -7,5 +7,5 @@ export interface Actor {
 }
 
 /** A display name: the resource part of a caller's ARN, such as `assumed-role/Admin/alice`. */
-export const shortName = ({ kind, name }: Actor): string =>
+export const actorDisplayName = ({ kind, name }: Actor): string =>
   (kind === 'caller' && name.split(':').slice(5).join(':')) || name;

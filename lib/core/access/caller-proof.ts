@@ -15,8 +15,8 @@ export interface CallerProof {
 }
 
 /** The signed header that carries the digest. */
-export const DIGEST_HEADER = 'x-holdfast-request';
-export const PROOF_SECONDS = 300;
+export const REQUEST_DIGEST_HEADER = 'x-holdfast-request';
+export const CALLER_PROOF_TTL_SECONDS = 300;
 
 /** The digest of one request to one function, which may be named by its ARN. */
 export const requestDigest = (

@@ -11,7 +11,7 @@ export interface Signature {
 }
 
 /** How a revision was admitted where signatures are required. Empty for a revision from before they were. */
-export interface Admission {
+export interface SignatureAdmission {
   readonly signatures?: readonly Signature[];
   /** No signatures were asked for: a template declares it, or it was an emergency. */
   readonly unsigned?: 'template' | 'emergency';
@@ -20,7 +20,7 @@ export interface Admission {
 }
 
 /** The keys that a control plane trusts, and how many of them must sign. */
-export interface Trust {
+export interface TrustedSigners {
   readonly threshold: number;
   readonly keys: readonly Pick<Signature, 'key'>[];
 }
@@ -29,30 +29,38 @@ const signingKeys = ({
   signatures = [],
   unsigned,
   keptFrom = [],
-}: Admission): readonly (readonly string[])[] => [
+}: SignatureAdmission): readonly (readonly string[])[] => [
   ...(unsigned === 'template' ? [] : [[...new Set(signatures.map(({ key }) => key))].sort()]),
   ...keptFrom,
 ];
 
 /** Whether every part of a revision has enough signatures of keys that are trusted now. */
-export const isAdmitted = ({ threshold, keys }: Trust, admission: Admission): boolean =>
+export const hasEnoughSignatures = (
+  { threshold, keys }: TrustedSigners,
+  admission: SignatureAdmission,
+): boolean =>
   signingKeys(admission).every(
     (signed) => keys.filter(({ key }) => signed.includes(key)).length >= threshold,
   );
 
-const MAX_KEPT_FROM = 2;
+const MAX_INHERITED_SIGNER_SETS = 2;
 
 /** The admission of a rollback that keeps values of other revisions. With more sets of signers than fit, it counts as unsigned. */
-export const withKeptSigners = (own: Admission, sources: readonly Admission[]): Admission => {
+export const withInheritedSigners = (
+  own: SignatureAdmission,
+  sources: readonly SignatureAdmission[],
+): SignatureAdmission => {
   const sets = new Map(
     [...(own.keptFrom ?? []), ...sources.flatMap(signingKeys)].map((keys) => [keys.join(), keys]),
   );
   for (const keys of signingKeys({ ...own, keptFrom: [] })) sets.delete(keys.join());
-  return sets.size === 0 ? own : { ...own, keptFrom: sets.size > MAX_KEPT_FROM ? [[]] : [...sets.values()] };
+  return sets.size === 0
+    ? own
+    : { ...own, keptFrom: sets.size > MAX_INHERITED_SIGNER_SETS ? [[]] : [...sets.values()] };
 };
 
 /** The newest signature of each key, so that signing twice counts once. */
-export const oneForEachKey = (signatures: readonly Signature[]): readonly Signature[] => {
+export const newestSignaturePerKey = (signatures: readonly Signature[]): readonly Signature[] => {
   const newest = new Map<string, Signature>();
   for (const signature of signatures)
     if ((newest.get(signature.key)?.at ?? Number.NEGATIVE_INFINITY) < signature.at)
@@ -61,7 +69,7 @@ export const oneForEachKey = (signatures: readonly Signature[]): readonly Signat
 };
 
 /** For people: `ada and bob`. */
-export const signedBy = (signatures: readonly Signature[]): string => {
+export const signerNamesText = (signatures: readonly Signature[]): string => {
   const names = [...new Set(signatures.map(({ name }) => name))];
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 };

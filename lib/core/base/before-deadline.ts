@@ -1,7 +1,7 @@
 import { UnansweredError } from './errors.js';
 import type { Instant } from './ids.js';
 
-export interface Timers {
+export interface TimerScheduler {
   /** Runs `callback` at that time, or as soon as possible if the time has passed. */
   at(time: Instant, callback: () => void): { cancel(): void };
 }
@@ -10,8 +10,8 @@ export interface Timers {
  * Settles as `work` does. The work is not cancelled at the deadline, and its later result is dropped.
  * @throws {UnansweredError} at the deadline.
  */
-export const beforeDeadline = <T>(
-  timers: Timers,
+export const raceAgainstDeadline = <T>(
+  timers: TimerScheduler,
   deadline: Instant,
   work: Promise<T>,
   what: string,

@@ -17,7 +17,7 @@ export interface CacheLimits {
 export const boundedCache = <Value>(limits: CacheLimits): BoundedCache<Value> => {
   /** The least recently used entry comes first. */
   const entries = new Map<string, { readonly value: Value; readonly bytes: number; usedAt: number }>();
-  let [held, lookups] = [0, 0];
+  let [usedBytes, lookups] = [0, 0];
   return {
     get: (key) => {
       lookups += 1;
@@ -31,13 +31,13 @@ export const boundedCache = <Value>(limits: CacheLimits): BoundedCache<Value> =>
     offer: (key, value, bytes) => {
       if (entries.has(key)) return;
       for (const [oldest, entry] of entries) {
-        if (held + bytes <= limits.bytes || lookups - entry.usedAt < limits.idleLookups) break;
+        if (usedBytes + bytes <= limits.bytes || lookups - entry.usedAt < limits.idleLookups) break;
         entries.delete(oldest);
-        held -= entry.bytes;
+        usedBytes -= entry.bytes;
       }
-      if (held + bytes > limits.bytes) return;
+      if (usedBytes + bytes > limits.bytes) return;
       entries.set(key, { value, bytes, usedAt: lookups });
-      held += bytes;
+      usedBytes += bytes;
     },
   };
 };

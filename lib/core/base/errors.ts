@@ -1,4 +1,4 @@
-import type { Issue } from './issue.js';
+import type { InputIssue } from './issue.js';
 
 /** An error with a name that machines know: API codes, ASL `ErrorEquals` and tests match on `name`. */
 export class HoldfastError extends Error {
@@ -10,8 +10,8 @@ export class HoldfastError extends Error {
 
 /** The user's input is invalid; `issues` lists all mistakes at once. */
 export class InvalidInputError extends HoldfastError {
-  readonly issues: readonly Issue[];
-  constructor(issues: readonly Issue[], message = issues[0]?.message ?? 'invalid input') {
+  readonly issues: readonly InputIssue[];
+  constructor(issues: readonly InputIssue[], message = issues[0]?.message ?? 'invalid input') {
     super('InvalidInput', message);
     this.issues = issues;
   }
@@ -75,10 +75,10 @@ export class ConflictError extends HoldfastError {
 export class InsufficientCapacityError extends HoldfastError {
   /** The zone lacks the instance type, so other groups would get the same answer. */
   readonly forAll: boolean;
-  readonly refusal: Refusal;
+  readonly refusal: LaunchRefusalDetails;
   constructor(
     message: string,
-    options?: ErrorOptions & { readonly forAll?: boolean; readonly refusal?: Refusal },
+    options?: ErrorOptions & { readonly forAll?: boolean; readonly refusal?: LaunchRefusalDetails },
   ) {
     super('InsufficientCapacity', message, options);
     this.refusal = options?.refusal ?? {};
@@ -101,7 +101,7 @@ export class AddressInUseError extends HoldfastError {
 }
 
 /** The classes of errors that have steps of their own. Each is also the kind of its `Cause`. */
-export type RefusalClass =
+export type LaunchRefusalClass =
   /** An IAM policy, a permissions boundary or a service control policy denies the launch. */
   | 'launch-denied'
   /** The account is blocked, unverified, or not subscribed to the image. */
@@ -117,13 +117,13 @@ export type RefusalClass =
   | 'type-not-offered';
 
 /** The name that a stack's function gives to a commit whose only refusals are `transient`. */
-export const NOT_PROPAGATED = 'NotPropagated';
+export const NOT_PROPAGATED_ERROR_NAME = 'NotPropagated';
 
 /** The details of a refused launch. */
-export interface Refusal {
+export interface LaunchRefusalDetails {
   /** The part of the request that was refused; absent when the error does not say. */
   readonly subject?: 'image' | 'subnet' | 'type' | 'key-pair' | 'profile' | 'security-group' | 'template';
-  readonly class?: RefusalClass;
+  readonly class?: LaunchRefusalClass;
   /** A resource that was just created gets the same answer until it has propagated. */
   readonly transient?: true;
 }
@@ -132,8 +132,12 @@ export interface Refusal {
 export class LaunchRefusedError extends HoldfastError {
   /** EC2's own code, such as `InvalidAMIID.NotFound`. */
   readonly code: string;
-  readonly refusal: Refusal;
-  constructor(code: string, message: string, options?: ErrorOptions & { readonly refusal?: Refusal }) {
+  readonly refusal: LaunchRefusalDetails;
+  constructor(
+    code: string,
+    message: string,
+    options?: ErrorOptions & { readonly refusal?: LaunchRefusalDetails },
+  ) {
     super('LaunchRefused', message, options);
     this.refusal = options?.refusal ?? {};
     this.code = code;
@@ -179,5 +183,5 @@ export class NewerSchemaError extends HoldfastError {
 }
 
 /** The service was busy or did not answer: the same request may succeed later. */
-export const isTransient = (error: unknown): error is ThrottledError | UnansweredError =>
+export const isTransientError = (error: unknown): error is ThrottledError | UnansweredError =>
   error instanceof ThrottledError || error instanceof UnansweredError;

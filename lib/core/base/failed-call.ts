@@ -1,12 +1,12 @@
 const KEY = 'holdfastCall';
-const DEEPEST_CAUSE = 5;
+const MAX_CAUSE_DEPTH = 5;
 
 /** Marks an error with the IAM action of the call that has thrown it. */
 export const markFailedCall = (error: Error, action: string): void =>
   void Reflect.defineProperty(error, KEY, { value: action, configurable: true });
 
 /** The IAM action of the call that has thrown this error or one of its causes, as a field to spread. */
-export const failedCall = (error: unknown, depth = 0): { readonly call?: string } => {
-  if (!(error instanceof Error) || depth > DEEPEST_CAUSE) return {};
-  return KEY in error ? { call: String(error[KEY]) } : failedCall(error.cause, depth + 1);
+export const failedCallField = (error: unknown, depth = 0): { readonly call?: string } => {
+  if (!(error instanceof Error) || depth > MAX_CAUSE_DEPTH) return {};
+  return KEY in error ? { call: String(error[KEY]) } : failedCallField(error.cause, depth + 1);
 };

@@ -1,5 +1,5 @@
 /** Whether a pattern names an id: `*` is any text, `?` any one character. A regular expression would backtrack for each `*`. */
-export const matchesId = (pattern: string, id: string): boolean => {
+export const matchesIdPattern = (pattern: string, id: string): boolean => {
   const [first = '', ...parts] = pattern.split('*');
   const fits = (part: string, at: number) =>
     at + part.length <= id.length &&

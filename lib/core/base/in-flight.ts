@@ -1,5 +1,5 @@
 /** Does `work` on every item with at most `limit` under way at once; rejects with the first failure when all have ended. */
-export async function inFlight<Item>(
+export async function forEachConcurrently<Item>(
   limit: number,
   items: readonly Item[],
   work: (item: Item) => Promise<void>,
@@ -21,13 +21,13 @@ export async function inFlight<Item>(
 }
 
 /** Maps the items through `work`, keeping their order, with at most `limit` calls at once; rejects as `inFlight` does. */
-export async function mapInFlight<Item, Result>(
+export async function mapConcurrently<Item, Result>(
   limit: number,
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,
 ): Promise<readonly Result[]> {
   const results = new Map<number, Result>();
-  await inFlight(limit, [...items.entries()], async ([index, item]) => {
+  await forEachConcurrently(limit, [...items.entries()], async ([index, item]) => {
     results.set(index, await work(item));
   });
   return items.flatMap((_, index) => {
@@ -37,7 +37,7 @@ export async function mapInFlight<Item, Result>(
 }
 
 /** The items in order, in groups of at most `size`. */
-export function chunks<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {
+export function splitIntoChunks<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, index) =>
     items.slice(index * size, (index + 1) * size),
   );

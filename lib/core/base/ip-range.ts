@@ -23,7 +23,7 @@ const rangeOf = (cidr: string): Range | undefined => {
 };
 
 /** Whether the address lies in the range; false for what is not an address or not a range. */
-export const inRange = (ip: string, cidr: string): boolean => {
+export const isIpInCidr = (ip: string, cidr: string): boolean => {
   const range = rangeOf(cidr);
   if (range === undefined || !isIpv4(ip)) return false;
   const address = numberOf(ip);
@@ -34,9 +34,9 @@ export const inRange = (ip: string, cidr: string): boolean => {
  * Whether AWS keeps the address for itself: the first four and the last of a subnet's range.
  * Source: Amazon VPC user guide, "Subnet CIDR blocks".
  */
-export const isReserved = (ip: string, cidr: string): boolean => {
+export const isAwsReservedIp = (ip: string, cidr: string): boolean => {
   const range = rangeOf(cidr);
-  if (range === undefined || !inRange(ip, cidr)) return false;
+  if (range === undefined || !isIpInCidr(ip, cidr)) return false;
   const address = numberOf(ip);
   return address < range.first + 4 || address === range.last;
 };

@@ -1,5 +1,5 @@
 /** One mistake in what the user gave: where it is and what to change. Lower case, no full stop, quotes the wrong value. */
-export interface Issue {
+export interface InputIssue {
   /** Dotted path from the document's root, such as `groups.web.Properties.Allocation.Size`; empty for the whole. */
   readonly path: string;
   readonly message: string;
@@ -10,7 +10,7 @@ export interface Issue {
 }
 
 /** `file:line:column path: what to change`, the form in which every issue is printed. */
-export const issueText = (issue: Issue): string => {
+export const issueText = (issue: InputIssue): string => {
   const place = issue.at ? `${issue.at.file}:${issue.at.line}:${issue.at.column} ` : '';
   return `${place}${issue.path ? `${issue.path}: ` : ''}${issue.message}`;
 };

@@ -16,7 +16,7 @@ export interface PlanClock {
 }
 
 /** The present for a rule that the planner shares with code that sets no timers. */
-export type Now = PlanClock | Instant;
+export type ClockOrInstant = PlanClock | Instant;
 
 export const planClock = (instant: Instant): PlanClock => {
   let next = Number.POSITIVE_INFINITY;
@@ -28,23 +28,23 @@ export const planClock = (instant: Instant): PlanClock => {
   return { instant, reached, poll: (milliseconds) => void reached(instant + milliseconds), next: () => next };
 };
 
-export const reached = (now: Now, time: Instant): boolean =>
+export const hasReached = (now: ClockOrInstant, time: Instant): boolean =>
   typeof now === 'number' ? time <= now : now.reached(time);
 
-export const instantOf = (now: Now): Instant => (typeof now === 'number' ? now : now.instant);
+export const instantOf = (now: ClockOrInstant): Instant => (typeof now === 'number' ? now : now.instant);
 
 /** The present without a timer, for a comparison whose outcome can neither start work nor change a problem. Say why at each use. */
-export const untimed = instantOf;
+export const nowWithoutTimer = instantOf;
 
 /** A state that went out of date between its computation and the plan is computed again after this long. */
 const RECOMPUTE_MS = 1_000;
 
 /** Reads a state that was computed before the plan, such as a window or a schedule. Its next change sets the timer. */
-export const current = <State extends { readonly changesAt?: Instant }>(
+export const readTimedState = <State extends { readonly changesAt?: Instant }>(
   state: State | undefined,
-  now: Now,
+  now: ClockOrInstant,
 ): State | undefined => {
-  if (state?.changesAt !== undefined && reached(now, state.changesAt))
-    reached(now, instantOf(now) + RECOMPUTE_MS);
+  if (state?.changesAt !== undefined && hasReached(now, state.changesAt))
+    hasReached(now, instantOf(now) + RECOMPUTE_MS);
   return state;
 };

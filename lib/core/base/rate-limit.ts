@@ -11,7 +11,7 @@ export interface RateLimit {
 }
 
 /** The range of slots available now. Slot n may proceed at `n * everyMs` after the Unix epoch. */
-export const placesOf = (
+export const availableRateSlots = (
   { everyMs, together, patienceMs }: RateLimit,
   now: Instant,
 ): { readonly first: number; readonly last: number } => ({

@@ -1,7 +1,12 @@
 import type { GroupRecord } from '../group/group-record.js';
 import type { StatusReport } from '../group/group-status.js';
-import { type InstanceRecord, isOff, isPresent, wasHealthy } from '../member/instance.js';
-import { type ClusterView, runsOn } from './cluster.js';
+import {
+  type InstanceRecord,
+  isLiveMember,
+  isStoppingOrStopped,
+  wasEverHealthy,
+} from '../member/instance.js';
+import { type ClusterView, memberRunsOnInstance } from './cluster.js';
 import type { ClusterIdentity } from './identity.js';
 
 interface Facts {
@@ -20,15 +25,16 @@ export const abandonedMembers = ({ group, records, cluster, identity }: Facts): 
   if (!hasFinished || (status.unconvergedSince ?? Number.POSITIVE_INFINITY) > at) return undefined;
   const takesPart = (member: InstanceRecord) =>
     member.health === 'healthy' ||
-    cluster.members.some((it) => runsOn(member, it) && (it.reachable || it.copying));
+    cluster.members.some((it) => memberRunsOnInstance(member, it) && (it.reachable || it.copying));
   const left = records.filter(
-    (it) => isPresent(it) && wasHealthy(it) && it.launchedAt < at && it.id !== survivor && !takesPart(it),
+    (it) =>
+      isLiveMember(it) && wasEverHealthy(it) && it.launchedAt < at && it.id !== survivor && !takesPart(it),
   );
   const idsOf = (some: readonly InstanceRecord[]) =>
     some
       .map((it) => it.id)
       .sort()
       .join(' ');
-  const instances = idsOf(left.filter(({ state }) => !isOff(state)));
+  const instances = idsOf(left.filter(({ state }) => !isStoppingOrStopped(state)));
   return left.length === 0 ? undefined : { resource: idsOf(left), ...(instances && { instances }) };
 };

@@ -2,7 +2,7 @@ import type { InstanceId, Instant } from '../base/ids.js';
 import type { Cause } from '../problem/cause.js';
 
 /** A certificate on a member that was not renewed in time. */
-export interface EndingCertificate {
+export interface ExpiringCertificate {
   readonly instance: InstanceId;
   /** Its file, such as `own.crt`. */
   readonly name: string;
@@ -10,17 +10,17 @@ export interface EndingCertificate {
 }
 
 /** The expiring certificates that members reported, and which members answered. */
-export interface CertificateNews {
-  readonly ending: readonly EndingCertificate[];
+export interface CertificateReports {
+  readonly ending: readonly ExpiringCertificate[];
   readonly answered: ReadonlySet<InstanceId>;
 }
 
 /** The certificate that expires first. A known one is kept until its member answers without it, or leaves the group. */
-export const nextToEnd = (
-  known: EndingCertificate | undefined,
-  { ending, answered }: CertificateNews,
+export const firstExpiringCertificate = (
+  known: ExpiringCertificate | undefined,
+  { ending, answered }: CertificateReports,
   isMember: (instance: InstanceId) => boolean,
-): EndingCertificate | undefined => {
+): ExpiringCertificate | undefined => {
   const silent = known !== undefined && isMember(known.instance) && !answered.has(known.instance);
   // Managers also answer the health checks of their workers' group.
   const all = [...(silent ? [known] : []), ...ending.filter(({ instance }) => isMember(instance))];
@@ -28,12 +28,12 @@ export const nextToEnd = (
 };
 
 /** The certificates of kubeadm and of Patroni need their own steps, so their cause names the file. */
-export const endingCause = ({ name }: EndingCertificate): Cause | undefined =>
+export const certificateExpiryCause = ({ name }: ExpiringCertificate): Cause | undefined =>
   /^(?:kubernetes|patroni)\//.test(name)
     ? { kind: 'certificate-expiring', resource: `/etc/${name}` }
     : undefined;
 
-export const endingText = ({ instance, name, endsAt }: EndingCertificate): string => {
+export const certificateExpiryText = ({ instance, name, endsAt }: ExpiringCertificate): string => {
   const what = {
     'own.crt': 'its certificate',
     'peer.crt': 'its certificate',

@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../group/group-record.js';
-import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import type { Problem } from '../problem/problem.js';
 import type { Revision } from '../spec/group-spec.js';
 import { diskSizeKey } from '../volumes/disk-size-key.js';
@@ -11,7 +11,7 @@ interface Facts {
 }
 
 /** Returns the problem of a restore, recovery or backup that did not fit. Its files are deleted by then, so the disk need not be full. */
-export const diskTooSmall = ({ group, revision, records }: Facts): Problem | undefined => {
+export const diskTooSmallProblem = ({ group, revision, records }: Facts): Problem | undefined => {
   const problem = (mount: string, why: string): Problem => {
     const volume = revision.volumes?.find((it) => it.mount === mount)?.name;
     const cause = {
@@ -21,7 +21,7 @@ export const diskTooSmall = ({ group, revision, records }: Facts): Problem | und
     } as const;
     return { name: 'disk too small', why, cause };
   };
-  const member = records.find((it) => isPresent(it) && it.diskFault?.hasFailedRestore);
+  const member = records.find((it) => isLiveMember(it) && it.diskFault?.hasFailedRestore);
   if (member?.diskFault !== undefined) {
     const { mount } = member.diskFault;
     return problem(

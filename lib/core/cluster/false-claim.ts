@@ -2,7 +2,7 @@ import type { Problem } from '../problem/problem.js';
 import type { ClusterView } from './cluster.js';
 
 /** The problem of a cluster in which a member claims another's instance. The groups with its quorum report it. */
-export const falseClaim = ({
+export const falseClaimProblem = ({
   falseClaims: [claim] = [],
 }: Extract<ClusterView, { kind: 'read' }>): Problem | undefined =>
   claim && {

@@ -2,34 +2,37 @@
 
 import type { InstanceId } from '../base/ids.js';
 import type { Cause } from '../problem/cause.js';
-import { type Findings, findingOf } from '../problem/lasting-problems.js';
+import { findingByName, type StatusFindings } from '../problem/lasting-problems.js';
 import type { Problem } from '../problem/problem.js';
 import { plural } from '../text/plural.js';
-import { type ClusterMember, runsOn } from './cluster.js';
-import { majorityOf } from './quorum-rule.js';
+import { type ListedClusterMember, memberRunsOnInstance } from './cluster.js';
+import { majoritySize } from './quorum-rule.js';
 
 /** The pending or reported problem. */
-export const formerMemberFinding = (findings: Findings): Problem | undefined =>
-  findingOf(findings, 'dead voter') ?? findingOf(findings, 'member still listed');
+export const formerMemberFinding = (findings: StatusFindings): Problem | undefined =>
+  findingByName(findings, 'dead voter') ?? findingByName(findings, 'member still listed');
 
 /** Returns the cause of that problem, which has the members' names. */
 export const formerMemberCause = (problem: Problem | undefined): Cause<'member-not-removed'> | undefined =>
   problem?.cause?.kind === 'member-not-removed' ? problem.cause : undefined;
 
-export const isNamedBy = (problem: Problem | undefined, { name }: ClusterMember): boolean =>
+export const problemNamesMember = (problem: Problem | undefined, { name }: ListedClusterMember): boolean =>
   formerMemberCause(problem)?.resource.split(' ').includes(name) === true;
 
 /** A voter that does not answer, and is none of these instances. */
-export const isStrayVoter = (
-  member: ClusterMember,
+export const isUnknownDeadVoter = (
+  member: ListedClusterMember,
   instances: readonly { readonly id: InstanceId; readonly privateIp?: string }[],
-): boolean => member.votes && !member.reachable && !instances.some((it) => runsOn(it, member));
+): boolean => member.votes && !member.reachable && !instances.some((it) => memberRunsOnInstance(it, member));
 
 /** Says how many more voters may fail. A former member has no vote to give, whatever the list says about it. */
-export const marginText = (list: readonly ClusterMember[], former: readonly ClusterMember[]): string => {
+export const quorumMarginText = (
+  list: readonly ListedClusterMember[],
+  former: readonly ListedClusterMember[],
+): string => {
   const voters = list.filter(({ votes }) => votes);
   const alive = voters.filter((it) => it.reachable && !former.includes(it)).length;
-  const spare = alive - majorityOf(voters.length);
+  const spare = alive - majoritySize(voters.length);
   const losses = spare > 0 ? plural(spare, 'more failure') : 'no further failure';
   return `${alive} of ${voters.length} listed voters are alive, so the quorum survives ${losses}`;
 };

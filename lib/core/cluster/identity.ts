@@ -1,8 +1,8 @@
 /** Nodes take a missing parameter `cluster` for "never founded", so the table remembers it (docs/internals/protocol/clusters.md#the-clusters-id). */
 
 import type { GroupId, InstanceId, Instant } from '../base/ids.js';
-import { type InstanceRecord, isPresent, wasHealthy } from '../member/instance.js';
-import { type ClusterView, isWaitingIn, runsOn } from './cluster.js';
+import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../member/instance.js';
+import { type ClusterView, isWaitingToJoin, memberRunsOnInstance } from './cluster.js';
 
 export interface ClusterIdentity {
   /** The path of the cluster's parameters. */
@@ -22,7 +22,7 @@ export interface ClusterIdentity {
 }
 
 /** A recovery or restore. It is stored before its command is sent, and again when that has finished. */
-export interface Refounding {
+export interface ClusterRefounding {
   readonly at: Instant;
   /** No member with data was left, and the waiting members found an empty cluster. */
   readonly isEmpty?: true;
@@ -33,11 +33,11 @@ export interface Refounding {
   /** The ID of a second cluster that was in the parameter before, and is no result of the command. */
   readonly except?: string | undefined;
   /** Set until the node's outcome is known. */
-  readonly open?: OpenRefounding;
+  readonly open?: RunningRefounding;
 }
 
 /** A recovery or restore that may still be running. */
-export interface OpenRefounding {
+export interface RunningRefounding {
   readonly kind: 'recovery' | 'restore';
   /** The group of the instance, which may be another group of the cluster. */
   readonly group: GroupId;
@@ -55,38 +55,40 @@ interface IdentityFacts {
   readonly view: ClusterView | undefined;
   readonly records: readonly InstanceRecord[];
   readonly configHash: string;
-  readonly refounding: Refounding | undefined;
+  readonly refounding: ClusterRefounding | undefined;
   readonly now: Instant;
 }
 
 /** The documents that change a cluster's ID run for at most an hour. */
 const REFOUNDING_MS = 2 * 3_600_000;
-const MOST_MEMBERS = 15;
+const MAX_IDENTITY_MEMBERS = 15;
 
 /** The stored identity with its remaining members; `undefined` if none is left, or the document names another cluster. */
-export const liveIdentity = (
+export const liveClusterIdentity = (
   stored: ClusterIdentity | undefined,
   path: string,
   records: readonly InstanceRecord[],
 ): ClusterIdentity | undefined => {
   if (stored?.path !== path) return undefined;
-  const members = stored.members.filter((id) => records.some((it) => it.id === id && isPresent(it)));
+  const members = stored.members.filter((id) => records.some((it) => it.id === id && isLiveMember(it)));
   return members.length === 0 ? undefined : { ...stored, members };
 };
 
 /** The identity after a health check. `known` is the `liveIdentity`. */
-export const identityAfter = (
+export const clusterIdentityAfterCheck = (
   known: ClusterIdentity | undefined,
   facts: IdentityFacts,
 ): ClusterIdentity | undefined => {
   const { path, named, view, refounding } = facts;
-  const present = facts.records.filter(isPresent);
+  const present = facts.records.filter(isLiveMember);
   const list = view?.kind === 'read' ? view.members.filter(({ reachable }) => reachable) : [];
   const listed = present.filter(
-    (record) => !isWaitingIn(view, record) && list.some((it) => runsOn(record, it)),
+    (record) => !isWaitingToJoin(view, record) && list.some((it) => memberRunsOnInstance(record, it)),
   );
   if (known === undefined) {
-    const members = idsOf(named === undefined ? provedMembers(present, facts) : listed.filter(wasHealthy));
+    const members = idsOf(
+      named === undefined ? membersProvingFounding(present, facts) : listed.filter(wasEverHealthy),
+    );
     if (members.length === 0) return undefined;
     return named === undefined ? { path, members, conflict: 'missing' } : { path, id: named, members };
   }
@@ -106,7 +108,7 @@ export const identityAfter = (
       ? !isOwnList || present.some(isElsewhere)
       : leaders.some((id) => !known.members.includes(id));
   if (isInDoubt && hasRival) return { ...known, conflict: 'rival' };
-  const members = present.filter((it) => isKnown(it) || (listed.includes(it) && wasHealthy(it)));
+  const members = present.filter((it) => isKnown(it) || (listed.includes(it) && wasEverHealthy(it)));
   return {
     path,
     id: named,
@@ -120,13 +122,13 @@ const idsOf = (records: readonly InstanceRecord[]): readonly InstanceId[] =>
   records
     .map(({ id }) => id)
     .sort()
-    .slice(0, MOST_MEMBERS);
+    .slice(0, MAX_IDENTITY_MEMBERS);
 
 /** The members whose health proves that the declared cluster was founded. An adoption only presumes health. */
-const provedMembers = (present: readonly InstanceRecord[], { view, configHash }: IdentityFacts) =>
+const membersProvingFounding = (present: readonly InstanceRecord[], { view, configHash }: IdentityFacts) =>
   present.filter(
     (it) =>
-      wasHealthy(it) &&
+      wasEverHealthy(it) &&
       it.configHash === configHash &&
       (it.adoptedUnder === undefined || view?.kind === 'read'),
   );
@@ -138,7 +140,7 @@ const isRefounded = (known: ClusterIdentity, { refounding, named, now }: Identit
   return named !== known.id && named !== refounding.except && now < refounding.at + REFOUNDING_MS;
 };
 
-export const conflictText = ({ path, id, conflict }: ClusterIdentity): string => {
+export const identityConflictText = ({ path, id, conflict }: ClusterIdentity): string => {
   if (conflict === 'rival') return 'new members have founded a second cluster';
   const cluster = id === undefined ? 'the cluster' : `cluster ${id}`;
   const fault = conflict === 'missing' ? 'is missing' : 'names another cluster';

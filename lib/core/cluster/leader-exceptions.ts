@@ -1,13 +1,13 @@
-import { type Now, reached } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
-import { returningPlaces } from '../volumes/returning.js';
+import { petsReturningWithData } from '../volumes/returning.js';
 import type { VolumeDescription } from '../volumes/volume.js';
-import { FAILOVER_MS } from './quorum-history.js';
+import { LEADER_FAILOVER_MS } from './quorum-history.js';
 
 /** The member is all that its group declares, and `AllowQuorumLoss` permits its termination without a handover. */
-export const mayLoseLeader = (
+export const mayTerminateOnlyLeader = (
   { spec: { allocation, updating } }: Pick<Revision, 'spec'>,
   { logicalId }: InstanceRecord,
 ): boolean =>
@@ -19,16 +19,16 @@ export const mayLoseLeader = (
  * A user has named this member of a cluster with a leader, and its successor gets its data. That needs no confirmed leader, once the
  * member has not been healthy for longer than a handover or a lost answer explains.
  */
-export const mayGoWithoutLeader = (
+export const mayTerminateWithoutLeader = (
   group: GroupRecord,
   revision: Revision,
   volumes: readonly VolumeDescription[] | undefined,
   { id, logicalId, health, healthSince }: InstanceRecord,
-  now: Now,
+  now: ClockOrInstant,
 ): boolean =>
   revision.quorum?.leader !== undefined &&
   health !== 'healthy' &&
   logicalId !== undefined &&
   group.destroying.some(({ instance }) => instance === id) &&
-  returningPlaces(group, revision, volumes).has(logicalId) &&
-  reached(now, healthSince + FAILOVER_MS);
+  petsReturningWithData(group, revision, volumes).has(logicalId) &&
+  hasReached(now, healthSince + LEADER_FAILOVER_MS);

@@ -1,14 +1,14 @@
-import { type InstanceRecord, wasHealthy } from '../member/instance.js';
-import { budgetOf } from '../spec/amount.js';
+import { type InstanceRecord, wasEverHealthy } from '../member/instance.js';
+import { disruptionBudgetOf } from '../spec/amount.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
 
 /**
  * How a cluster of one keeps its data through a replacement: a successor joins first, or the cluster grows to three members, from which
  * it may be able to shrink again (docs/internals/protocol/clusters.md#clusters-of-one).
  */
-export type WayToReplace = 'surge' | 'three-and-back' | 'three' | 'none' | 'destroy';
+export type LoneMemberReplacement = 'surge' | 'three-and-back' | 'three' | 'none' | 'destroy';
 
-export const wayToReplace = ({ quorum, spec }: Revision): WayToReplace => {
+export const loneMemberReplacement = ({ quorum, spec }: Revision): LoneMemberReplacement => {
   if (declaredSize(spec.allocation) === 0) return 'destroy';
   if (quorum?.boundToFounder) return 'none';
   if (quorum?.staysListed) return 'three';
@@ -16,8 +16,8 @@ export const wayToReplace = ({ quorum, spec }: Revision): WayToReplace => {
 };
 
 /** The document lets a successor join before the only member leaves. */
-export const surgesFirst = (revision: Revision): boolean =>
-  wayToReplace(revision) === 'surge' && budgetOf(revision.spec, 1).ceiling > 1;
+export const successorJoinsFirst = (revision: Revision): boolean =>
+  loneMemberReplacement(revision) === 'surge' && disruptionBudgetOf(revision.spec, 1).ceiling > 1;
 
 /**
  * A rollout has launched the member, which was never healthy, and a later commit has outdated it. The outage that `AllowQuorumLoss` has
@@ -26,10 +26,10 @@ export const surgesFirst = (revision: Revision): boolean =>
 export const isFailedSuccessor = ({ quorum, spec }: Revision, member: InstanceRecord): boolean =>
   quorum?.majorityOf === 1 &&
   member.proving !== undefined &&
-  !wasHealthy(member) &&
+  !wasEverHealthy(member) &&
   member.configHash !== spec.configHash;
 
-export const WAY_TEXTS: Readonly<Record<WayToReplace, string>> = {
+export const LONE_REPLACEMENT_TEXTS: Readonly<Record<LoneMemberReplacement, string>> = {
   surge: 'set Updating.MaxSurge to 1, so that its successor joins first',
   'three-and-back': 'declare three members, including this one, and one again when the group has converged',
   three: 'declare three members, including this one',

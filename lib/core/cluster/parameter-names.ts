@@ -6,7 +6,7 @@
  * PostgreSQL's passwords and CA are outside the path, and outlast a destroy together with the volumes and clients that use them.
  * A parameter that a user's script writes, such as `ids/mongodb-key` in `examples/mongodb.yaml`, also outlasts a destroy.
  */
-const NAMES = [
+const CLUSTER_PARAMETER_NAMES = [
   // The instance that founds the cluster. The first writer wins.
   /^first$/,
   // The cluster's ID, once it is founded.
@@ -30,4 +30,5 @@ const NAMES = [
 ];
 
 /** @param name relative to the cluster's path, such as `ids/ca.key`. */
-export const isClusterParameter = (name: string): boolean => NAMES.some((pattern) => pattern.test(name));
+export const isClusterParameter = (name: string): boolean =>
+  CLUSTER_PARAMETER_NAMES.some((pattern) => pattern.test(name));

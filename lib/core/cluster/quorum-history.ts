@@ -4,7 +4,7 @@ import type { ClusterView } from './cluster.js';
 /** Members also report a missing quorum during an election, which takes a few seconds. */
 const ELECTION_MS = 30_000;
 /** A failover waits for the leader's lease to expire: 30 s by default in Patroni (`ttl`) and in Sentinel (`down-after-milliseconds`). */
-export const FAILOVER_MS = 90_000;
+export const LEADER_FAILOVER_MS = 90_000;
 
 /** The history of a cluster's quorum over successive health checks. */
 export interface QuorumHistory {
@@ -21,7 +21,7 @@ export interface QuorumHistory {
 }
 
 /** The history after a health check. An unreadable member list neither confirms a loss nor ends it. */
-export const quorumHistory = (
+export const nextQuorumHistory = (
   before: QuorumHistory,
   view: ClusterView | undefined,
   now: Instant,
@@ -30,7 +30,7 @@ export const quorumHistory = (
   if (view?.kind === 'read' && lacksQuorum(before)) return { quorumRegainedAt: now };
   if (view?.kind === 'lost') {
     const since = noQuorumSince ?? now;
-    const isConfirmed = quorumLost !== undefined || view.allEnded || now >= since + patienceMs(view);
+    const isConfirmed = quorumLost !== undefined || view.allEnded || now >= since + electionTimeoutMs(view);
     const [instance] = view.electors ?? [];
     const isSame = elector !== undefined && view.electors?.includes(elector.instance);
     return {
@@ -54,10 +54,10 @@ export const lacksQuorum = ({ noQuorumSince, quorumLost }: QuorumHistory): boole
   noQuorumSince !== undefined || quorumLost !== undefined;
 
 /** When a second report can confirm the first; `undefined` when no report awaits that. */
-export const confirmationTime = (history: QuorumHistory = {}): Instant | undefined =>
+export const quorumLossConfirmableAt = (history: QuorumHistory = {}): Instant | undefined =>
   history.noQuorumSince === undefined || history.quorumLost !== undefined
     ? undefined
-    : history.noQuorumSince + patienceMs(history);
+    : history.noQuorumSince + electionTimeoutMs(history);
 
-const patienceMs = ({ leaderless }: Pick<QuorumHistory, 'leaderless'>): number =>
-  leaderless ? FAILOVER_MS : ELECTION_MS;
+const electionTimeoutMs = ({ leaderless }: Pick<QuorumHistory, 'leaderless'>): number =>
+  leaderless ? LEADER_FAILOVER_MS : ELECTION_MS;

@@ -1,20 +1,20 @@
 import type { GroupRecord } from '../group/group-record.js';
-import { findingOf } from '../problem/lasting-problems.js';
+import { findingByName } from '../problem/lasting-problems.js';
 
 /** Why a cluster has no quorum, by its last pass. The work that a command asks for waits until the quorum returns. */
-export const quorumOutage = (
+export const quorumOutageReason = (
   group: Pick<GroupRecord, 'watch' | 'status'> | undefined,
 ): string | undefined => {
   if (group?.watch !== 'watched') return undefined;
   const { status } = group;
   if (status.quorumLost !== undefined) return `quorum is lost (${status.quorumLost})`;
-  if (findingOf(status, 'cluster stopped')) return 'cluster is stopped';
-  const down = findingOf(status, 'cluster down');
+  if (findingByName(status, 'cluster stopped')) return 'cluster is stopped';
+  const down = findingByName(status, 'cluster down');
   if (down !== undefined && !down.isUnconfirmed) return 'servers give no member list';
   return status.noQuorumSince === undefined ? undefined : 'members report no quorum';
 };
 
-export const STARTS_WITH_QUORUM = 'starts as soon as the quorum returns';
+export const STARTS_WITH_QUORUM_TEXT = 'starts as soon as the quorum returns';
 
-export const heldUpdateText = (group: string, outage: string): string =>
-  `Its ${outage}: the update ${STARTS_WITH_QUORUM}. To stop it, run holdfast group stop-update ${group}`;
+export const updateAwaitsQuorumText = (group: string, outage: string): string =>
+  `Its ${outage}: the update ${STARTS_WITH_QUORUM_TEXT}. To stop it, run holdfast group stop-update ${group}`;

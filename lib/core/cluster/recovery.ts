@@ -1,16 +1,16 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { ClusterView } from './cluster.js';
-import type { Refounding } from './identity.js';
+import type { ClusterRefounding } from './identity.js';
 
 /** How a lost quorum is recovered: by `flavor recover`, by that once the document has a `Recover` command, or by hand. */
-export type Recovery = 'guided' | 'needs-command' | 'manual';
+export type QuorumRecoveryMethod = 'guided' | 'needs-command' | 'manual';
 
 /** The facts about a group's cluster that decide which commands its steps may offer. */
 export interface ClusterTraits {
   /** The path of its parameters. */
   readonly path: string;
-  readonly recovery: Recovery;
+  readonly recovery: QuorumRecoveryMethod;
   /** A backup can be restored without founding an empty cluster first. */
   readonly restoresAlone: boolean;
   /** Set if it has an archive. `new` and `restoring`: it has never had a leader, and is founded empty or from another archive. */
@@ -29,10 +29,10 @@ export interface RestoringMember {
 }
 
 /** A member that misses its health checks counts as restoring for this long, so that one lost check offers no termination. */
-const SILENT_MS = 3 * 60_000;
+const RESTORE_SILENCE_MS = 3 * 60_000;
 
 /** `secondsLeft` has each member that has answered its health check, with 0 if it restores nothing. */
-export const restoringMember = (
+export const findRestoringMember = (
   {
     records,
     cluster,
@@ -45,7 +45,7 @@ export const restoringMember = (
   const untilOf = (id: InstanceId): Instant => {
     const seconds = secondsLeft.get(id);
     if (seconds !== undefined) return now + seconds * 1000;
-    return known?.instance === id ? Math.min(known.until, now + SILENT_MS) : now;
+    return known?.instance === id ? Math.min(known.until, now + RESTORE_SILENCE_MS) : now;
   };
   return records
     .filter(({ state }) => state === 'running')
@@ -56,14 +56,14 @@ export const restoringMember = (
 /** Returns the running member whose recovery or restore has no result yet, if it has not answered its health check. */
 export const silentRestorer = (
   records: readonly InstanceRecord[],
-  refounding: Refounding | undefined,
+  refounding: ClusterRefounding | undefined,
   answers: ReadonlyMap<InstanceId, unknown>,
 ): InstanceId | undefined =>
   records.find(
     ({ id, state }) => id === refounding?.open?.instance && state === 'running' && !answers.has(id),
   )?.id;
 
-export const MANUAL_RECOVERY = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
+export const MANUAL_RECOVERY_RUNBOOK = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
 
-export const noRecoverCommand = (group: string): string =>
+export const noRecoverCommandText = (group: string): string =>
   `group "${group}" has no command to recover with: commit Flavor.Properties.Recover, which replaces no instance`;

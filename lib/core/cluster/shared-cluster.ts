@@ -1,6 +1,6 @@
 import type { LogicalId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { type InstanceRecord, wasHealthy } from '../member/instance.js';
+import { type InstanceRecord, wasEverHealthy } from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
 
 /** A group whose members vote in their cluster. */
@@ -12,7 +12,7 @@ export interface VoterGroup {
 }
 
 /** The number of the group's members whose data is on volumes, even if the group is unwatched. */
-export const placesKept = ({ group: { volumes = [] }, revision }: VoterGroup): number => {
+export const countMembersOnVolumes = ({ group: { volumes = [] }, revision }: VoterGroup): number => {
   const { allocation } = revision.spec;
   const hasData = (id: LogicalId) =>
     volumes.some(
@@ -22,5 +22,7 @@ export const placesKept = ({ group: { volumes = [] }, revision }: VoterGroup): n
 };
 
 /** Whether the group has had a healthy member. A group that only waits to join has not. */
-export const hasJoined = (voters: VoterGroup): boolean =>
-  voters.group.steady !== undefined || voters.records.some(wasHealthy) || placesKept(voters) > 0;
+export const hasGroupJoinedCluster = (voters: VoterGroup): boolean =>
+  voters.group.steady !== undefined ||
+  voters.records.some(wasEverHealthy) ||
+  countMembersOnVolumes(voters) > 0;

@@ -1,19 +1,19 @@
 import type { InstanceId } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
-import { recencyAt } from '../volumes/newest-data.js';
+import { dataRecencyOfPet } from '../volumes/newest-data.js';
 import type { VolumeRecord } from '../volumes/volume.js';
 
 /** `learner`: the member was still copying the data, and never voted. `stale`: it waits with old data. `none`: it has no usable data of this cluster. */
-export const DATA_ROLES = ['voter', 'learner', 'stale', 'none'] as const;
+export const MEMBER_DATA_ROLES = ['voter', 'learner', 'stale', 'none'] as const;
 
 /** A member's report on its copy of the data, given while it has no quorum. */
-export interface MemberData {
-  readonly role: (typeof DATA_ROLES)[number];
+export interface MemberDataReport {
+  readonly role: (typeof MEMBER_DATA_ROLES)[number];
   /** Higher is newer. `text` is in the software's terms, such as `seqno=31`. Absent where the software gives no position. */
   readonly position?: { readonly value: number; readonly text: string };
 }
 
-type Reports = ReadonlyMap<InstanceId, MemberData>;
+type Reports = ReadonlyMap<InstanceId, MemberDataReport>;
 
 const votersIn = (reports: Reports) =>
   [...reports].filter(([, { role }]) => role === 'voter').sort(([one], [other]) => (one < other ? -1 : 1));
@@ -26,7 +26,7 @@ export const recommendedSurvivor = (reports: Reports): InstanceId | undefined =>
 };
 
 /** The waiting member that was current last, unless a voter has started. */
-export const leastStale = (
+export const leastStaleMember = (
   reports: Reports,
   records: readonly InstanceRecord[],
   volumes: readonly VolumeRecord[],
@@ -34,11 +34,13 @@ export const leastStale = (
   (votersIn(reports).length > 0 ? [] : records)
     .filter(({ id }) => reports.get(id)?.role === 'stale')
     .sort(
-      (a, b) => recencyAt(volumes, b.logicalId) - recencyAt(volumes, a.logicalId) || (a.id < b.id ? -1 : 1),
+      (a, b) =>
+        dataRecencyOfPet(volumes, b.logicalId) - dataRecencyOfPet(volumes, a.logicalId) ||
+        (a.id < b.id ? -1 : 1),
     )[0];
 
 /** Why a recovery from this member would discard the cluster's data; `undefined` if no running voter has any. With a leader, a user may choose stale data. */
-export const whyNoSurvivor = (
+export const whyUnfitAsSurvivor = (
   survivor: InstanceId,
   reports: Reports,
   hasLeader = false,

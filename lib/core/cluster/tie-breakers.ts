@@ -5,22 +5,22 @@ import type { GroupRecord } from '../group/group-record.js';
 import { failingSince } from '../member/apply-health.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
-import { newestVolumes } from '../volumes/newest-data.js';
+import { volumesWithNewestData } from '../volumes/newest-data.js';
 
 /** After this long without a confirmed leader, a silent member may have led meanwhile, and have the only copy of those writes. */
-const CURRENT_FOR_MS = 5 * 60_000;
+const DATA_CURRENT_FOR_MS = 5 * 60_000;
 
 /** The members whose failed host may break a tie: the leader holds a lease, and they were healthy minutes ago on the newest data. */
-export const tieBreakers = (
+export const tieBreakingMembers = (
   group: Pick<GroupRecord, 'volumes'>,
   revision: Revision,
   records: readonly InstanceRecord[],
   now: Instant,
 ): readonly InstanceId[] => {
   if (!revision.quorum?.leader?.holdsLease) return [];
-  const newest = newestVolumes(group, revision);
+  const newest = volumesWithNewestData(group, revision);
   return records
     .filter(({ everHealthy, logicalId }) => everHealthy && newest.some(({ slot }) => slot === logicalId))
-    .filter((it) => it.health === 'healthy' || now < failingSince(it) + CURRENT_FOR_MS)
+    .filter((it) => it.health === 'healthy' || now < failingSince(it) + DATA_CURRENT_FOR_MS)
     .map(({ id }) => id);
 };

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../group/group-status.js';
-import { findingOf } from '../problem/lasting-problems.js';
+import { findingByName } from '../problem/lasting-problems.js';
 import type { Problem } from '../problem/problem.js';
 import type { RolloutStatus } from '../rollout.js';
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 import type { ClusterView, UnappliedParameters } from './cluster.js';
 
 const MAX_NAMED = 10;
@@ -21,8 +21,8 @@ const noticeOf = ({ ignored, pending, pendingOn }: UnappliedParameters): Problem
     ({ name, declared, actual }) => `${name}: ${declared}${actual === undefined ? '' : ` (it is ${actual})`}`,
   );
   const why = [
-    named.length > 0 && `these Parameters are not in effect: ${firstOf(named, MAX_NAMED)}`,
-    pending.length > 0 && `PostgreSQL needs a restart to apply ${firstOf(pending, MAX_NAMED)}`,
+    named.length > 0 && `these Parameters are not in effect: ${truncatedListText(named, MAX_NAMED)}`,
+    pending.length > 0 && `PostgreSQL needs a restart to apply ${truncatedListText(pending, MAX_NAMED)}`,
   ].filter(Boolean);
   if (why.length === 0) return undefined;
   return {
@@ -37,11 +37,11 @@ const noticeOf = ({ ignored, pending, pendingOn }: UnappliedParameters): Problem
 };
 
 /** Returns the notice of a PostgreSQL group's parameters, outside rollouts. A check without the primary's report keeps the last notice. */
-export const parametersNotice = (
+export const unappliedParametersNotice = (
   view: ClusterView | undefined,
   status: Pick<StatusReport, 'rollout'>,
   before: StatusReport,
 ): Problem | undefined => {
   if (UNFINISHED.includes(status.rollout?.status)) return undefined;
-  return view?.parameters ? noticeOf(view.parameters) : findingOf(before, 'parameters not applied');
+  return view?.parameters ? noticeOf(view.parameters) : findingByName(before, 'parameters not applied');
 };

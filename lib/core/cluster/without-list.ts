@@ -1,7 +1,12 @@
 import type { GroupRecord } from '../group/group-record.js';
-import { type InstanceRecord, isOff, isPresent, wasHealthy } from '../member/instance.js';
+import {
+  type InstanceRecord,
+  isLiveMember,
+  isStoppingOrStopped,
+  wasEverHealthy,
+} from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
-import { returningPlaces } from '../volumes/returning.js';
+import { petsReturningWithData } from '../volumes/returning.js';
 import type { VolumeDescription } from '../volumes/volume.js';
 import type { ClusterView } from './cluster.js';
 
@@ -14,23 +19,26 @@ export interface ClusterFacts {
 }
 
 export const membersWithData = (records: readonly InstanceRecord[]): readonly InstanceRecord[] =>
-  records.filter((member) => isPresent(member) && wasHealthy(member));
+  records.filter((member) => isLiveMember(member) && wasEverHealthy(member));
 
 /** A termination would delete the member's copy of its cluster's data. Volumes that EC2 does not show count as missing. */
-export const losesData = ({ group, revision, volumes }: ClusterFacts, member: InstanceRecord): boolean =>
-  wasHealthy(member) &&
-  (member.logicalId === undefined || !returningPlaces(group, revision, volumes).has(member.logicalId));
+export const terminationLosesData = (
+  { group, revision, volumes }: ClusterFacts,
+  member: InstanceRecord,
+): boolean =>
+  wasEverHealthy(member) &&
+  (member.logicalId === undefined || !petsReturningWithData(group, revision, volumes).has(member.logicalId));
 
 /**
  * A user has named this member while it was stopped, and no member list can be read. It is terminated without a drain. That does not
  * apply while running members report a lost quorum, which its start could end.
  */
-export const mayGoWithoutList = (
+export const mayTerminateWithoutList = (
   { group, revision, records, cluster }: ClusterFacts,
   member: InstanceRecord,
 ): boolean =>
   revision.quorum !== undefined &&
   cluster?.kind !== 'read' &&
-  isOff(member.state) &&
+  isStoppingOrStopped(member.state) &&
   group.destroying.some(({ instance, stopped }) => stopped && instance === member.id) &&
-  (cluster?.kind !== 'lost' || membersWithData(records).every(({ state }) => isOff(state)));
+  (cluster?.kind !== 'lost' || membersWithData(records).every(({ state }) => isStoppingOrStopped(state)));

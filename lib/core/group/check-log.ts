@@ -1,20 +1,20 @@
 import { HoldfastError, ThrottledError } from '../base/errors.js';
-import { failedCall } from '../base/failed-call.js';
+import { failedCallField } from '../base/failed-call.js';
 import type { GroupId, InstanceId, Instant } from '../base/ids.js';
-import { clipped } from '../text/issue-path.js';
+import { truncateText } from '../text/issue-path.js';
 
 /** What one sweep leaves for the next, in one item for the whole fleet. */
-export interface CheckLog {
+export interface SweepCheckLog {
   /** The groups that have node checks, or whose health was not read when it was due. */
-  readonly groups: readonly GroupChecks[];
+  readonly groups: readonly GroupCheckState[];
   /** The longest recent time between two reads of a group, while a source's rate is too low for the fleet. */
-  readonly slowed?: BySource<{ readonly everyMs: number; readonly at: Instant }>;
+  readonly slowed?: ByHealthSource<{ readonly everyMs: number; readonly at: Instant }>;
   /** Absent if there are none. */
-  readonly orphans?: readonly Orphans[];
+  readonly orphans?: readonly OrphanedInstances[];
 }
 
 /** The instances that have this control plane's tag and the ID of a group that the table lacks. */
-export interface Orphans {
+export interface OrphanedInstances {
   readonly group: GroupId;
   /** Their instance plugin; absent for EC2. */
   readonly plugin?: string | undefined;
@@ -25,16 +25,16 @@ export interface Orphans {
 
 export const HEALTH_SOURCES = ['status', 'targets', 'nodes'] as const;
 export type HealthSource = (typeof HEALTH_SOURCES)[number];
-export type BySource<Value> = { [Source in HealthSource]?: Value | undefined };
+export type ByHealthSource<Value> = { [Source in HealthSource]?: Value | undefined };
 
-export interface GroupChecks {
+export interface GroupCheckState {
   readonly id: GroupId;
-  readonly check?: NodeCheck | undefined;
-  readonly lags?: BySource<Lag> | undefined;
+  readonly check?: NodeCheckState | undefined;
+  readonly lags?: ByHealthSource<HealthReadLag> | undefined;
 }
 
 /** Why health was not read. */
-export interface Unread {
+export interface HealthReadFailure {
   readonly why: string;
   /** The call was throttled, or skipped for lack of time. Any other failure counts as no answer. */
   readonly throttled?: true;
@@ -42,7 +42,7 @@ export interface Unread {
   readonly call?: string;
 }
 
-export interface Lag extends Unread {
+export interface HealthReadLag extends HealthReadFailure {
   /** When the source was last read for the group. */
   readonly since: Instant;
   /** That is too long ago. */
@@ -52,13 +52,13 @@ export interface Lag extends Unread {
 }
 
 /** The state of one group's node checks. */
-export interface NodeCheck {
+export interface NodeCheckState {
   /** The start of the sweep that last sent the check; 0 before the first. */
   readonly sentAt: Instant;
   /** Set until the check is read: the commands of each part of the probe, and a short hash of their documents and parameters. */
   readonly pending?: { readonly config: string; readonly commands: readonly (readonly SentCommand[])[] };
   /** Why the last attempt to send it failed. */
-  readonly unsent?: Unread;
+  readonly unsent?: HealthReadFailure;
   /** A few members whose last result was unknown, and that are not on record as impaired. */
   readonly silent?: readonly InstanceId[];
 }
@@ -70,7 +70,7 @@ export interface SentCommand {
 }
 
 /** A health check's command that some nodes had not finished when the wait for it ended. */
-export interface LateCommand {
+export interface LateCheckCommand {
   readonly command: string;
   readonly targets: readonly InstanceId[];
   readonly sentAt: Instant;
@@ -79,10 +79,10 @@ export interface LateCommand {
 }
 
 /** A denial names a role and a resource before it says which policy denies. */
-const LONGEST_ERROR = 500;
+const MAX_READ_ERROR_LENGTH = 500;
 
-export const unreadBy = (error: unknown): Unread => ({
-  why: clipped(error instanceof HoldfastError ? error.message : String(error), LONGEST_ERROR),
+export const healthReadFailureOf = (error: unknown): HealthReadFailure => ({
+  why: truncateText(error instanceof HoldfastError ? error.message : String(error), MAX_READ_ERROR_LENGTH),
   ...(error instanceof ThrottledError && { throttled: true }),
-  ...failedCall(error),
+  ...failedCallField(error),
 });

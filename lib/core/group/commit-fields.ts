@@ -1,39 +1,39 @@
-import type { Admission } from '../access/signature.js';
+import type { SignatureAdmission } from '../access/signature.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import { canLoseMember } from '../cluster/quorum-rule.js';
-import type { RolledBackTo } from '../member/outdated.js';
-import { withAdmission, withImagesLeft, withRevision } from '../revision/history.js';
-import { originOf } from '../revision/origin.js';
-import { steadyForRelease } from '../revision/rollback-target.js';
-import { isRolling } from '../rollout.js';
+import type { RollbackExemption } from '../member/outdated.js';
+import { historyWithRevision, withAdmission, withImagesWithdrawn } from '../revision/history.js';
+import { revisionOriginOf } from '../revision/origin.js';
+import { steadyRevisionForRelease } from '../revision/rollback-target.js';
+import { isRolloutRunning } from '../rollout.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
-import { isSameResolved, resolvedOf } from '../spec/resolved.js';
+import { areSameResolutions, resolvedAliasesOf } from '../spec/resolved.js';
 import type { GroupChange, RevisionChange } from './group-change.js';
-import type { CommittedRevision, FallbackLimit, GroupRecord, NamedDestroy } from './group-record.js';
+import type { CommittedRevision, DestroyRequest, FallbackLimit, GroupRecord } from './group-record.js';
 
 /** A commit that has passed its checks. */
-export interface Commit {
+export interface ValidatedCommit {
   readonly entry: CommittedRevision;
   readonly revision: Revision;
   /** The revision that it replaces, if the group is watched. */
   readonly before: Revision | undefined;
   /** The signatures that came with the document; absent if the commit repeats a stored revision. */
-  readonly admission?: Admission;
+  readonly admission?: SignatureAdmission;
   /** All instances are replaced, whatever their config. */
   readonly restart: boolean;
   /** Outdated members are replaced from now on. */
   readonly rolls: boolean;
   /** The commit has resolved the spec's aliases again. */
   readonly looksUp: boolean;
-  readonly rolledBackTo?: RolledBackTo;
+  readonly rolledBackTo?: RollbackExemption;
   readonly fallbackLimit?: FallbackLimit;
   readonly barredConfigs?: GroupRecord['barredConfigs'];
   readonly restoredFrom?: GroupRecord['restoredFrom'];
   /** The `Size` in the user's document; absent if the commit is derived from a stored revision. */
   readonly documentSize?: number;
   readonly adopts: readonly InstanceId[];
-  readonly naming?: readonly NamedDestroy[];
+  readonly naming?: readonly DestroyRequest[];
 }
 
 /** The fields that declare a revision. */
@@ -41,7 +41,7 @@ export const revisionFields = (
   record: GroupRecord | undefined,
   entry: CommittedRevision,
   allocation: Allocation,
-  admission?: Admission,
+  admission?: SignatureAdmission,
 ): RevisionChange => ({
   revision: entry.number,
   specHash: entry.specHash,
@@ -49,61 +49,63 @@ export const revisionFields = (
   declared: declaredSize(allocation),
   history:
     record?.history[0]?.number === entry.number
-      ? signedAnew(record.history, admission)
-      : withRevision(record ?? { history: [] }, entry),
+      ? historyWithNewSignatures(record.history, admission)
+      : historyWithRevision(record ?? { history: [] }, entry),
 });
 
 /** The fields that a commit sets. */
 export const commitFields = (
   record: GroupRecord | undefined,
-  commit: Commit,
+  commit: ValidatedCommit,
   now: Instant,
 ): RevisionChange => {
   const { entry, revision, before, rolls, naming } = commit;
-  const origin = originOf(entry);
-  const steady = record && rolls && origin !== 'rollback' ? steadyForRelease(record) : record?.steady;
+  const origin = revisionOriginOf(entry);
+  const steady = record && rolls && origin !== 'rollback' ? steadyRevisionForRelease(record) : record?.steady;
   const swapsImages =
-    before?.spec.configHash === entry.configHash && !isSameResolved(resolvedOf(before), resolvedOf(revision));
+    before?.spec.configHash === entry.configHash &&
+    !areSameResolutions(resolvedAliasesOf(before), resolvedAliasesOf(revision));
   const known = record && {
     ...record,
     steady,
-    ...(swapsImages && origin === 'rollback' && { history: withImagesLeft(record.history, entry.restores) }),
+    ...(swapsImages &&
+      origin === 'rollback' && { history: withImagesWithdrawn(record.history, entry.restores) }),
   };
   const marked = swapsImages && origin === 'restart' ? { ...entry, newImages: true as const } : entry;
   return {
     ...revisionFields(known, marked, revision.spec.allocation, commit.admission),
     ...(steady !== record?.steady && { steady }),
-    basis: basisOf(record, commit),
+    basis: rolloutBasisOf(record, commit),
     rolls: rolls || (before !== undefined && record?.rolls) ? true : undefined,
     rollsSince: rolls ? revision.number : before && record?.rollsSince,
     ...(commit.rolledBackTo && { rolledBackTo: commit.rolledBackTo }),
     fallbackLimit: commit.fallbackLimit,
     barredConfigs: commit.barredConfigs,
     ...(commit.restoredFrom && { restoredFrom: commit.restoredFrom }),
-    restartBefore: restartOf(record, commit),
-    ...(commit.looksUp ? { lookedUp: lookedUpBy(record, commit) } : {}),
+    restartBefore: restartTimeOf(record, commit),
+    ...(commit.looksUp ? { lookedUp: lookedUpAfterCommit(record, commit) } : {}),
     ...lastDocumentAfter(record, commit),
     ...adoptingWith(record, commit.adopts, now),
-    ...(naming === undefined ? {} : { destroying: withNamed(record, naming) }),
+    ...(naming === undefined ? {} : { destroying: withDestroyRequests(record, naming) }),
   };
 };
 
 /** A document records its `Size`. Any other change of size, except a rollback, keeps that record valid. */
 const lastDocumentAfter = (
   record: GroupRecord | undefined,
-  { entry, revision, documentSize }: Commit,
+  { entry, revision, documentSize }: ValidatedCommit,
 ): GroupChange => {
   const { allocation } = revision.spec;
   if (allocation.kind !== 'size') return {};
-  const isResize = allocation.size !== record?.declared && originOf(entry) !== 'rollback';
+  const isResize = allocation.size !== record?.declared && revisionOriginOf(entry) !== 'rollback';
   const size = documentSize ?? (isResize ? record?.lastDocument?.size : undefined);
   return size === undefined ? {} : { lastDocument: { size, declared: allocation.size } };
 };
 
 /** Stores new signatures on the current revision's history entry, so that a rollback can return to it. */
-const signedAnew = (
+const historyWithNewSignatures = (
   history: readonly CommittedRevision[],
-  admission: Admission | undefined,
+  admission: SignatureAdmission | undefined,
 ): readonly CommittedRevision[] => {
   const [current, ...before] = history;
   return current === undefined || !admission?.signatures?.length
@@ -112,38 +114,38 @@ const signedAnew = (
 };
 
 /** A config change cancels an unfinished restart: it already outdates every member that the restart would replace. */
-const restartOf = (
+const restartTimeOf = (
   record: GroupRecord | undefined,
-  { entry, restart, before, revision: { spec } }: Commit,
+  { entry, restart, before, revision: { spec } }: ValidatedCommit,
 ): Instant | undefined => {
   // A refresh follows a pass, which may have launched the old image within the same second.
-  if (originOf(entry) === 'refresh') return wholeSecond(entry.at) + 1000;
-  if (restart) return wholeSecond(entry.at);
+  if (revisionOriginOf(entry) === 'refresh') return floorToSecond(entry.at) + 1000;
+  if (restart) return floorToSecond(entry.at);
   return before?.spec.configHash === spec.configHash ? record?.restartBefore : undefined;
 };
 
 /** A rollback keeps the last lookup's result on record, so that the next `Refresh` does not apply the same images again. */
-const lookedUpBy = (
+const lookedUpAfterCommit = (
   record: GroupRecord | undefined,
-  { entry, before, revision }: Commit,
+  { entry, before, revision }: ValidatedCommit,
 ): GroupRecord['lookedUp'] => {
-  const names = resolvedOf(revision);
+  const names = resolvedAliasesOf(revision);
   if (Object.keys(names).length === 0) return undefined;
-  const isBack = originOf(entry) === 'rollback' && before !== undefined;
-  return { at: entry.at, found: isBack ? (record?.lookedUp?.found ?? resolvedOf(before)) : names };
+  const isBack = revisionOriginOf(entry) === 'rollback' && before !== undefined;
+  return { at: entry.at, found: isBack ? (record?.lookedUp?.found ?? resolvedAliasesOf(before)) : names };
 };
 
 /** EC2 reports launch times in whole seconds. */
-const wholeSecond = (time: Instant): Instant => Math.floor(time / 1000) * 1000;
+const floorToSecond = (time: Instant): Instant => Math.floor(time / 1000) * 1000;
 
 /**
  * The allocation that a rollout keeps until it ends: the one declared before it, or that of the rollout it supersedes. A
  * scale-out during a rollout applies at once, except in a quorum, which changes one member at a time. A quorum of one or two
  * cannot lose a member, so it grows first (test/README.md#tests-of-the-protocol).
  */
-const basisOf = (
+const rolloutBasisOf = (
   record: GroupRecord | undefined,
-  { restart, before, revision: { spec, quorum } }: Commit,
+  { restart, before, revision: { spec, quorum } }: ValidatedCommit,
 ): Allocation | undefined => {
   // A sharded store may need the new members as room for the shards of those that it replaces.
   if (quorum?.sharded) return undefined;
@@ -152,7 +154,7 @@ const basisOf = (
     !rollsAnew &&
     before.quorum === undefined &&
     declaredSize(spec.allocation) > declaredSize(before.spec.allocation);
-  const kept = isRolling(record?.rollout) && !grows ? record?.basis : undefined;
+  const kept = isRolloutRunning(record?.rollout) && !grows ? record?.basis : undefined;
   const basis = rollsAnew ? (kept ?? before?.spec.allocation) : kept;
   const growsFirst =
     before?.quorum !== undefined &&
@@ -176,10 +178,10 @@ const adoptingWith = (
 };
 
 /** Merges `naming` into the instances that users have already asked to destroy. */
-export const withNamed = (
+export const withDestroyRequests = (
   record: GroupRecord | undefined,
-  naming: readonly NamedDestroy[],
-): readonly NamedDestroy[] => [
+  naming: readonly DestroyRequest[],
+): readonly DestroyRequest[] => [
   ...(record?.destroying ?? []).filter(
     (before) => !naming.some((named) => named.instance === before.instance),
   ),

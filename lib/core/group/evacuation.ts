@@ -1,6 +1,6 @@
 import type { Actor } from '../access/actor.js';
 import type { Instant } from '../base/ids.js';
-import { type Now, reached } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 
 /** A user's request to move all members out of a zone and launch nothing into it. It always expires. */
 export interface Evacuation {
@@ -14,13 +14,13 @@ export interface Evacuation {
 }
 
 const HOUR_MS = 3_600_000;
-export const EVACUATED_FOR_MS = 4 * HOUR_MS;
+export const DEFAULT_EVACUATION_MS = 4 * HOUR_MS;
 
 /** The evacuations that have not expired. */
-export const evacuationsNow = (
+export const activeEvacuations = (
   evacuations: readonly Evacuation[] | undefined,
-  now: Now,
-): readonly Evacuation[] => (evacuations ?? []).filter(({ until }) => !reached(now, until));
+  now: ClockOrInstant,
+): readonly Evacuation[] => (evacuations ?? []).filter(({ until }) => !hasReached(now, until));
 
 /** Whether both lists have the same zones and times. A renewed evacuation counts as different. */
 export const areSameEvacuations = (a: readonly Evacuation[], b: readonly Evacuation[]): boolean =>

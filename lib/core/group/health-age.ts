@@ -1,17 +1,17 @@
 import type { GroupId, Instant } from '../base/ids.js';
 import {
-  type BySource,
-  type CheckLog,
-  type GroupChecks,
+  type ByHealthSource,
+  type GroupCheckState,
   HEALTH_SOURCES,
-  type Lag,
-  type NodeCheck,
-  type Unread,
+  type HealthReadFailure,
+  type HealthReadLag,
+  type NodeCheckState,
+  type SweepCheckLog,
 } from './check-log.js';
 
 /** One sweep's attempt to read one source for one group. */
-export interface Attempt {
-  readonly unread?: Unread | undefined;
+export interface HealthReadAttempt {
+  readonly unread?: HealthReadFailure | undefined;
   /** Set if the result was read late: when it should have been read. */
   readonly dueAt?: Instant | undefined;
 }
@@ -19,9 +19,9 @@ export interface Attempt {
 /** A watched group with running members. A source that was not due has no attempt, and one that it does not use an empty one. */
 export interface CheckedGroup {
   readonly id: GroupId;
-  readonly check?: NodeCheck | undefined;
+  readonly check?: NodeCheckState | undefined;
   readonly unlisted?: true | undefined;
-  readonly attempts: BySource<Attempt>;
+  readonly attempts: ByHealthSource<HealthReadAttempt>;
 }
 
 const STALE_MS = 10 * 60_000;
@@ -29,15 +29,15 @@ const STALE_INTERVALS = 3;
 
 /** The log after a sweep. It is empty for a fleet without node checks whose health was read. */
 export const nextCheckLog = (
-  before: CheckLog,
+  before: SweepCheckLog,
   checked: readonly CheckedGroup[],
   intervalMs: number,
   now: Instant,
-): CheckLog => {
+): SweepCheckLog => {
   const staleMs = Math.max(STALE_MS, STALE_INTERVALS * intervalMs);
   const earlier = new Map(before.groups.map(({ id, lags }) => [id, lags]));
-  const groups = checked.flatMap(({ id, check, attempts, unlisted }): GroupChecks[] => {
-    const lags = bySource((source): Lag | undefined => {
+  const groups = checked.flatMap(({ id, check, attempts, unlisted }): GroupCheckState[] => {
+    const lags = bySource((source): HealthReadLag | undefined => {
       const lag = lagAfter(earlier.get(id)?.[source], attempts[source], now - intervalMs);
       return lag && { ...lag, unlisted, stale: now - lag.since >= staleMs || undefined };
     });
@@ -59,29 +59,33 @@ export const nextCheckLog = (
 };
 
 const lagAfter = (
-  before: Lag | undefined,
-  attempt: Attempt | undefined,
+  before: HealthReadLag | undefined,
+  attempt: HealthReadAttempt | undefined,
   lastDueAt: Instant,
-): Lag | undefined => {
+): HealthReadLag | undefined => {
   if (attempt === undefined) return before;
   if (attempt.unread !== undefined) return { ...attempt.unread, since: before?.since ?? lastDueAt };
   return attempt.dueAt === undefined ? undefined : { why: 'no sweep ran', ...before, since: attempt.dueAt };
 };
 
 /** The time between this result and the one before, if throttling came between them. */
-const throttledGap = (before: Lag | undefined, attempt: Attempt | undefined, now: Instant): number =>
+const throttledGap = (
+  before: HealthReadLag | undefined,
+  attempt: HealthReadAttempt | undefined,
+  now: Instant,
+): number =>
   before?.throttled && attempt !== undefined && attempt.unread === undefined
     ? (attempt.dueAt ?? now) - before.since
     : 0;
 
 const bySource = <Value>(
-  value: (source: keyof BySource<Value>) => Value | undefined,
-): BySource<Value> | undefined => {
+  value: (source: keyof ByHealthSource<Value>) => Value | undefined,
+): ByHealthSource<Value> | undefined => {
   const entries = HEALTH_SOURCES.map((source) => [source, value(source)]).filter(
     ([, it]) => it !== undefined,
   );
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 };
 
-export const hasStaleHealth = ({ lags }: GroupChecks): boolean =>
+export const hasStaleHealth = ({ lags }: GroupCheckState): boolean =>
   HEALTH_SOURCES.some((source) => lags?.[source]?.stale);

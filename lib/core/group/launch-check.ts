@@ -1,9 +1,9 @@
 import type { Instant, LogicalId } from '../base/ids.js';
-import { type Now, reached } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import { type Cause, causeKey, causeResource } from '../problem/cause.js';
 
 /** Why EC2 would refuse a group's launches. */
-export interface LaunchRefusal {
+export interface LaunchCheckRefusal {
   readonly why: string;
   readonly cause: Cause;
   /** `all`: every pool is refused. `some`: another pool works. `unknown`: no pool was found to work, and some were not checked. */
@@ -14,17 +14,17 @@ export interface LaunchRefusal {
 }
 
 /** The answer to "could this group replace its instances?" (docs/internals/protocol/orders.md#launch-checks). */
-export interface LaunchVerdict {
+export interface LaunchCheckVerdict {
   /** The `checkedKey` of the revision. */
   readonly key: string;
-  readonly result: 'accepted' | 'inconclusive' | LaunchRefusal;
+  readonly result: 'accepted' | 'inconclusive' | LaunchCheckRefusal;
 }
 
 /** The stored result of the launch checks; absent while they pass. */
 export interface LaunchCheck {
   readonly key: string;
   /** `confirmed`: a second check has found it too. */
-  readonly refusal?: LaunchRefusal & { readonly since: Instant; readonly confirmed: boolean };
+  readonly refusal?: LaunchCheckRefusal & { readonly since: Instant; readonly confirmed: boolean };
   readonly inconclusiveSince?: Instant;
 }
 
@@ -33,16 +33,16 @@ const CONFIRM_MS = 2 * 60_000;
 const INCONCLUSIVE_MS = 60 * 60_000;
 
 /** After an hour without a conclusive answer, the checks neither warn nor delay a replacement. */
-export const hasCheckExpired = (check: LaunchCheck | undefined, now: Now): boolean =>
-  reached(now, checkExpiresAt(check));
+export const hasLaunchCheckExpired = (check: LaunchCheck | undefined, now: ClockOrInstant): boolean =>
+  hasReached(now, launchCheckExpiresAt(check));
 
-export const checkExpiresAt = (check: LaunchCheck | undefined): Instant =>
+export const launchCheckExpiresAt = (check: LaunchCheck | undefined): Instant =>
   (check?.inconclusiveSince ?? Number.POSITIVE_INFINITY) + INCONCLUSIVE_MS;
 
 /** The stored result after a verdict; the same object if nothing has changed. `isAwaited`: a replacement waits for the verdict. */
-export const launchCheckAfter = (
+export const launchCheckAfterVerdict = (
   stored: LaunchCheck | undefined,
-  { key, result }: LaunchVerdict,
+  { key, result }: LaunchCheckVerdict,
   isAwaited: boolean,
   now: Instant,
 ): LaunchCheck | undefined => {
@@ -52,12 +52,12 @@ export const launchCheckAfter = (
     if (before === undefined && !isAwaited) return undefined;
     const inconclusiveSince = before?.inconclusiveSince;
     if (inconclusiveSince === undefined) return { ...before, key, inconclusiveSince: now };
-    return before?.refusal !== undefined && hasCheckExpired(before, now)
+    return before?.refusal !== undefined && hasLaunchCheckExpired(before, now)
       ? { key, inconclusiveSince }
       : before;
   }
   const since = before?.refusal?.since ?? now;
-  const refusal = { ...result, since, confirmed: reached(now, since + CONFIRM_MS) };
+  const refusal = { ...result, since, confirmed: hasReached(now, since + CONFIRM_MS) };
   const isSame =
     before?.refusal !== undefined &&
     before.inconclusiveSince === undefined &&

@@ -1,14 +1,14 @@
-import type { RefusalClass } from '../base/errors.js';
+import type { LaunchRefusalClass } from '../base/errors.js';
 import type { ConfigHash, Instant } from '../base/ids.js';
 import type { Cause } from '../problem/cause.js';
-import type { Market } from '../spec/group-spec.js';
+import type { PurchaseMarket } from '../spec/group-spec.js';
 
 /**
  * Evidence against some of a group's launch candidates (docs/internals/protocol/orders.md#failed-launches). Without `quota`, `evacuated` or
  * `failure`, one pool had insufficient capacity.
  */
 export interface LaunchHold {
-  readonly market?: Market;
+  readonly market?: PurchaseMarket;
   readonly subnet?: string;
   readonly instanceType?: string;
   /** Set on a shortage that names no instance type: it then applies to the type that this config declares. */
@@ -19,7 +19,7 @@ export interface LaunchHold {
   /** The account's quota for `instanceType` is used up. Without a type, that applies to the whole market. */
   readonly quota?: true;
   /** The class of a shortage that is not simply EC2's. */
-  readonly class?: RefusalClass;
+  readonly class?: LaunchRefusalClass;
   /** When the quota was full or an early stand-in found no capacity, and how many of the group's instances were running in its market. */
   readonly usage?: { readonly at: Instant; readonly running: number };
   /** The pool's zone is evacuated. Only the planner adds such entries, and none is stored. */

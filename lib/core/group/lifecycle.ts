@@ -1,21 +1,21 @@
-import type { Admission } from '../access/signature.js';
+import type { SignatureAdmission } from '../access/signature.js';
 import type { Instant, SpecHash } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
-import type { RolledBackTo } from '../member/outdated.js';
-import { retainedOf } from '../member/retained.js';
+import type { RollbackExemption } from '../member/outdated.js';
+import { retainedMembersOf } from '../member/retained.js';
 import { admissionOf } from '../revision/history.js';
-import { hasOtherImages } from '../revision/kept-members.js';
+import { mayRunOtherImages } from '../revision/kept-members.js';
 import type { Rollout } from '../rollout.js';
-import { isHeld, isRolling } from '../rollout.js';
-import { uncounted } from '../scaling/scaled.js';
+import { isRolloutRunning, isRolloutSuspended } from '../rollout.js';
+import { withoutScaleInTimers } from '../scaling/scaled.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
-import type { Commit } from './commit-fields.js';
+import type { ValidatedCommit } from './commit-fields.js';
 import { commitFields, revisionFields } from './commit-fields.js';
-import { resetFields } from './fields.js';
+import { resetGroupFields } from './fields.js';
 import type { GroupChange, RevisionChange } from './group-change.js';
 import type { CommittedRevision, GroupRecord } from './group-record.js';
 
-type Committed = Commit & { readonly kind: 'committed' };
+type Committed = ValidatedCommit & { readonly kind: 'committed' };
 
 /** A rollout has failed, and the group returns to the revision `good`. */
 interface RolledBack {
@@ -25,8 +25,8 @@ interface RolledBack {
   readonly hash: SpecHash;
   readonly allocation: Allocation;
   /** By default, that of `good`. */
-  readonly admission?: Admission;
-  readonly rolledBackTo?: RolledBackTo;
+  readonly admission?: SignatureAdmission;
+  readonly rolledBackTo?: RollbackExemption;
   readonly keepsMax?: true;
   readonly targetSize?: number | undefined;
   readonly members?: readonly InstanceRecord[];
@@ -42,19 +42,23 @@ type WatchEvent =
   | { readonly kind: 'destroyed' };
 
 /** The change that an event makes to a group's record. No other function changes `watch` or the revision. Callers choose the write's conditions. */
-export function lifecycle(record: GroupRecord | undefined, event: Committed, now: Instant): RevisionChange;
-export function lifecycle(record: GroupRecord, event: RolledBack, now: Instant): RevisionChange;
-export function lifecycle(record: GroupRecord, event: WatchEvent, now: Instant): GroupChange;
-export function lifecycle(
+export function applyLifecycleEvent(
+  record: GroupRecord | undefined,
+  event: Committed,
+  now: Instant,
+): RevisionChange;
+export function applyLifecycleEvent(record: GroupRecord, event: RolledBack, now: Instant): RevisionChange;
+export function applyLifecycleEvent(record: GroupRecord, event: WatchEvent, now: Instant): GroupChange;
+export function applyLifecycleEvent(
   record: GroupRecord | undefined,
   event: Committed | RolledBack | WatchEvent,
   now: Instant,
 ): GroupChange | RevisionChange {
-  if (event.kind === 'committed') return committed(record, event, now);
+  if (event.kind === 'committed') return changeAfterCommit(record, event, now);
   if (record === undefined) throw new Error(`the event ${event.kind} needs a group`);
   switch (event.kind) {
     case 'rolled-back':
-      return rolledBack(record, event, now);
+      return changeAfterRollback(record, event, now);
     case 'unwatch-requested':
       return { ...dropRequests(record, now), watch: 'freeing' };
     case 'unwatched':
@@ -71,17 +75,21 @@ export function lifecycle(
 }
 
 const dropRequests = (record: GroupRecord, now: Instant): GroupChange => ({
-  ...resetFields(record, ({ unwatch }) => unwatch === 'reset', now),
+  ...resetGroupFields(record, ({ unwatch }) => unwatch === 'reset', now),
   ...stillRetained(record),
 });
 
 /** A retention is no request: the instance must not return to service when its group is watched again, nor wait for its hook in a destroy. */
 const stillRetained = (record: GroupRecord): GroupChange => {
-  const aside = retainedOf(record);
+  const aside = retainedMembersOf(record);
   return aside.length === 0 ? {} : { aside };
 };
 
-const committed = (record: GroupRecord | undefined, commit: Commit, now: Instant): RevisionChange => ({
+const changeAfterCommit = (
+  record: GroupRecord | undefined,
+  commit: ValidatedCommit,
+  now: Instant,
+): RevisionChange => ({
   ...(record !== undefined && record.watch !== 'watched' ? watchedAgain(record, now) : {}),
   ...(record?.watch === 'destroyed' ? resetAfterDestroy(record, commit.entry.number, now) : {}),
   ...commitFields(record, commit, now),
@@ -90,23 +98,23 @@ const committed = (record: GroupRecord | undefined, commit: Commit, now: Instant
 
 /** The load was not read while the group was unwatched, so the wait before scaling in starts over. */
 const watchedAgain = (record: GroupRecord, now: Instant): GroupChange => ({
-  ...resetFields(record, ({ unwatch }) => unwatch !== 'kept', now),
+  ...resetGroupFields(record, ({ unwatch }) => unwatch !== 'kept', now),
   ...stillRetained(record),
-  scaled: record.scaled && uncounted(record.scaled),
+  scaled: record.scaled && withoutScaleInTimers(record.scaled),
 });
 
 /** A new group that reuses the ID of a destroyed one inherits none of its state, and launches nothing from its revisions. */
 const resetAfterDestroy = (record: GroupRecord, revision: number, now: Instant): GroupChange => ({
-  ...resetFields(record, ({ destroy }) => destroy === 'reset', now),
+  ...resetGroupFields(record, ({ destroy }) => destroy === 'reset', now),
   createdAgain: { revision, at: now },
-  ...(isHeld(record.rollout) || isRolling(record.rollout)
+  ...(isRolloutSuspended(record.rollout) || isRolloutRunning(record.rollout)
     ? {
         rollout: { ...record.rollout, status: 'superseded', reason: 'its group was destroyed', endedAt: now },
       }
     : {}),
 });
 
-const rolledBack = (
+const changeAfterRollback = (
   group: GroupRecord,
   {
     good,
@@ -136,7 +144,7 @@ const rolledBack = (
   // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.
   const { configHash } = good.spec;
   const restartBefore =
-    configHash === group.configHash || hasOtherImages(group, good, members) ? now : undefined;
+    configHash === group.configHash || mayRunOtherImages(group, good, members) ? now : undefined;
   const back: Rollout = {
     ...withoutWait(rollout),
     ...(restartBefore === undefined ? {} : { restartBefore }),

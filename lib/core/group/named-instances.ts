@@ -5,11 +5,11 @@ import type { GroupRecord } from './group-record.js';
 type Named = Pick<GroupRecord, 'destroying' | 'shrunkFor'>;
 
 /** The instances for which a shrink has lowered the size. Each does so at most once, however often it is named. */
-export const shrunkInstances = ({ destroying, shrunkFor = [] }: Named): ReadonlySet<InstanceId> =>
+export const instancesThatLoweredSize = ({ destroying, shrunkFor = [] }: Named): ReadonlySet<InstanceId> =>
   new Set([...shrunkFor, ...destroying.filter(({ shrunk }) => shrunk).map(({ instance }) => instance)]);
 
 /** Drops the named instances that are gone or have an order. One that has lowered the size is remembered until it is gone. */
-export const namedAfterOrders = (
+export const destroyRequestsAfterOrders = (
   group: Named,
   present: ReadonlySet<InstanceId>,
   ordered: ReadonlySet<InstanceId>,
@@ -17,7 +17,7 @@ export const namedAfterOrders = (
   const destroying = group.destroying.filter(
     ({ instance, absent }) => present.has(instance) && (absent || !ordered.has(instance)),
   );
-  const waiting = shrunkInstances({ destroying });
-  const shrunkFor = [...shrunkInstances(group)].filter((id) => present.has(id) && !waiting.has(id));
+  const waiting = instancesThatLoweredSize({ destroying });
+  const shrunkFor = [...instancesThatLoweredSize(group)].filter((id) => present.has(id) && !waiting.has(id));
   return { destroying, shrunkFor: shrunkFor.length === 0 ? undefined : shrunkFor };
 };

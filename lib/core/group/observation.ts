@@ -3,18 +3,18 @@ import type { ClusterView } from '../cluster/cluster.js';
 import type { ClusterIdentity } from '../cluster/identity.js';
 import type { QuorumHistory } from '../cluster/quorum-history.js';
 import type { InstanceRecord } from '../member/instance.js';
-import type { Duplicates } from '../member/plugin-absence.js';
-import type { Unchecked } from '../member/unchecked.js';
+import type { DuplicateInstances } from '../member/plugin-absence.js';
+import type { UncheckedMembers } from '../member/unchecked.js';
 import type { Cause } from '../problem/cause.js';
 import type { AlarmState, AlarmStates } from '../scaling/follow-rules.js';
-import type { Total } from '../scaling/load-source.js';
+import type { RecentLoad } from '../scaling/load-source.js';
 import type { SizeLimits } from '../scaling/size-limits.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { SpotPrice } from '../spec/markets.js';
 import type { VolumeDescription } from '../volumes/volume.js';
 import type { MemberRemovalFailure } from './group-status.js';
 import type { QuotaRefusal } from './quota-refusal.js';
-import type { Shortage } from './shortage.js';
+import type { CapacityShortage } from './shortage.js';
 
 /** The input of a plan: the ledger and EC2, read under the lease. */
 export interface Observation {
@@ -25,7 +25,7 @@ export interface Observation {
   /** Members without a verdict of EC2's status checks. The sweep wakes the group when that changes. */
   readonly undecided?: ReadonlySet<InstanceId>;
   /** Instances of a plugin that share a member's identity; absent for EC2. */
-  readonly duplicates?: Duplicates;
+  readonly duplicates?: DuplicateInstances;
   /** The last revision that converged, if it differs from the declared one. */
   readonly steady?: Revision;
   /** Other revisions that terminated pets last ran, or that all healthy members of a cluster run, while a rollout is open. */
@@ -49,23 +49,23 @@ export interface Observation {
   /** Includes the health check that `cluster` comes from. */
   readonly quorum?: QuorumHistory;
   /** Names of listed members whose instance has terminated. They are removed from the list before their replacements join. */
-  readonly ghosts?: readonly string[];
+  readonly terminatedMembers?: readonly string[];
   readonly untidied?: MemberRemovalFailure;
-  readonly unchecked?: Unchecked;
+  readonly unchecked?: UncheckedMembers;
   /** Members whose drain has just been refused, and why. */
   readonly kept?: ReadonlyMap<InstanceId, string>;
   /** Whether voluntary disruption is allowed now; absent: always. */
-  readonly window?: MaintenanceState;
+  readonly window?: MaintenanceWindowState;
   /** The minimum and maximum size now; absent when the group does not scale. */
-  readonly limits?: LimitsInForce;
+  readonly limits?: SizeLimitsInForce;
   /** The total of each source that `Scaling` tracks, in the spec's order; absent: not read. */
-  readonly totals?: readonly Total[];
+  readonly totals?: readonly RecentLoad[];
   /** The alarms of its `Scaling.Rules`. */
   readonly ruleAlarms?: AlarmStates;
   /** Volumes that EC2 shows for the group; absent: not read. */
   readonly volumes?: readonly VolumeDescription[];
   /** Recent capacity errors of all groups. */
-  readonly shortages?: readonly Shortage[];
+  readonly shortages?: readonly CapacityShortage[];
   /** Recent quota errors of all groups. */
   readonly quotaRefusals?: readonly QuotaRefusal[];
   /** The group's turn under the account's limit on launched instances, while it waits for it. */
@@ -78,14 +78,14 @@ export interface Observation {
   readonly prices?: readonly SpotPrice[];
 }
 
-export interface LimitsInForce extends SizeLimits {
+export interface SizeLimitsInForce extends SizeLimits {
   /** When `soonMin` begins. */
   readonly soonAt?: Instant;
   /** When a schedule opens or closes next; absent when none does within a year. */
   readonly changesAt?: Instant;
 }
 
-export interface MaintenanceState {
+export interface MaintenanceWindowState {
   readonly open: boolean;
   /** When it opens or closes next; absent when it never does within a year. */
   readonly changesAt?: Instant;

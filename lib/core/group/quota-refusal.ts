@@ -1,16 +1,16 @@
 /** The fleet's record of full vCPU quotas (docs/internals/protocol/stand-ins.md#quotas). */
 
 import type { GroupId, Instant } from '../base/ids.js';
-import type { Market } from '../spec/group-spec.js';
+import type { PurchaseMarket } from '../spec/group-spec.js';
 
-export interface Quota {
-  readonly market: Market;
+export interface VcpuQuota {
+  readonly market: PurchaseMarket;
   /** The instance families that share it; absent if the type is unknown. */
   readonly class?: string;
 }
 
 /** EC2 has refused a group's launches for this quota. */
-export interface QuotaRefusal extends Quota {
+export interface QuotaRefusal extends VcpuQuota {
   readonly group: GroupId;
   /** The group's first refusal for any quota, after an hour without one. */
   readonly firstAt: Instant;
@@ -18,22 +18,22 @@ export interface QuotaRefusal extends Quota {
 }
 
 /** A group that still lacks the quota tries again after three minutes. */
-const RETRIED_MS = 4 * 60_000;
+const QUOTA_RETRY_MS = 4 * 60_000;
 /** A size that can never fit must not switch the healing of other groups off. */
-const LONGEST_MS = 15 * 60_000;
+const MAX_QUOTA_YIELD_MS = 15 * 60_000;
 const REMEMBERED_MS = 60 * 60_000;
 /** Every pass reads the list. */
 const MAX_REFUSALS = 40;
 
 /** Spares and probes yield the quota until then. */
-export const yieldedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
-  Math.min(lastAt + RETRIED_MS, firstAt + LONGEST_MS);
+export const quotaYieldedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
+  Math.min(lastAt + QUOTA_RETRY_MS, firstAt + MAX_QUOTA_YIELD_MS);
 
 /** Adds a refusal. A full list takes no further entry, since a dropped one would start its time again. */
 export const withQuotaRefusal = (
   before: readonly QuotaRefusal[],
   group: GroupId,
-  quota: Quota,
+  quota: VcpuQuota,
   now: Instant,
 ): readonly QuotaRefusal[] => {
   const recent = before.filter(({ lastAt }) => now < lastAt + REMEMBERED_MS);

@@ -1,18 +1,18 @@
 import type { InstanceRecord } from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
-import { poolsForSlot } from '../spec/pools.js';
-import type { LaunchRefusal } from './launch-check.js';
+import { poolsForLogicalId } from '../spec/pools.js';
+import type { LaunchCheckRefusal } from './launch-check.js';
 
 /** Whether the refusal of a launch check leaves no pool that is known to work for this member's successor. */
-export const coversPlace = (
-  { extent, missingSubnets }: LaunchRefusal,
+export const refusalBlocksSuccessor = (
+  { extent, missingSubnets }: LaunchCheckRefusal,
   revision: Revision,
   { logicalId, zone: ownZone }: InstanceRecord,
   evacuated: { readonly has: (zone: string) => boolean } = new Set(),
 ): boolean => {
   if (extent !== 'some') return true;
   if (logicalId === undefined) return false;
-  return poolsForSlot(logicalId, revision)
+  return poolsForLogicalId(logicalId, revision)
     .filter(({ zone }) => revision.volumes === undefined || zone === ownZone)
     .filter(({ zone = '' }) => missingSubnets.length === 0 || !evacuated.has(zone))
     .every(({ subnet = '' }) => missingSubnets.includes(subnet));

@@ -2,7 +2,7 @@ import type { InstanceId, Instant } from '../base/ids.js';
 import type { EventName, GroupEvent } from './group-event.js';
 
 /** The number of running instances from a time on. */
-export interface RunningFrom {
+export interface RunningCountStep {
   readonly at: Instant;
   readonly count: number;
 }
@@ -28,11 +28,11 @@ interface Change {
  * Reconstructs the number of running instances since `from`, from a group's events (oldest first). The last count is always that
  * of `running`: a change without an event, such as a stop by a user, is placed at the instance's last event.
  */
-export const runningCounts = (
+export const runningCountHistory = (
   events: readonly Pick<GroupEvent, 'event' | 'time' | 'instance'>[],
   running: ReadonlySet<InstanceId>,
   from: Instant,
-): readonly RunningFrom[] => {
+): readonly RunningCountStep[] => {
   const changes = new Map<InstanceId, Change[]>([...running].map((id) => [id, []]));
   const lastEventAt = new Map<InstanceId, Instant>();
   for (const { event, time, instance } of events) {

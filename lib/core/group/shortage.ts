@@ -1,16 +1,16 @@
 import type { Instant } from '../base/ids.js';
 import { isJsonObject, type Json } from '../base/json.js';
-import type { Market, Pool } from '../spec/group-spec.js';
+import type { LaunchPool, PurchaseMarket } from '../spec/group-spec.js';
 
 /** An instance type in one zone and market: the unit in which EC2 runs out of capacity. */
-export interface Offering {
+export interface CapacityOffering {
   readonly zone: string;
   readonly instanceType: string;
-  readonly market: Market;
+  readonly market: PurchaseMarket;
 }
 
 /** EC2 has told some group that it lacks capacity. All groups prefer other pools until the entry expires. */
-export interface Shortage extends Offering {
+export interface CapacityShortage extends CapacityOffering {
   readonly until: Instant;
 }
 
@@ -21,7 +21,10 @@ const MAX_SHORTAGES = 40;
  * Returns a launch's offering. `request` is a RunInstances request, or the part of it that a document declares. A launch onto dedicated
  * hardware, into a placement group or into a reservation has capacity of its own, and so no offering.
  */
-export const offeringOf = (request: Json | undefined, pool: Pool): Offering | undefined => {
+export const capacityOfferingOf = (
+  request: Json | undefined,
+  pool: LaunchPool,
+): CapacityOffering | undefined => {
   const input = isJsonObject(request) ? request : {};
   const { Tenancy, HostId, GroupName, GroupId } = isJsonObject(input.Placement) ? input.Placement : {};
   const { MarketType } = isJsonObject(input.InstanceMarketOptions) ? input.InstanceMarketOptions : {};
@@ -41,15 +44,15 @@ export const offeringOf = (request: Json | undefined, pool: Pool): Offering | un
     : { zone, instanceType, market };
 };
 
-export const isSameOffering = (a: Offering, b: Offering): boolean =>
+export const isSameOffering = (a: CapacityOffering, b: CapacityOffering): boolean =>
   a.zone === b.zone && a.instanceType === b.instanceType && a.market === b.market;
 
 /** Adds an entry, and drops those that have expired and the oldest beyond the limit. */
 export const withShortage = (
-  before: readonly Shortage[],
-  added: Shortage,
+  before: readonly CapacityShortage[],
+  added: CapacityShortage,
   now: Instant,
-): readonly Shortage[] =>
+): readonly CapacityShortage[] =>
   [...before.filter((entry) => now < entry.until && !isSameOffering(entry, added)), added].slice(
     -MAX_SHORTAGES,
   );

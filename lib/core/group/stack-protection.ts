@@ -1,5 +1,5 @@
-import { getAt } from '../base/json-path.js';
-import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { getAtPath } from '../base/json-path.js';
+import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import type { Revision } from '../spec/group-spec.js';
 
 /** Whether the members' root disks have the only copies of a cluster's data. */
@@ -10,14 +10,14 @@ export const hasClusterOnRootDisks = ({ quorum, volumes = [] }: Revision): boole
  * Why the cleanup of a stack's update must not destroy the group, or `undefined` if it may. A group with volumes may be destroyed,
  * because it gets them back with its construct.
  */
-export const whyKeptInCleanup = (
+export const whyCleanupMustNotDestroy = (
   revision: Revision,
   members: readonly InstanceRecord[],
 ): string | undefined => {
   if (revision.spec.protect) return 'it is protected';
-  if (getAt(revision.properties, ['Protect']) === false) return undefined;
+  if (getAtPath(revision.properties, ['Protect']) === false) return undefined;
   if (hasClusterOnRootDisks(revision)) return "its cluster's data is on no volume";
-  const hasMappedDisks = members.some((it) => isPresent(it) && it.snapshots?.losesData);
+  const hasMappedDisks = members.some((it) => isLiveMember(it) && it.snapshots?.losesData);
   return revision.spec.snapshots && (revision.volumes === undefined || hasMappedDisks)
     ? 'its pets have data outside Volumes'
     : undefined;

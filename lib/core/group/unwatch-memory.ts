@@ -1,11 +1,11 @@
 import type { InstanceId, Instant } from '../base/ids.js';
-import { type InstanceRecord, isPresent, OLDEST_READ_MS } from '../member/instance.js';
-import { wasStartedUnseen } from '../member/stale-reads.js';
+import { type InstanceRecord, isLiveMember, MAX_READ_LAG_MS } from '../member/instance.js';
+import { wasRestartedBetweenReads } from '../member/stale-reads.js';
 import { runningSince } from '../member/standing.js';
-import { transition } from '../member/transition.js';
+import { applyMemberEvent } from '../member/transition.js';
 
 /** The youngest members are the ones that a read misses. */
-export const MAX_YOUNG = 1_000;
+export const MAX_YOUNG_MEMBERS = 1_000;
 
 type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
 
@@ -30,13 +30,13 @@ export const rememberAtUnwatch = (
   now: Instant,
 ): UnwatchMemory => {
   const young = records
-    .filter((it) => isPresent(it) && now < it.launchedAt + OLDEST_READ_MS)
+    .filter((it) => isLiveMember(it) && now < it.launchedAt + MAX_READ_LAG_MS)
     .sort((a, b) => b.launchedAt - a.launchedAt)
-    .slice(0, MAX_YOUNG);
+    .slice(0, MAX_YOUNG_MEMBERS);
   const pets = records.filter(({ logicalId, goneAt }) => logicalId !== undefined && goneAt === undefined);
-  const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + OLDEST_READ_MS;
+  const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + MAX_READ_LAG_MS;
   const freedDisks = pets
-    .filter((pet) => isPresent(pet) && (wasLaunchedForVolumes(before, pet.id) || usesVolumes(pet)))
+    .filter((pet) => isLiveMember(pet) && (wasLaunchedForVolumes(before, pet.id) || usesVolumes(pet)))
     .map((pet) => ({ id: pet.id, launchedAt: runningSince(pet), ...(pet.disks && { disks: pet.disks }) }));
   return {
     ...(young.length === 0 ? {} : { young: { instances: young.map(({ id }) => id), until } }),
@@ -46,7 +46,7 @@ export const rememberAtUnwatch = (
 };
 
 /** Former members that are missing from a list of live instances, although they may hold a place. */
-export const unlistedMembers = (
+export const unlistedFormerMembers = (
   { young, freedPets = [] }: UnwatchMemory,
   listed: readonly { readonly id: InstanceId }[],
   now: Instant,
@@ -72,7 +72,7 @@ export const withRememberedDisks = (
   const before = freedDisks?.find(({ id }) => id === record.id);
   if (before?.disks === undefined) return record;
   const { volumes } = before.disks;
-  const isRestarted = volumes !== undefined && wasStartedUnseen(before, record.launchedAt);
+  const isRestarted = volumes !== undefined && wasRestartedBetweenReads(before, record.launchedAt);
   const disks = isRestarted ? { wrong: 'waits for its volumes', volumes } : before.disks;
-  return transition(record, { kind: 'disks', disks }, now);
+  return applyMemberEvent(record, { kind: 'disks', disks }, now);
 };

@@ -1,14 +1,14 @@
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 import type { InstanceRecord } from './instance.js';
 
-const MOST_QUOTED = 3;
+const MAX_QUOTED_ANSWERS = 3;
 
 /** The members' own words. Members that give the same answer share one quotation. */
-export const answersText = (members: readonly InstanceRecord[]): string => {
+export const healthAnswersText = (members: readonly InstanceRecord[]): string => {
   const reasons = [...new Set(members.map(({ healthReason }) => healthReason))];
-  const quotes = reasons.slice(0, MOST_QUOTED).map((reason) => {
+  const quotes = reasons.slice(0, MAX_QUOTED_ANSWERS).map((reason) => {
     const ids = members.flatMap(({ id, healthReason }) => (healthReason === reason ? id : []));
-    return `${firstOf(ids, MOST_QUOTED)}: ${reason}`;
+    return `${truncatedListText(ids, MAX_QUOTED_ANSWERS)}: ${reason}`;
   });
-  return [...quotes, ...(reasons.length > MOST_QUOTED ? ['and other answers'] : [])].join('; ');
+  return [...quotes, ...(reasons.length > MAX_QUOTED_ANSWERS ? ['and other answers'] : [])].join('; ');
 };

@@ -1,24 +1,24 @@
-import type { Order } from '../order.js';
+import type { LedgerOrder } from '../order.js';
 import type { Allocation } from '../spec/group-spec.js';
-import type { Classified } from './classify.js';
-import { type MemberCounts, NO_MEMBERS } from './member-counts.js';
+import type { ClassifiedMember } from './classify.js';
+import { type MemberCounts, ZERO_MEMBER_COUNTS } from './member-counts.js';
 import { memberStatus } from './member-status.js';
-import { isAside, isStaying } from './standing.js';
+import { holdsPlaceInGroup, isStoppedOrStandby } from './standing.js';
 
 /** Counts a group's members. The planner and every view use this function, so that they cannot disagree. */
 export const countMembers = (
-  members: readonly Classified[],
-  orders: readonly Order[],
+  members: readonly ClassifiedMember[],
+  orders: readonly LedgerOrder[],
   allocation: Allocation,
 ): MemberCounts => {
-  const counts = { ...NO_MEMBERS };
+  const counts = { ...ZERO_MEMBER_COUNTS };
   const places = allocation.kind === 'size' ? undefined : new Set<string | undefined>(allocation.logicalIds);
   for (const entry of members) {
     const status = memberStatus(entry);
     if (status === 'warm' || status === 'terminating') continue;
     counts[status] += 1;
-    if (!isAside(entry)) counts.instances += 1;
-    const isPlaced = isStaying(entry) && (places?.has(entry.member.logicalId) ?? true);
+    if (!isStoppedOrStandby(entry)) counts.instances += 1;
+    const isPlaced = holdsPlaceInGroup(entry) && (places?.has(entry.member.logicalId) ?? true);
     if (isPlaced && !entry.outdated && !entry.adoptedAsIs) counts.upToDate += 1;
   }
   for (const order of orders) {

@@ -1,15 +1,15 @@
 /** Failures that are each too short for a repair add up (docs/internals/protocol/health.md#flapping). */
 
 import type { Instant } from '../base/ids.js';
-import { type Now, reached } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { FailureSeries, InstanceRecord } from './instance.js';
 
 /** Longer than a spare stays, so that an overload which returns when the spares have gone is one series. */
-export const SERIES_GAP_MINUTES = 20;
-const LEAST_FAILURES = 3;
-const LEAST_DOWN_MS = 600_000;
+export const FAILURE_SERIES_GAP_MINUTES = 20;
+const MIN_FLAPPING_FAILURES = 3;
+const MIN_FLAPPING_DOWN_MS = 600_000;
 
-const seriesEndsAt = ({ lastAt }: FailureSeries): Instant => lastAt + SERIES_GAP_MINUTES * 60_000;
+const seriesEndsAt = ({ lastAt }: FailureSeries): Instant => lastAt + FAILURE_SERIES_GAP_MINUTES * 60_000;
 
 /** The start of the member's current failure, if that counts. */
 const failedAt = (member: InstanceRecord): Instant | undefined => {
@@ -18,7 +18,7 @@ const failedAt = (member: InstanceRecord): Instant | undefined => {
 };
 
 /** Adds the current failure to the series, without its time of silence. It is counted once, when the member recovers. */
-export const withFailure = (
+export const seriesWithCurrentFailure = (
   member: InstanceRecord,
   recovers: boolean,
   now: Instant,
@@ -37,12 +37,12 @@ export const withFailure = (
 };
 
 /** The member's series is long enough to report, and has not ended. */
-export const isFlapping = (member: InstanceRecord, timeoutMs: number, now: Now): boolean => {
+export const isFlapping = (member: InstanceRecord, timeoutMs: number, now: ClockOrInstant): boolean => {
   const { failures } = member;
   return (
     failures !== undefined &&
-    failures.count >= LEAST_FAILURES &&
-    failures.downMs > Math.max(LEAST_DOWN_MS, timeoutMs) &&
-    !reached(failedAt(member) ?? now, seriesEndsAt(failures))
+    failures.count >= MIN_FLAPPING_FAILURES &&
+    failures.downMs > Math.max(MIN_FLAPPING_DOWN_MS, timeoutMs) &&
+    !hasReached(failedAt(member) ?? now, seriesEndsAt(failures))
   );
 };

@@ -1,5 +1,5 @@
 import type { Instant } from '../base/ids.js';
-import { type Now, reached } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { HealthReport, HookAnswer, HookWait, InstanceRecord } from './instance.js';
 
 /** The user's lifecycle hooks, by their keys in `Hooks`. */
@@ -13,21 +13,21 @@ interface Hook {
   readonly function?: string;
 }
 
-export interface ServiceHook extends Hook {
+export interface BeforeServiceHook extends Hook {
   /** Whether a new instance fails or enters service when no answer comes. */
   readonly onTimeout: 'fail' | 'continue';
 }
 
-export interface EndHook extends Hook {
+export interface BeforeEndHook extends Hook {
   /** An instance whose hook fails or times out is retained instead of terminated. */
   readonly retains?: true;
 }
 
 /** The record field that holds the answer to each hook. */
-export const ANSWERS = { BeforeService: 'serviceAnswer', BeforeEnd: 'endAnswer' } as const satisfies Record<
-  HookName,
-  HookField
->;
+export const HOOK_ANSWER_FIELDS = {
+  BeforeService: 'serviceAnswer',
+  BeforeEnd: 'endAnswer',
+} as const satisfies Record<HookName, HookField>;
 
 /** The record fields for hooks. They can be written without the lease. */
 export const HOOK_FIELDS = [
@@ -38,30 +38,30 @@ export const HOOK_FIELDS = [
 export type HookField = (typeof HOOK_FIELDS)[number];
 
 /** The maximum characters of an answer's reason, which is repeated in orders and events. */
-export const LONGEST_ANSWER = 200;
+export const MAX_HOOK_REASON_LENGTH = 200;
 
 /** A wait lasts at most this many timeouts, however often it is extended. */
 const MAX_TIMEOUTS = 3;
 
 /** An answer that arrived before any wait began counts; an answer to an earlier wait does not. */
-export const answerTo = (
+export const answerToHookWait = (
   { token }: Pick<HookWait, 'token'>,
   answer: HookAnswer | undefined,
 ): HookAnswer | undefined => (answer?.token === undefined || answer.token === token ? answer : undefined);
 
 /** A wait whose timeout has started. */
-export type BegunWait = HookWait & { readonly at: Instant };
+export type BegunHookWait = HookWait & { readonly at: Instant };
 
-export const hasHookWaitBegun = (hook: HookWait | undefined): hook is BegunWait => hook?.at !== undefined;
+export const hasHookWaitBegun = (hook: HookWait | undefined): hook is BegunHookWait => hook?.at !== undefined;
 
 /** Whether the wait has begun and no outcome is recorded yet. */
-export const isWaiting = (hook: HookWait | undefined): hook is BegunWait =>
+export const isHookWaitOpen = (hook: HookWait | undefined): hook is BegunHookWait =>
   hasHookWaitBegun(hook) && hook.over === undefined;
 
 /** When a wait times out without a further answer. The answer `more` grants one timeout from the time that it was given. */
-export const hookEnd = (wait: BegunWait, lastAnswer: HookAnswer | undefined): Instant => {
+export const hookTimesOutAt = (wait: BegunHookWait, lastAnswer: HookAnswer | undefined): Instant => {
   const timeout = wait.timeoutSeconds * 1000;
-  const answer = answerTo(wait, lastAnswer);
+  const answer = answerToHookWait(wait, lastAnswer);
   if (answer?.result !== 'more') return wait.at + timeout;
   return Math.max(wait.at + timeout, Math.min(answer.at + timeout, wait.at + MAX_TIMEOUTS * timeout));
 };
@@ -80,27 +80,27 @@ export type ServiceHookState =
 const OPEN: ServiceHookState = { kind: 'open' };
 
 export const serviceHookState = (
-  hook: ServiceHook | undefined,
+  hook: BeforeServiceHook | undefined,
   { everHealthy, adoptedUnder, serviceWait: wait, serviceAnswer }: Member,
-  now: Now,
+  now: ClockOrInstant,
 ): ServiceHookState => {
   if (hook === undefined || everHealthy || adoptedUnder !== undefined) return OPEN;
-  const answer = wait === undefined ? serviceAnswer : answerTo(wait, serviceAnswer);
+  const answer = wait === undefined ? serviceAnswer : answerToHookWait(wait, serviceAnswer);
   if (answer?.result === 'done') return OPEN;
   if (answer?.result === 'fail') {
     const words = answer.reason === undefined ? '' : `: ${answer.reason}`;
     return { kind: 'failed', at: answer.at, reason: `its hook BeforeService failed${words}` };
   }
   if (!hasHookWaitBegun(wait)) return { kind: 'unasked' };
-  const until = hookEnd(wait, serviceAnswer);
-  if (!reached(now, until)) return { kind: 'waiting', until };
+  const until = hookTimesOutAt(wait, serviceAnswer);
+  if (!hasReached(now, until)) return { kind: 'waiting', until };
   return hook.onTimeout === 'continue'
     ? OPEN
     : { kind: 'failed', at: until, reason: 'its hook BeforeService was not answered in time' };
 };
 
 /** The report that overrides a flavor's `healthy` while the hook is not open. Waiting is never a reason to terminate the instance. */
-export const serviceReport = (state: ServiceHookState): HealthReport | undefined => {
+export const serviceHookHealthReport = (state: ServiceHookState): HealthReport | undefined => {
   if (state.kind === 'open') return undefined;
   if (state.kind === 'failed') return { health: 'unhealthy', reason: state.reason };
   const until = state.kind === 'waiting' ? ` until ${new Date(state.until).toISOString()}` : '';
@@ -108,23 +108,23 @@ export const serviceReport = (state: ServiceHookState): HealthReport | undefined
 };
 
 /** How long the member has waited for its hook. That time does not count against its time to become healthy. */
-export const waitedMs = (
+export const hookWaitedMs = (
   { serviceWait: wait, serviceAnswer }: Pick<Member, 'serviceWait' | 'serviceAnswer'>,
   now: Instant,
 ): number => {
   if (!hasHookWaitBegun(wait)) return 0;
-  const answer = answerTo(wait, serviceAnswer);
+  const answer = answerToHookWait(wait, serviceAnswer);
   const answered = answer === undefined || answer.result === 'more' ? now : answer.at;
-  return Math.max(0, Math.min(now, answered, hookEnd(wait, serviceAnswer)) - wait.at);
+  return Math.max(0, Math.min(now, answered, hookTimesOutAt(wait, serviceAnswer)) - wait.at);
 };
 
 /** The time reserved for the flavor's clean-up before EC2 interrupts an instance. */
-export const LEFT_FOR_DRAIN_MS = 20_000;
+export const DRAIN_BEFORE_INTERRUPTION_MS = 20_000;
 
 /** When EC2 will interrupt the member; `undefined` if it has announced no interruption. */
 export const interruptionAt = (member: Pick<InstanceRecord, 'leavingBy'> | undefined): Instant | undefined =>
   member?.leavingBy?.kind === 'interruption' ? member.leavingBy.at : undefined;
 
 /** When the wait for `BeforeEnd` ends without a further answer: at its timeout, or earlier if EC2 interrupts the member. */
-export const endHookEnd = (wait: BegunWait, member: InstanceRecord | undefined): Instant =>
-  Math.min(hookEnd(wait, member?.endAnswer), interruptionAt(member) ?? Number.POSITIVE_INFINITY);
+export const beforeEndHookTimesOutAt = (wait: BegunHookWait, member: InstanceRecord | undefined): Instant =>
+  Math.min(hookTimesOutAt(wait, member?.endAnswer), interruptionAt(member) ?? Number.POSITIVE_INFINITY);

@@ -25,7 +25,7 @@ export interface MemberCounts extends Record<Exclude<MemberStatus, 'warm' | 'ter
   readonly launching: number;
 }
 
-export const NO_MEMBERS: MemberCounts = {
+export const ZERO_MEMBER_COUNTS: MemberCounts = {
   instances: 0,
   healthy: 0,
   upToDate: 0,
@@ -41,11 +41,12 @@ export const NO_MEMBERS: MemberCounts = {
 };
 
 /** The counts that a status stores beside its three totals. Zeros are left out, since the sweep reads every status each minute. */
-export type OtherCounts = Partial<Omit<MemberCounts, 'instances' | 'healthy' | 'upToDate'>>;
+export type OtherMemberCounts = Partial<Omit<MemberCounts, 'instances' | 'healthy' | 'upToDate'>>;
 
-export const otherCounts = ({
+export const otherMemberCounts = ({
   instances: _,
   healthy: __,
   upToDate: ___,
   ...others
-}: MemberCounts): OtherCounts => Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0));
+}: MemberCounts): OtherMemberCounts =>
+  Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0));

@@ -1,12 +1,12 @@
 import type { Instant } from '../base/ids.js';
 
-export const SET_REASONS = ['scheduled', 'replacement', 'manual'] as const;
-export type SetReason = (typeof SET_REASONS)[number];
+export const SNAPSHOT_SET_REASONS = ['scheduled', 'replacement', 'manual'] as const;
+export type SnapshotSetReason = (typeof SNAPSHOT_SET_REASONS)[number];
 
-export interface TakenSet {
+export interface TakenSnapshotSet {
   /** When the set was requested: it holds every earlier write that had reached the disks. */
   readonly at: Instant;
-  readonly reason: SetReason;
+  readonly reason: SnapshotSetReason;
   readonly ids: readonly string[];
 }
 
@@ -18,9 +18,9 @@ export interface MemberSnapshots {
   readonly losesData?: true;
   /** When the last set was requested. It is written before the call. */
   readonly triedAt?: Instant;
-  readonly pending?: readonly TakenSet[];
+  readonly pending?: readonly TakenSnapshotSet[];
   /** The newest completed set. */
-  readonly good?: TakenSet;
+  readonly good?: TakenSnapshotSet;
   /** When the newest completed scheduled set was requested. */
   readonly scheduledAt?: Instant;
   /** When a set that its removal waits for was seen completed. */

@@ -1,15 +1,20 @@
 import type { InstanceId, Instant, OrderId } from '../base/ids.js';
-import { type ClosedToken, type LaunchOrder, type Order, terminatingInstances } from '../order.js';
+import {
+  type ClosedLaunchToken,
+  type LaunchOrder,
+  type LedgerOrder,
+  terminatingInstances,
+} from '../order.js';
 import type { InstanceDescription, InstanceRecord } from './instance.js';
 import { GROUP_TAG, STACK_TAG } from './tags.js';
-import { newRecord, transition } from './transition.js';
+import { applyMemberEvent, newMemberRecord } from './transition.js';
 
 /** EC2's answers of one pass. */
 export interface Ec2Reads {
   /** Live, with both our tags. */
   readonly listed: readonly InstanceDescription[];
   /** Known members that were not listed, asked for by id. */
-  readonly asked: readonly InstanceDescription[];
+  readonly describedById: readonly InstanceDescription[];
   /** Known members that were not queried, so nothing is known about them. */
   readonly unasked?: ReadonlySet<InstanceId>;
   /** Members of a plugin whose absence counts; see `corroboratedAbsences`. */
@@ -17,16 +22,16 @@ export interface Ec2Reads {
 }
 
 /** The evidence that makes an unknown instance a member. */
-export interface Claims {
-  readonly orders: readonly Order[];
-  readonly closedTokens: readonly ClosedToken[];
+export interface MembershipEvidence {
+  readonly orders: readonly LedgerOrder[];
+  readonly closedTokens: readonly ClosedLaunchToken[];
   /** Instances chosen for adoption, which do not carry our tag yet. */
   readonly adopting?: readonly InstanceId[];
   /** The tags that a member carries. */
   readonly owner: { readonly stack: string; readonly group: string };
 }
 
-export interface Merged {
+export interface MergedObservation {
   readonly records: readonly InstanceRecord[];
   /** Records that are new or changed, to be written. */
   readonly changed: readonly InstanceRecord[];
@@ -37,23 +42,24 @@ export interface Merged {
 export const mergeObservation = (
   records: readonly InstanceRecord[],
   seen: Ec2Reads,
-  claims: Claims,
+  claims: MembershipEvidence,
   now: Instant,
-): Merged => {
+): MergedObservation => {
   const listed = new Map(seen.listed.map((description) => [description.id, description]));
-  const asked = new Map(seen.asked.map((description) => [description.id, description]));
+  const describedById = new Map(seen.describedById.map((description) => [description.id, description]));
   const known = new Set(records.map((record) => record.id));
   const ending = terminatingInstances(claims.orders);
   const merged = records.map((stored) => {
     const { id } = stored;
-    const record = ending.has(id) ? transition(stored, { kind: 'termination-ordered' }, now) : stored;
-    const description = listed.get(id) ?? (record.goneAt === undefined ? asked.get(id) : undefined);
+    const record = ending.has(id) ? applyMemberEvent(stored, { kind: 'termination-ordered' }, now) : stored;
+    const description = listed.get(id) ?? (record.goneAt === undefined ? describedById.get(id) : undefined);
     const missing = { kind: 'read-missing', corroborated: seen.corroborated?.has(id) === true } as const;
-    if (description === undefined) return seen.unasked?.has(id) ? record : transition(record, missing, now);
+    if (description === undefined)
+      return seen.unasked?.has(id) ? record : applyMemberEvent(record, missing, now);
     // A member that only the id filter finds has lost a tag, or the list was older: its tags decide.
     const lostTags =
       !listed.has(id) && !isTagged(description, claims.owner) && !claims.adopting?.includes(id);
-    return transition(record, { kind: 'read-shown', description, lostTags }, now);
+    return applyMemberEvent(record, { kind: 'read-shown', description, lostTags }, now);
   });
   const unrecorded = seen.listed.filter((description) => !known.has(description.id));
   const ours = tokensOf(claims);
@@ -61,7 +67,7 @@ export const mergeObservation = (
   const foreign: InstanceId[] = [];
   for (const description of unrecorded) {
     const order = description.token && ours.get(description.token);
-    if (order) added.push(newRecord(description, order, now));
+    if (order) added.push(newMemberRecord(description, order, now));
     else foreign.push(description.id);
   }
   const changed = merged.filter((record, index) => record !== records[index]);
@@ -69,11 +75,14 @@ export const mergeObservation = (
 };
 
 /** An instance with one of these client tokens is a member, however late it appears, and belongs to the rollout that launched it. */
-const tokensOf = ({ orders, closedTokens }: Claims): ReadonlyMap<OrderId, LaunchOrder | ClosedToken> =>
-  new Map<OrderId, LaunchOrder | ClosedToken>([
+const tokensOf = ({
+  orders,
+  closedTokens,
+}: MembershipEvidence): ReadonlyMap<OrderId, LaunchOrder | ClosedLaunchToken> =>
+  new Map<OrderId, LaunchOrder | ClosedLaunchToken>([
     ...closedTokens.map((closed) => [closed.token, closed] as const),
     ...orders.flatMap((order) => (order.kind === 'launch' ? [[order.id, order] as const] : [])),
   ]);
 
-const isTagged = ({ tags }: InstanceDescription, owner: Claims['owner']): boolean =>
+const isTagged = ({ tags }: InstanceDescription, owner: MembershipEvidence['owner']): boolean =>
   tags[STACK_TAG] === owner.stack && tags[GROUP_TAG] === owner.group;

@@ -7,7 +7,7 @@ import type { InstanceRecord } from './instance.js';
 import { hangsInShutdown } from './standing.js';
 
 /** `force` ends a shutdown that hangs. `power-off` also skips the shutdown of the operating system, which Xen types refuse. */
-export type Haste = 'force' | 'power-off';
+export type ForcedShutdownMode = 'force' | 'power-off';
 
 /** A living machine usually shuts down in seconds. EC2 waits about four minutes for a dead one. */
 const POWER_OFF_AFTER_MS = 60_000;
@@ -64,12 +64,12 @@ const mayLosePower = (
   (lifeless === 'host' || canSkipShutdown(facts, hasStopCommand));
 
 /** How to end the member's shutdown now; `undefined` if it is left alone. A pet that is shutting down is polled, so this sets no timer. */
-export const hasteFor = (
+export const forcedShutdownFor = (
   member: InstanceRecord,
   facts: ShutdownFacts,
   hasStopCommand: () => boolean,
   now: Instant,
-): Haste | undefined => {
+): ForcedShutdownMode | undefined => {
   if (member.forced || !blocksSuccessor(member, facts.revision) || !isTerminatedAsFailed(member))
     return undefined;
   if (now < (member.endingSince ?? now) + POWER_OFF_AFTER_MS) return undefined;

@@ -3,7 +3,7 @@ import type { InstanceDescription } from './instance.js';
 import { LOGICAL_ID_TAG } from './tags.js';
 
 /** The logical ID of an instance among pets. InfraKit knows one by its tag, and without a tag by its private address. */
-export const placeOf = (
+export const logicalIdOfInstance = (
   { tags, privateIp }: Pick<InstanceDescription, 'tags' | 'privateIp'>,
   declared: readonly LogicalId[],
 ): LogicalId | undefined => {

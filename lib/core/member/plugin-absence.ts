@@ -1,16 +1,16 @@
 import type { InstanceId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
-import type { Capabilities } from '../spec/capabilities.js';
+import type { PluginCapabilities } from '../spec/capabilities.js';
 import type { InstanceDescription, InstanceRecord } from './instance.js';
-import { isOrdered } from './plugin-listing.js';
+import { isInstanceOfItsOrder } from './plugin-listing.js';
 
 /**
  * The unlisted members of a plugin whose absence counts towards their end (docs/reference/instance-plugins.md#guarantees): a user has given the
  * member up; or the plugin cannot prove ends, and has accepted our `Destroy` or lists another member of this control plane.
  */
-export const corroboratedAbsences = (
+export const confirmedAbsentMembers = (
   { orders, destroying }: Pick<GroupRecord, 'orders' | 'destroying'>,
-  { ends }: Pick<Capabilities, 'ends'>,
+  { ends }: Pick<PluginCapabilities, 'ends'>,
   unlisted: readonly InstanceRecord[],
   fleet: readonly InstanceDescription[],
 ): ReadonlySet<InstanceId> => {
@@ -18,27 +18,27 @@ export const corroboratedAbsences = (
   const accepted = new Set(
     orders.flatMap((order) => (order.kind === 'destroy' && order.accepted ? order.instance : [])),
   );
-  const hasWitness = fleet.some(isOrdered);
+  const hasWitness = fleet.some(isInstanceOfItsOrder);
   const counts = (id: InstanceId) => givenUp.has(id) || (!ends && (accepted.has(id) || hasWitness));
   return new Set(unlisted.map(({ id }) => id).filter(counts));
 };
 
 /** Listed instances that share the identity of a member, without being one. */
-export interface Duplicates {
+export interface DuplicateInstances {
   /** Holdfast has destroyed them, and the plugin lists them again. */
   readonly returned: readonly InstanceDescription[];
   /** A second instance of one launch order, or one that the plugin had reported gone. Draining it could remove the real member. */
   readonly twins: readonly InstanceDescription[];
 }
 
-export const duplicatesOf = (
+export const findDuplicateInstances = (
   listed: readonly InstanceDescription[],
   records: readonly InstanceRecord[],
-): Duplicates => {
+): DuplicateInstances => {
   const gone = new Map(records.filter(({ goneAt }) => goneAt !== undefined).map((it) => [it.id, it]));
   const launched = listed.filter(({ provider, token }) => provider !== undefined && token !== undefined);
   const returned = launched.filter(({ id }) => gone.get(id)?.destroyedByUs);
   const isTwin = (one: InstanceDescription) =>
-    !isOrdered(one) || (gone.get(one.id)?.state === 'terminated' && !returned.includes(one));
+    !isInstanceOfItsOrder(one) || (gone.get(one.id)?.state === 'terminated' && !returned.includes(one));
   return { returned, twins: launched.filter(isTwin) };
 };

@@ -3,12 +3,17 @@ import { type InstanceId, instanceId, orderId } from '../base/ids.js';
 import { isIpv4 } from '../base/ip-range.js';
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
 import { PLUGIN_STATES, type PluginDescription, type PluginState } from '../spec/instance-rpc.js';
-import { plainText } from '../text/plain-text.js';
-import { type InstanceDescription, type InstanceState, PLUGIN_FAILED, PLUGIN_STOPPED } from './instance.js';
+import { sanitizedLine } from '../text/plain-text.js';
+import {
+  type InstanceDescription,
+  type InstanceState,
+  PLUGIN_FAILED_CODE,
+  PLUGIN_STOPPED_CODE,
+} from './instance.js';
 import { ORDER_TAG, ORDERED_AT_TAG, STACK_TAG } from './tags.js';
 
 /** A well-formed answer to `Instance.DescribeInstances`. */
-export interface Listing {
+export interface ParsedPluginListing {
   /** Sorted by ID. */
   readonly descriptions: readonly PluginDescription[];
   readonly gone: ReadonlySet<string>;
@@ -21,7 +26,11 @@ export const isPluginId = (value: Json | undefined): value is string =>
   typeof value === 'string' && PLUGIN_ID.test(value);
 
 /** Parses a listing, or says what is wrong with it. One malformed description spoils it all: skipping it would hide an instance. */
-export const parseListing = ({ Descriptions, Gone = null, Scope = null }: JsonObject): Listing | string => {
+export const parsePluginListing = ({
+  Descriptions,
+  Gone = null,
+  Scope = null,
+}: JsonObject): ParsedPluginListing | string => {
   if (Descriptions !== null && !Array.isArray(Descriptions)) return 'no list of Descriptions';
   if (Gone !== null && !Array.isArray(Gone)) return 'a Gone that is not a list';
   if (Scope !== null && Scope !== '' && !isPluginId(Scope)) return 'a malformed Scope';
@@ -51,7 +60,7 @@ const parseDescription = (said: Json): PluginDescription | string => {
     ID,
     Tags: tags as PluginDescription['Tags'],
     State: state,
-    ...(typeof Reason === 'string' ? { Reason: plainText(Reason) } : {}),
+    ...(typeof Reason === 'string' ? { Reason: sanitizedLine(Reason) } : {}),
     ...(typeof Address === 'string' && isIpv4(Address) ? { Address } : {}),
     Impaired: Impaired === true,
     Online: state === 'running' && Online !== false,
@@ -59,14 +68,15 @@ const parseDescription = (said: Json): PluginDescription | string => {
 };
 
 /** The ID of the instance that a launch order creates. It has the form that node scripts accept, and is never one of EC2's. */
-export const memberIdOf = (token: string): InstanceId => instanceId(`i-x${contentHash(token).slice(0, 16)}`);
+export const memberIdOfOrderToken = (token: string): InstanceId =>
+  instanceId(`i-x${contentHash(token).slice(0, 16)}`);
 
 const unmanagedIdOf = (pluginId: string): InstanceId =>
   instanceId(`i-y${contentHash(pluginId).slice(0, 16)}`);
 
 /** The instance is the only one that stands for its launch order. */
-export const isOrdered = ({ id, token }: InstanceDescription): boolean =>
-  token !== undefined && id === memberIdOf(token);
+export const isInstanceOfItsOrder = ({ id, token }: InstanceDescription): boolean =>
+  token !== undefined && id === memberIdOfOrderToken(token);
 
 const STATES: Readonly<Record<PluginState, InstanceState>> = {
   pending: 'pending',
@@ -77,8 +87,8 @@ const STATES: Readonly<Record<PluginState, InstanceState>> = {
 };
 
 const REASON_CODES: Readonly<Partial<Record<PluginState, string>>> = {
-  stopped: PLUGIN_STOPPED,
-  failed: PLUGIN_FAILED,
+  stopped: PLUGIN_STOPPED_CODE,
+  failed: PLUGIN_FAILED_CODE,
 };
 
 /** An instance in Holdfast's terms, with what its plugin said of it. */
@@ -91,8 +101,8 @@ export interface PluginInstance extends InstanceDescription {
  * The instances of a listing that carry this control plane's tag; a plugin may ignore the filter. Of several instances with one order's
  * tag, the member is the one on record (`recorded` has the plugin's IDs by member), or else the first. The others get IDs of their own.
  */
-export const ownInstances = (
-  { descriptions, scope }: Listing,
+export const ownPluginInstances = (
+  { descriptions, scope }: ParsedPluginListing,
   { plugin, stack }: { readonly plugin: string; readonly stack: string },
   recorded: ReadonlyMap<InstanceId, string>,
 ): readonly PluginInstance[] => {
@@ -102,7 +112,7 @@ export const ownInstances = (
     .map((said) => {
       const { ID, Tags: tags, State = 'running', Reason, Address } = said;
       const token = tags[ORDER_TAG] || undefined;
-      const member = token === undefined ? undefined : memberIdOf(token);
+      const member = token === undefined ? undefined : memberIdOfOrderToken(token);
       if (member !== undefined && !holders.has(member)) holders.set(member, ID);
       const code = REASON_CODES[State];
       return {

@@ -1,10 +1,10 @@
 import type { Actor } from '../access/actor.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { HealthReport, InstanceRecord } from './instance.js';
-import { transition } from './transition.js';
+import { applyMemberEvent } from './transition.js';
 
 /** A user's report that a member is unhealthy. It overrides the flavor until it is withdrawn. */
-export interface ReportedUnhealthy {
+export interface UnhealthyReport {
   readonly instance: InstanceId;
   /** The user's text, of at most `LONGEST_REPORT` characters. */
   readonly reason: string;
@@ -15,33 +15,33 @@ export interface ReportedUnhealthy {
 }
 
 /** The maximum characters of a reason. It is repeated in orders, events and status, and the group's item holds 400 KB. */
-export const LONGEST_REPORT = 200;
+export const MAX_REPORT_REASON_LENGTH = 200;
 
 /** The maximum number of reports in a group's item. */
-export const MOST_REPORTED = 100;
+export const MAX_UNHEALTHY_REPORTS = 100;
 
-const asHealth = ({ by, reason }: ReportedUnhealthy): Pick<HealthReport, 'health' | 'reason'> => ({
+const asHealth = ({ by, reason }: UnhealthyReport): Pick<HealthReport, 'health' | 'reason'> => ({
   health: 'unhealthy',
   reason: `reported${by === undefined ? '' : ` by ${by.name}`}: ${reason}`,
 });
 
 /** The report of a member that another source has found unhealthy. A missing answer of its own check no longer matters. */
-export const overruled = (report: HealthReport, reason: string): HealthReport => {
+export const overrideAsUnhealthy = (report: HealthReport, reason: string): HealthReport => {
   const { unanswered, unreached, unasked, running, initializing, ...answer } = report;
   return { ...answer, health: 'unhealthy', reason };
 };
 
 /** Overrides the flavor's health reports with users' reports. */
-export const withReported = (
+export const withUnhealthyReports = (
   reports: ReadonlyMap<InstanceId, HealthReport>,
-  reported: readonly ReportedUnhealthy[] = [],
+  reported: readonly UnhealthyReport[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {
   if (reported.length === 0) return reports;
   const merged = new Map(reports);
   for (const report of reported) {
     const before = reports.get(report.instance);
     if (before === undefined) continue;
-    merged.set(report.instance, overruled(before, asHealth(report).reason));
+    merged.set(report.instance, overrideAsUnhealthy(before, asHealth(report).reason));
   }
   return merged;
 };
@@ -50,9 +50,9 @@ export const withReported = (
  * Applies users' reports to the records without a health check. After a report is withdrawn, the member's health is unknown until the
  * next check.
  */
-export const applyReported = (
+export const applyUnhealthyReports = (
   records: readonly InstanceRecord[],
-  reported: readonly ReportedUnhealthy[] = [],
+  reported: readonly UnhealthyReport[] = [],
   now: Instant,
 ): { readonly records: readonly InstanceRecord[]; readonly changed: readonly InstanceRecord[] } => {
   if (reported.length === 0 && !records.some((record) => record.reported)) return { records, changed: [] };
@@ -61,13 +61,13 @@ export const applyReported = (
   const next = records.map((record) => {
     const report = byId.get(record.id);
     if (report === undefined && record.reported === undefined) return record;
-    const marked = transition(
+    const marked = applyMemberEvent(
       record,
       report ? { ...report, kind: 'reported' } : { kind: 'report-withdrawn' },
       now,
     );
     const answer = report && { ...asHealth(report), leader: record.leader };
-    const after = answer ? transition(marked, { kind: 'health-answer', report: answer }, now) : marked;
+    const after = answer ? applyMemberEvent(marked, { kind: 'health-answer', report: answer }, now) : marked;
     if (marked !== record || after.health !== record.health) changed.push(after);
     return after;
   });

@@ -10,14 +10,14 @@ export interface ScheduledEvent {
 }
 
 /** The instance does not run again by itself after this event. Any other is a reboot or a short maintenance. */
-export const retires = ({ code }: ScheduledEvent): boolean =>
+export const isRetirementEvent = ({ code }: ScheduledEvent): boolean =>
   code === 'instance-retirement' || code === 'instance-stop';
 
-export const scheduledText = ({ code, at }: ScheduledEvent): string =>
+export const scheduledEventText = ({ code, at }: ScheduledEvent): string =>
   `${code} at ${new Date(at).toISOString()}`;
 
 /** A pass stores this, and the sweep compares it. It is `undefined` without any event. */
-export const scheduledDigest = (
+export const scheduledEventsDigest = (
   members: readonly { readonly id: InstanceId; readonly scheduled?: readonly ScheduledEvent[] | undefined }[],
 ): string | undefined => {
   const lines = members.flatMap(({ id, scheduled = [] }) =>

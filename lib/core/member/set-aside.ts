@@ -1,8 +1,8 @@
 import type { Actor } from '../access/actor.js';
 import type { InstanceId, Instant } from '../base/ids.js';
-import { type Now, reached } from '../base/plan-clock.js';
-import { type InstanceRecord, isPresent } from './instance.js';
-import { transition } from './transition.js';
+import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
+import { type InstanceRecord, isLiveMember } from './instance.js';
+import { applyMemberEvent } from './transition.js';
 
 /**
  * How a user can set a member aside. `protected`: it stays in service and is repaired, but no scale-in, rollout, lifetime or EC2
@@ -10,13 +10,13 @@ import { transition } from './transition.js';
  * another instance takes its place meanwhile. `detached`: it leaves service in the same way, then leaves its group and keeps running
  * unmanaged.
  */
-export const ASIDE_AS = ['protected', 'standby', 'detached'] as const;
-export type AsideAs = (typeof ASIDE_AS)[number];
+export const SET_ASIDE_KINDS = ['protected', 'standby', 'detached'] as const;
+export type SetAsideKind = (typeof SET_ASIDE_KINDS)[number];
 
 /** A member that a user has set aside, or that is retained. A user's entry always expires. */
-export interface SetAside {
+export interface SetAsideEntry {
   readonly instance: InstanceId;
-  readonly as: AsideAs;
+  readonly as: SetAsideKind;
   /** The user's text, of at most `LONGEST_ASIDE_REASON` characters. */
   readonly reason: string;
   readonly at: Instant;
@@ -33,49 +33,49 @@ export interface SetAside {
 }
 
 /** The maximum characters of a reason. It is repeated in status and events, and the group's item holds 400 KB. */
-export const LONGEST_ASIDE_REASON = 200;
+export const MAX_ASIDE_REASON_LENGTH = 200;
 
 /** The maximum number of such entries in a group's item. */
-export const MOST_ASIDE = 50;
+export const MAX_SET_ASIDE_ENTRIES = 50;
 
 const HOUR_MS = 3_600_000;
-export const ASIDE_FOR_MS = 24 * HOUR_MS;
+export const DEFAULT_SET_ASIDE_MS = 24 * HOUR_MS;
 
 /** The unexpired entries of one kind, by instance. */
-export const asideNow = (
-  aside: readonly SetAside[] | undefined,
-  as: AsideAs,
-  now: Now,
-): ReadonlyMap<InstanceId, SetAside> =>
+export const activeSetAsideEntries = (
+  aside: readonly SetAsideEntry[] | undefined,
+  as: SetAsideKind,
+  now: ClockOrInstant,
+): ReadonlyMap<InstanceId, SetAsideEntry> =>
   new Map(
     (aside ?? [])
-      .filter((it) => it.as === as && !reached(now, it.until))
+      .filter((it) => it.as === as && !hasReached(now, it.until))
       .map((it) => [it.instance, it] as const),
   );
 
 /** The members that are, or are to be, out of service. A detachment does not end when its entry expires. */
-export const outOfServiceNow = (
-  aside: readonly SetAside[] | undefined,
-  now: Now,
-): ReadonlyMap<InstanceId, SetAside> =>
+export const outOfServiceEntries = (
+  aside: readonly SetAsideEntry[] | undefined,
+  now: ClockOrInstant,
+): ReadonlyMap<InstanceId, SetAsideEntry> =>
   new Map(
     (aside ?? [])
-      .filter(({ as, until }) => as === 'detached' || (as === 'standby' && !reached(now, until)))
+      .filter(({ as, until }) => as === 'detached' || (as === 'standby' && !hasReached(now, until)))
       .map((it) => [it.instance, it] as const),
   );
 
 /** The entries that the status shows, grouped by kind. */
-export const asideInStatus = (
-  aside: readonly SetAside[] | undefined,
+export const setAsideEntriesForStatus = (
+  aside: readonly SetAsideEntry[] | undefined,
   there: ReadonlySet<InstanceId>,
-  now: Now,
-): readonly (readonly SetAside[])[] =>
-  ASIDE_AS.map((as) =>
+  now: ClockOrInstant,
+): readonly (readonly SetAsideEntry[])[] =>
+  SET_ASIDE_KINDS.map((as) =>
     (aside ?? []).filter(
       (it) =>
         it.as === as &&
         !it.retained &&
-        (it.left || (there.has(it.instance) && (as === 'detached' || !reached(now, it.until)))) &&
+        (it.left || (there.has(it.instance) && (as === 'detached' || !hasReached(now, it.until)))) &&
         (as === 'protected' || it.since !== undefined),
     ),
   ).filter((all) => all.length > 0);
@@ -86,27 +86,29 @@ export const asideInStatus = (
  */
 export const applyStandby = (
   records: readonly InstanceRecord[],
-  aside: readonly SetAside[] | undefined,
+  aside: readonly SetAsideEntry[] | undefined,
   now: Instant,
 ): readonly InstanceRecord[] => {
   if (aside === undefined && !records.some(({ standby }) => standby)) return records;
-  const standing = outOfServiceNow(aside, now);
+  const standing = outOfServiceEntries(aside, now);
   return records.map((record) => {
     const stands = standing.get(record.id)?.since !== undefined;
     // The end of a terminated member's standby would make an old failure count for the breaker.
-    if (stands === (record.standby === true) || !isPresent(record)) return record;
+    if (stands === (record.standby === true) || !isLiveMember(record)) return record;
     const begun = standing.get(record.id)?.retained ? 'retained' : 'standby-begun';
-    return transition(record, { kind: stands ? begun : 'standby-ended' }, now);
+    return applyMemberEvent(record, { kind: stands ? begun : 'standby-ended' }, now);
   });
 };
 
-const WORDS: Readonly<Record<AsideAs, string>> = {
+const WORDS: Readonly<Record<SetAsideKind, string>> = {
   protected: 'protected',
   standby: 'in standby',
   detached: 'detached',
 };
-export const asideWord = (as: AsideAs): string => WORDS[as];
+export const setAsideKindText = (as: SetAsideKind): string => WORDS[as];
 
 /** `protected until 2026-06-01T12:00:00.000Z (a long job)`. */
-export const asideText = ({ as, until, reason, retained }: SetAside): string =>
-  retained ? `retained (${reason})` : `${asideWord(as)} until ${new Date(until).toISOString()} (${reason})`;
+export const setAsideText = ({ as, until, reason, retained }: SetAsideEntry): string =>
+  retained
+    ? `retained (${reason})`
+    : `${setAsideKindText(as)} until ${new Date(until).toISOString()} (${reason})`;

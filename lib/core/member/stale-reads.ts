@@ -3,10 +3,10 @@ import {
   type InstanceDescription,
   type InstanceRecord,
   type InstanceState,
-  isLive,
-  isOff,
-  isUp,
-  OLDEST_READ_MS,
+  isLiveState,
+  isPendingOrRunning,
+  isStoppingOrStopped,
+  MAX_READ_LAG_MS,
 } from './instance.js';
 import { bootingSince, runningSince } from './standing.js';
 
@@ -17,24 +17,28 @@ const SKEW_MS = 10_000;
 export const ABSENT_TO_GONE_MS = 60_000;
 
 /** From this time on, a read that does not show the member proves that it is gone. */
-export const goneFrom = ({ launchedAt }: Pick<InstanceRecord, 'launchedAt'>, absentSince: Instant): Instant =>
-  Math.max(absentSince + ABSENT_TO_GONE_MS, launchedAt + OLDEST_READ_MS);
+export const absenceProvesGoneAt = (
+  { launchedAt }: Pick<InstanceRecord, 'launchedAt'>,
+  absentSince: Instant,
+): Instant => Math.max(absentSince + ABSENT_TO_GONE_MS, launchedAt + MAX_READ_LAG_MS);
 
 /** The member was stopped and started between two reads: LaunchTime is that of the last start (EC2 API Reference, Instance). */
-export const wasStartedUnseen = (member: Pick<InstanceRecord, 'launchedAt'>, launchTime: Instant): boolean =>
-  launchTime > runningSince(member) + SKEW_MS;
+export const wasRestartedBetweenReads = (
+  member: Pick<InstanceRecord, 'launchedAt'>,
+  launchTime: Instant,
+): boolean => launchTime > runningSince(member) + SKEW_MS;
 
-const rank = (state: InstanceState): number => (isLive(state) ? 0 : state === 'shutting-down' ? 1 : 2);
+const rank = (state: InstanceState): number => (isLiveState(state) ? 0 : state === 'shutting-down' ? 1 : 2);
 
 /** The read is from before a start that is on record, so nothing in it is current. */
-export const isBeforeStart = (
+export const isReadBeforeLastStart = (
   record: InstanceRecord,
   { state, launchedAt }: InstanceDescription,
 ): boolean => {
   // A warm member may have run before its start order, so the order's time only outdates a read that shows it stopped.
-  const ordered = record.drawn && isOff(state) ? bootingSince(record) : 0;
+  const ordered = record.drawn && isStoppingOrStopped(state) ? bootingSince(record) : 0;
   const lastStart = Math.max(record.lastStartAt ?? 0, record.stopSeen?.launchedAt ?? 0, ordered);
-  return isLive(state) && launchedAt < lastStart - SKEW_MS;
+  return isLiveState(state) && launchedAt < lastStart - SKEW_MS;
 };
 
 /** Whether a read shows an earlier state than the record has (docs/internals/protocol/health.md#observation). */
@@ -45,24 +49,30 @@ export const isStaleRead = (
 ): boolean => {
   // A plugin reports no start time to order its reads by, and may list an instance as running after it was ending.
   if (record.provider !== undefined) return state === 'pending' && record.state === 'running';
-  if (!isLive(state) || !isLive(record.state)) return rank(state) < rank(record.state);
+  if (!isLiveState(state) || !isLiveState(record.state)) return rank(state) < rank(record.state);
   if (state === 'pending' && record.state === 'running') return true;
   // Only a start leads back from a stop, and it moves LaunchTime. Once no read can be as old as the stop, `running` is believed.
   const stop = record.stopSeen;
   if (stop === undefined || launchedAt > stop.launchedAt) return false;
-  if (isOff(state)) return state === 'stopping' && record.state === 'stopped';
-  return isOff(record.state) && now < stop.at + OLDEST_READ_MS;
+  if (isStoppingOrStopped(state)) return state === 'stopping' && record.state === 'stopped';
+  return isStoppingOrStopped(record.state) && now < stop.at + MAX_READ_LAG_MS;
 };
 
 /** Whether an EC2 event reports a state that a pass has to act on. The termination of a pet frees its place; that of cattle is no news. */
-export const isNewState = (record: InstanceRecord, state: InstanceState | undefined): boolean => {
+export const isActionableStateChange = (
+  record: InstanceRecord,
+  state: InstanceState | undefined,
+): boolean => {
   if (record.goneAt !== undefined) return false;
   if (state === undefined) return true;
   // The health checks of its rollout follow a new member.
   if (state === 'running' && record.proving !== undefined && record.state === 'pending') return false;
-  if (!isLive(state) && isLive(record.state)) return true;
-  if (!isLive(state)) return rank(state) > rank(record.state) && record.logicalId !== undefined;
-  return record.state !== state || (isUp(state) && record.told !== undefined && !isUp(record.told.state));
+  if (!isLiveState(state) && isLiveState(record.state)) return true;
+  if (!isLiveState(state)) return rank(state) > rank(record.state) && record.logicalId !== undefined;
+  return (
+    record.state !== state ||
+    (isPendingOrRunning(state) && record.told !== undefined && !isPendingOrRunning(record.told.state))
+  );
 };
 
 /** When a read first showed the member stopped, shutting down or gone. */

@@ -1,6 +1,6 @@
 import type { InstanceId } from '../base/ids.js';
-import { type Order, terminatingInstances } from '../order.js';
-import { type InstanceRecord, isPresent } from './instance.js';
+import { type LedgerOrder, terminatingInstances } from '../order.js';
+import { type InstanceRecord, isLiveMember } from './instance.js';
 
 export type StandInRole = 'stand-in' | 'spare';
 
@@ -12,10 +12,10 @@ const isHealthy = ({ health }: InstanceRecord): boolean => health === 'healthy';
 /** The marks that views show. No link ties a stand-in to its member, so the healthy and oldest ones count as needed. */
 export const standInRoles = (
   records: readonly InstanceRecord[],
-  orders: readonly Order[],
+  orders: readonly LedgerOrder[],
 ): ReadonlyMap<InstanceId, StandInRole> => {
   const leaving = terminatingInstances(orders);
-  const marked = records.filter((it) => (it.standIn ?? it.hasStandIn) !== undefined && isPresent(it));
+  const marked = records.filter((it) => (it.standIn ?? it.hasStandIn) !== undefined && isLiveMember(it));
   const needed = marked.filter((it) => it.hasStandIn !== undefined && !isHealthy(it)).length;
   return new Map(
     marked
@@ -32,7 +32,7 @@ export const standInRoles = (
 
 export const countStandIns = (
   records: readonly InstanceRecord[],
-  orders: readonly Order[],
+  orders: readonly LedgerOrder[],
 ): StandInCounts | undefined => {
   const roles = standInRoles(records, orders);
   let counts: StandInCounts | undefined;

@@ -21,9 +21,9 @@ export interface StandInMarks {
 }
 
 /** The failures of such a launch have their own back-off, so that they delay no refill. */
-export const isEarly = ({ standIn }: Pick<StandInMarks, 'standIn'>): boolean =>
+export const isEarlyStandIn = ({ standIn }: Pick<StandInMarks, 'standIn'>): boolean =>
   standIn === 'early' || standIn === 'probe';
 
 /** The instance has taken no work, so nothing on it is worth retaining. */
 export const isUnusedStandIn = (member: StandInMarks & { readonly everHealthy: boolean }): boolean =>
-  isEarly(member) && !member.everHealthy;
+  isEarlyStandIn(member) && !member.everHealthy;

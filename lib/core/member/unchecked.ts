@@ -3,17 +3,17 @@ import type { HealthReport, InstanceRecord } from './instance.js';
 import { UNKNOWN_GRACE_MS } from './standing.js';
 
 /** The members whose record still has an earlier result, because their check was throttled or is still running; with the reason. */
-export type Unchecked = ReadonlyMap<InstanceId, string>;
+export type UncheckedMembers = ReadonlyMap<InstanceId, string>;
 
 /**
  * A throttled check changes no verdict, and ends no silence. It is recorded only for a member without either, so that the end of its
  * grace is no failed launch.
  */
-export const uncheckedOf = (
+export const findUncheckedMembers = (
   records: readonly InstanceRecord[],
   reports: ReadonlyMap<InstanceId, HealthReport>,
   now: Instant,
-): Unchecked =>
+): UncheckedMembers =>
   new Map(
     records.flatMap(({ id, health, healthSince, everHealthy, unreached }) => {
       const report = reports.get(id);

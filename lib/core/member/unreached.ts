@@ -1,10 +1,10 @@
 /** A member is *unreached* when its health checks run and it has never answered one, as in a subnet without a route to Systems Manager. */
 
-import type { Classified } from './classify.js';
+import type { ClassifiedMember } from './classify.js';
 import type { InstanceRecord } from './instance.js';
 
 /** The member's boot is overdue, and its checks have got no answer or could not run. */
-export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classified): boolean => {
+export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: ClassifiedMember): boolean => {
   if (member.everHealthy) return false;
   if (proving) return noVerdict === true;
   if (bucket === 'unknown') return Boolean(member.unreached ?? member.unasked ?? member.checks);
@@ -13,10 +13,10 @@ export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classif
 };
 
 /** The last check ran, and the node gave no answer. A denied or throttled check is no such evidence. */
-const lastCheckMissed = ({ member, proving }: Classified): boolean =>
+const lastCheckMissed = ({ member, proving }: ClassifiedMember): boolean =>
   (proving ? member.checks?.unreached : member.unreached) === true;
 
-export const isUnreached = (entry: Classified): boolean =>
+export const isUnreachedSinceBoot = (entry: ClassifiedMember): boolean =>
   hasNeverAnswered(entry) && (entry.pastGrace || entry.proving) && lastCheckMissed(entry);
 
 /** The node's agent was not Online, or returned no result. A rollout keeps the checks of its new instances apart. */
@@ -24,5 +24,5 @@ export const gaveNoAnswer = ({ proving, checks, unreached }: InstanceRecord): bo
   (unreached ?? (proving !== undefined && checks?.unreached)) === true;
 
 /** The node has run its last health check, so its agent, its role and its network work. */
-export const hasAnswered = (member: InstanceRecord): boolean =>
+export const hasAnsweredLastCheck = (member: InstanceRecord): boolean =>
   member.state === 'running' && !gaveNoAnswer(member) && (member.unasked ?? member.unstarted) === undefined;

@@ -1,13 +1,13 @@
-import type { Draft } from '../plan.js';
-import { isRolling } from '../rollout.js';
-import { hasBegun, type Wait } from '../wait.js';
-import { churnOf, churnProblem, isFailedLaunch } from './facts/churn.js';
-import { launchesFailing } from './facts/launch-problems.js';
-import { launchOrders, type Situation, sizeOf } from './facts/situation.js';
-import { standingPets } from './report/divergence.js';
+import type { PlanDraft } from '../plan.js';
+import { isRolloutRunning } from '../rollout.js';
+import { hasWorkBegun, type WaitingWork } from '../wait.js';
+import { churnProblem, churnStateOf, isFailedLaunch } from './facts/churn.js';
+import { launchesFailingProblem } from './facts/launch-problems.js';
+import { desiredSizeOf, openLaunchOrders, type PlanSituation } from './facts/situation.js';
+import { countPetsInStandby } from './report/divergence.js';
 
 /** Ends the reports about failed launches once the whole plan wants no further launch, as when members have returned or the size has fallen. */
-export const settleLaunches = (plan: Draft, situation: Situation): Draft => {
+export const clearSettledLaunchFailures = (plan: PlanDraft, situation: PlanSituation): PlanDraft => {
   const { group, churn, now } = situation;
   const isUnsettled =
     churn?.ends.some(isFailedLaunch) ||
@@ -17,26 +17,29 @@ export const settleLaunches = (plan: Draft, situation: Situation): Draft => {
   if (!isUnsettled || group.watch !== 'watched' || wantsLaunch(plan, situation)) return plan;
   const status = { ...group.status, churn: { ...group.status.churn, settledAt: now.instant } };
   const after = { ...situation, group: { ...group, status } };
-  const settled = churnOf(after);
+  const settled = churnStateOf(after);
   return {
     ...plan,
     churn: settled?.stored,
     problems: plan.problems.flatMap((it) => {
       if (it.name === 'churning') return churnProblem({ ...situation, churn: settled }) ?? [];
-      return it.name === 'launches failing' ? (launchesFailing(after) ?? []) : it;
+      return it.name === 'launches failing' ? (launchesFailingProblem(after) ?? []) : it;
     }),
   };
 };
 
-const wantsLaunch = ({ counts, warm, actions, waits, rollout }: Draft, situation: Situation): boolean =>
-  counts.healthy < sizeOf(situation) - standingPets(situation) ||
-  isRolling(rollout) ||
+const wantsLaunch = (
+  { counts, warm, actions, waits, rollout }: PlanDraft,
+  situation: PlanSituation,
+): boolean =>
+  counts.healthy < desiredSizeOf(situation) - countPetsInStandby(situation) ||
+  isRolloutRunning(rollout) ||
   (warm !== undefined && warm.ready < warm.wanted) ||
-  launchOrders(situation).length > 0 ||
+  openLaunchOrders(situation).length > 0 ||
   actions.some(({ kind }) => kind === 'launch' || kind === 'start') ||
   waits.some(awaitsLaunch);
 
 /** A replacement that a window, a protection or a paused rollout delays needs no launch yet. */
-const awaitsLaunch = ({ work, reason }: Wait): boolean =>
+const awaitsLaunch = ({ work, reason }: WaitingWork): boolean =>
   work.kind === 'launch' ||
-  (work.kind !== 'terminate' && (hasBegun({ reason }) || ['churn', 'capacity', 'pace'].includes(reason)));
+  (work.kind !== 'terminate' && (hasWorkBegun({ reason }) || ['churn', 'capacity', 'pace'].includes(reason)));

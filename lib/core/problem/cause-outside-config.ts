@@ -1,4 +1,4 @@
-import { type InstanceRecord, lackedVolumeQuota, volumeWait } from '../member/instance.js';
+import { type InstanceRecord, lackedVolumeQuota, volumeWaitReason } from '../member/instance.js';
 import type { Cause } from './cause.js';
 
 /** A failure of a new member that any revision would have. */
@@ -8,7 +8,7 @@ export const causeOutsideConfig = (
   if (member === undefined) return undefined;
   const { disks } = member;
   const hasFailed = disks?.since === undefined && (disks?.why === 'stuck' || disks?.why === 'refused');
-  if (hasFailed || volumeWait(member) !== undefined)
+  if (hasFailed || volumeWaitReason(member) !== undefined)
     return { kind: 'volume-stuck', resource: disks?.volumes?.join(', ') };
   return lackedVolumeQuota(member) ? { kind: 'resource-quota-full' } : undefined;
 };

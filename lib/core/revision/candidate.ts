@@ -1,48 +1,52 @@
 import { contentHash } from '../base/content-hash.js';
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
-import type { Classified } from '../member/classify.js';
+import type { ClassifiedMember } from '../member/classify.js';
 import { resolveAmount } from '../spec/amount.js';
-import type { Market, Pool, Revision } from '../spec/group-spec.js';
-import { imageFor } from '../spec/instance-types.js';
-import { resolvedOf } from '../spec/resolved.js';
+import type { LaunchPool, PurchaseMarket, Revision } from '../spec/group-spec.js';
+import { imageForInstanceType } from '../spec/instance-types.js';
+import { resolvedAliasesOf } from '../spec/resolved.js';
 
-export const objectIn = (value: Json | undefined): JsonObject => (isJsonObject(value) ? value : {});
+export const jsonObjectOrEmpty = (value: Json | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
-export const textIn = (value: Json | undefined): string | undefined =>
+export const jsonStringOrUndefined = (value: Json | undefined): string | undefined =>
   typeof value === 'string' ? value : undefined;
 
 /** The `RunInstancesInput` that a revision declares; empty for an instance plugin. */
-export const requestOf = ({ spec }: Revision): JsonObject =>
-  objectIn(objectIn(spec.instance.properties).RunInstancesInput);
+export const runInstancesInputOf = ({ spec }: Revision): JsonObject =>
+  jsonObjectOrEmpty(jsonObjectOrEmpty(spec.instance.properties).RunInstancesInput);
 
 /** The image that a revision launches on a pool's type; `undefined` when only a launch template names it. */
-export const imageOf = (revision: Revision, { instanceType }: Pool): string | undefined => {
+export const imageForPool = (revision: Revision, { instanceType }: LaunchPool): string | undefined => {
   const { spec, pins } = revision;
-  const named = imageFor(spec.instance.properties, pins, instanceType) ?? textIn(requestOf(revision).ImageId);
+  const named =
+    imageForInstanceType(spec.instance.properties, pins, instanceType) ??
+    jsonStringOrUndefined(runInstancesInputOf(revision).ImageId);
   return named && (pins.images[named] ?? named);
 };
 
 /** The type that a revision launches into a pool; `undefined` when only a launch template names it. */
-export const typeOf = (revision: Revision, { instanceType }: Pool): string | undefined =>
-  instanceType ?? textIn(requestOf(revision).InstanceType);
+export const instanceTypeForPool = (revision: Revision, { instanceType }: LaunchPool): string | undefined =>
+  instanceType ?? jsonStringOrUndefined(runInstancesInputOf(revision).InstanceType);
 
 /** Without `Spot`, the request says which market a launch uses. */
-export const marketIn = (revision: Revision, { market }: Pool): Market =>
+export const marketForPool = (revision: Revision, { market }: LaunchPool): PurchaseMarket =>
   market ??
-  (objectIn(requestOf(revision).InstanceMarketOptions).MarketType === 'spot' ? 'spot' : 'on-demand');
+  (jsonObjectOrEmpty(runInstancesInputOf(revision).InstanceMarketOptions).MarketType === 'spot'
+    ? 'spot'
+    : 'on-demand');
 
 /** These pools of a revision, in each market that it may use. */
-export const candidatesOf = (revision: Revision, pools = revision.pools): readonly Pool[] => {
+export const launchCandidatesOf = (revision: Revision, pools = revision.pools): readonly LaunchPool[] => {
   const { spot } = revision.spec;
   if (spot === undefined) return pools;
-  const markets: Market[] = spot.sharePercent > 0 ? ['spot'] : [];
+  const markets: PurchaseMarket[] = spot.sharePercent > 0 ? ['spot'] : [];
   if (spot.onDemandBase > 0 || spot.sharePercent < 100 || resolveAmount(spot.fallback, 1, 'up') > 0)
     markets.push('on-demand');
   return markets.flatMap((market) => pools.map((pool) => ({ ...pool, market })));
 };
 
 /** The fields of a pool that an order stores. */
-export const placeOf = ({ subnet, zone, instanceType, market }: Pool): Pool => ({
+export const poolFieldsOf = ({ subnet, zone, instanceType, market }: LaunchPool): LaunchPool => ({
   ...(subnet === undefined ? {} : { subnet }),
   ...(zone === undefined ? {} : { zone }),
   ...(instanceType === undefined ? {} : { instanceType }),
@@ -50,13 +54,17 @@ export const placeOf = ({ subnet, zone, instanceType, market }: Pool): Pool => (
 });
 
 /** Names the type and the image of a failed launch, to be appended to its reason. */
-export const candidateNote = (revision: Revision, pool: Pool): string => {
-  const names = [typeOf(revision, pool), imageOf(revision, pool)].filter(Boolean);
+export const launchCandidateNote = (revision: Revision, pool: LaunchPool): string => {
+  const names = [instanceTypeForPool(revision, pool), imageForPool(revision, pool)].filter(Boolean);
   return names.length === 0 ? '' : `; ${names.join(' from ')}`;
 };
 
 /** Whether a member was launched from `revision`, which is the declared one or its fallback. */
-export const runs = ({ outdated, member }: Classified, revision: Revision, declared: Revision): boolean =>
+export const isLaunchedFromRevision = (
+  { outdated, member }: ClassifiedMember,
+  revision: Revision,
+  declared: Revision,
+): boolean =>
   revision === declared ? !outdated : outdated && member.configHash === revision.spec.configHash;
 
 const keys = new WeakMap<Revision, string>();
@@ -65,7 +73,7 @@ const keys = new WeakMap<Revision, string>();
  * Identifies everything in a revision that can make a launch fail. Unlike the config hash it covers resolved images, target groups,
  * health checks and hooks, so a commit that fixes one of them inherits no failure. A change of size inherits all.
  */
-export const failureKey = (revision: Revision): string => {
+export const launchFailureKey = (revision: Revision): string => {
   const { configHash, instance, flavor, hooks } = revision.spec;
   const key =
     keys.get(revision) ??
@@ -74,7 +82,7 @@ export const failureKey = (revision: Revision): string => {
       instance.properties,
       flavor.properties,
       hooks?.beforeService?.timeoutSeconds ?? 0,
-      resolvedOf(revision),
+      resolvedAliasesOf(revision),
     ]).slice(0, 12);
   keys.set(revision, key);
   return key;

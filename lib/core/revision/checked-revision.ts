@@ -1,20 +1,20 @@
 import { contentHash } from '../base/content-hash.js';
 import type { Rollout } from '../rollout.js';
-import { isHeld, isRolling } from '../rollout.js';
+import { isRolloutRunning, isRolloutSuspended } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import { revisionKey } from './untried.js';
 
 /** Identifies the launches of a revision. A change of size keeps the key, and so the result. */
-export const checkedKey = (revision: Revision): string =>
+export const launchCheckKey = (revision: Revision): string =>
   contentHash([revisionKey(revision), revision.pools.map((pool) => ({ ...pool }))]);
 
 /** The rollout's phase allows no further instance of its revision. */
 const isAtLimit = (rollout: Rollout | undefined): boolean =>
-  isRolling(rollout) && (rollout.phase === 'canary-bake' || rollout.phase === 'checkpoint');
+  isRolloutRunning(rollout) && (rollout.phase === 'canary-bake' || rollout.phase === 'checkpoint');
 
 /** The revision that would replace a lost instance. */
 export const revisionToCheck = (
   { rollout }: { readonly rollout?: Rollout },
   declared: Revision,
   steady: Revision | undefined,
-): Revision => ((isAtLimit(rollout) || isHeld(rollout)) && steady) || declared;
+): Revision => ((isAtLimit(rollout) || isRolloutSuspended(rollout)) && steady) || declared;

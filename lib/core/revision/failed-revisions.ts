@@ -2,7 +2,7 @@ import type { CommittedRevision } from '../group/group-record.js';
 import type { Rollout, RolloutFailure } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { hasConverged, revisionStanding } from './revision-standing.js';
+import { hasRevisionConverged, revisionStanding } from './revision-standing.js';
 
 /** The revisions whose rollout failed, by number. */
 export const failedRevisions = (
@@ -20,11 +20,11 @@ export const failedRevisions = (
  * The revisions whose failure is evidence against a new one: those with its config, unless the group has converged under that config
  * since. A config that converged before its failure failed for its images, so only the same spec counts.
  */
-export const earlierAttempts = (
+export const earlierAttemptsAtConfig = (
   group: RevisionFacts,
   { spec, specHash }: Revision,
 ): readonly CommittedRevision[] => {
   const same = group.history.filter(({ configHash }) => configHash === spec.configHash);
-  const converged = same.findIndex(({ number }) => hasConverged(group, number));
+  const converged = same.findIndex(({ number }) => hasRevisionConverged(group, number));
   return converged < 0 ? same : same.slice(0, converged).filter((it) => it.specHash === specHash);
 };

@@ -1,35 +1,42 @@
-import type { Admission } from '../access/signature.js';
-import type { CommittedRevision, GroupRecord, RestoredFrom } from '../group/group-record.js';
-import { changesImages, originOf } from './origin.js';
+import type { SignatureAdmission } from '../access/signature.js';
+import type { CommittedRevision, GroupRecord, RestoreOrigin } from '../group/group-record.js';
+import { revisionChangesImages, revisionOriginOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { displacedRelease, type RevisionHistory, revertTarget, rollbackTarget } from './rollback-target.js';
+import {
+  displacedWithdrawnRelease,
+  fileRevertTarget,
+  type RevisionHistory,
+  rollbackTarget,
+} from './rollback-target.js';
 
 /** How many of the newest revisions the group's item lists. */
-export const HISTORY_KEPT = 10;
+export const RECENT_REVISIONS_LISTED = 10;
 
 /** The most characters in a commit's message. Messages are in the group's item, and each kilobyte adds to the price of its writes. */
-export const LONGEST_MESSAGE = 500;
+export const MAX_COMMIT_MESSAGE_LENGTH = 500;
 
 /** Prepends a revision to the history. A rollback marks the revisions whose config it leaves. */
-export const withRevision = (
+export const historyWithRevision = (
   group: RevisionFacts,
   entry: CommittedRevision,
 ): readonly CommittedRevision[] => {
   const { history } = group;
-  const leaves = originOf(entry) === 'rollback' ? history[0]?.configHash : undefined;
+  const leaves = revisionOriginOf(entry) === 'rollback' ? history[0]?.configHash : undefined;
   const marked = (before: CommittedRevision): CommittedRevision =>
     before.configHash === leaves && leaves !== entry.configHash ? { ...before, left: true } : before;
-  return pruned({ ...group, history: [entry, ...history.map(marked)] }, entry);
+  return prunedHistory({ ...group, history: [entry, ...history.map(marked)] }, entry);
 };
 
 /** Marks the revisions since the last change of images, for a rollback that keeps the config and restores other images. */
-export const withImagesLeft = (
+export const withImagesWithdrawn = (
   history: readonly CommittedRevision[],
   restores = 0,
 ): readonly CommittedRevision[] => {
   const first = history.findIndex(
     (it, at) =>
-      changesImages(it) || originOf(it) === 'rollback' || history[at + 1]?.configHash !== it.configHash,
+      revisionChangesImages(it) ||
+      revisionOriginOf(it) === 'rollback' ||
+      history[at + 1]?.configHash !== it.configHash,
   );
   return history.map((it, at) => (at <= first && it.number > restores ? { ...it, imagesLeft: true } : it));
 };
@@ -38,35 +45,35 @@ export const withImagesLeft = (
  * Drops the entries beyond `HISTORY_KEPT`, except the steady revision and those without which a rollback would have another target, now
  * or after the `current` revision has converged. Five can remain: these two targets, a restart, a refresh or rollback, and a change of config.
  */
-const pruned = (group: RevisionFacts, current: CommittedRevision): readonly CommittedRevision[] => {
+const prunedHistory = (group: RevisionFacts, current: CommittedRevision): readonly CommittedRevision[] => {
   const now = { ...group, specHash: current.specHash, configHash: current.configHash };
   const later = { ...now, steady: current };
   const targets = (history: readonly CommittedRevision[]): string =>
     JSON.stringify([now, later].map((record) => rollbackTarget({ ...record, history })));
   let { history } = group;
-  for (const old of history.slice(HISTORY_KEPT).reverse()) {
+  for (const old of history.slice(RECENT_REVISIONS_LISTED).reverse()) {
     const without = history.filter((entry) => entry !== old);
     if (old.number !== group.steady?.number && targets(without) === targets(history)) history = without;
   }
-  const extra = [...new Set([...displaced(now), ...landmarks(now)])].filter(
+  const extra = [...new Set([...displacedEntries(now), ...notableEntries(now)])].filter(
     (entry) => !history.includes(entry),
   );
-  const kept = [...history, ...extra.slice(0, Math.max(0, LONGEST_HISTORY - history.length))];
-  return group.history.filter((entry) => kept.includes(entry));
+  const remaining = [...history, ...extra.slice(0, Math.max(0, MAX_HISTORY_ENTRIES - history.length))];
+  return group.history.filter((entry) => remaining.includes(entry));
 };
 
-const LONGEST_HISTORY = HISTORY_KEPT + 5;
+const MAX_HISTORY_ENTRIES = RECENT_REVISIONS_LISTED + 5;
 
 /** A withdrawn release that may become the steady revision again, and the target that a rollback would have then. */
-const displaced = (group: RevisionHistory): readonly CommittedRevision[] => {
-  const steady = displacedRelease(group);
+const displacedEntries = (group: RevisionHistory): readonly CommittedRevision[] => {
+  const steady = displacedWithdrawnRelease(group);
   if (steady === undefined) return [];
   const target = rollbackTarget({ ...group, steady });
   return group.history.filter((it) => it === steady || it === target);
 };
 
 /** Entries that stay while there is room: a revert's target, the newest document, a later edit, and the first release after the rollback's target with its predecessor. */
-const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
+const notableEntries = (group: RevisionHistory): readonly CommittedRevision[] => {
   const { history } = group;
   const target = rollbackTarget(group);
   const release =
@@ -75,7 +82,7 @@ const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
       : history.findLast((it) => it.number > target.number && it.configHash !== target.configHash);
   const predecessor = release && history.find(({ number }) => number === release.number - 1);
   const written = history.find((it) => it.edited || isFromDocument(it));
-  const reverted = revertTarget(group)?.number;
+  const reverted = fileRevertTarget(group)?.number;
   return [
     history.find(({ number }) => number === reverted),
     history.find(isFromDocument),
@@ -87,15 +94,15 @@ const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
 
 /** Whether a user's file or template made a revision. A stored edit without `edited` counts as a file. */
 export const isFromDocument = (entry: CommittedRevision): boolean =>
-  (['api', 'upload'].includes(originOf(entry)) || entry.reverts === true) && !entry.edited;
+  (['api', 'upload'].includes(revisionOriginOf(entry)) || entry.reverts === true) && !entry.edited;
 
 /** The newest revision with this config, if a rollback has left it. */
-export const leftRevision = (
+export const withdrawnRevisionOfConfig = (
   record: Pick<GroupRecord, 'history' | 'createdAgain'>,
   configHash: CommittedRevision['configHash'],
 ): CommittedRevision | undefined => {
   const last = record.history.find((it) => it.configHash === configHash);
-  return last?.left && !isOfPredecessor(record, last.number) ? last : undefined;
+  return last?.left && !isOfDestroyedGroup(record, last.number) ? last : undefined;
 };
 
 /** Whether a rollback has undone this revision, and the group has not returned to it. */
@@ -104,7 +111,7 @@ export const isRolledBack = (
   entry: CommittedRevision,
 ): boolean => {
   const { restores = entry.number } =
-    history.find((it) => it.number > entry.number && originOf(it) === 'rollback') ?? {};
+    history.find((it) => it.number > entry.number && revisionOriginOf(it) === 'rollback') ?? {};
   return entry.left
     ? entry.configHash !== configHash
     : restores < entry.number && entry.specHash !== specHash;
@@ -113,7 +120,7 @@ export const isRolledBack = (
 /** Replaces the signatures of an entry with those of a document that has all its values. */
 export const withAdmission = (
   { keptFrom: _, ...entry }: CommittedRevision,
-  admission: Admission,
+  admission: SignatureAdmission,
 ): CommittedRevision => ({ ...entry, ...admission });
 
 /** Whether `scale`, or a commit that kept the config hash, came after this revision. */
@@ -121,14 +128,16 @@ export const wasScaledSince = ({ history }: Pick<GroupRecord, 'history'>, revisi
   history.some((entry) => {
     const before = history.find(({ number }) => number === entry.number - 1);
     const rolls = before !== undefined && before.configHash !== entry.configHash;
-    return entry.number > revision && (originOf(entry) === 'scale' || (before !== undefined && !rolls));
+    return (
+      entry.number > revision && (revisionOriginOf(entry) === 'scale' || (before !== undefined && !rolls))
+    );
   });
 
 /** The signatures or exemption that admitted a revision; empty if the history no longer has it. */
 export const admissionOf = (
   { history }: { readonly history: readonly CommittedRevision[] },
   number: number | undefined,
-): Admission => {
+): SignatureAdmission => {
   const { signatures, unsigned, keptFrom } = history.find((entry) => entry.number === number) ?? {};
   return {
     ...(signatures ? { signatures } : {}),
@@ -138,7 +147,7 @@ export const admissionOf = (
 };
 
 /** Whether a revision belongs to a destroyed group with the same ID. Only a rollback that names it may choose it. */
-export const isOfPredecessor = (
+export const isOfDestroyedGroup = (
   { createdAgain }: Pick<GroupRecord, 'createdAgain'>,
   number: number,
 ): boolean => number < (createdAgain?.revision ?? 0);
@@ -146,8 +155,8 @@ export const isOfPredecessor = (
 /** The archive that the group's data was restored from, if that is on record. */
 export const restoredFromOf = (
   record: Pick<GroupRecord, 'createdAgain' | 'restoredFrom'>,
-): RestoredFrom | undefined =>
-  record.restoredFrom && !isOfPredecessor(record, record.restoredFrom.revision)
+): RestoreOrigin | undefined =>
+  record.restoredFrom && !isOfDestroyedGroup(record, record.restoredFrom.revision)
     ? record.restoredFrom
     : undefined;
 
@@ -159,4 +168,5 @@ export const wasRefreshedSince = (
   { history }: Pick<GroupRecord, 'history'>,
   number: number,
   configHash: CommittedRevision['configHash'],
-): boolean => history.some((it) => it.number > number && it.configHash === configHash && changesImages(it));
+): boolean =>
+  history.some((it) => it.number > number && it.configHash === configHash && revisionChangesImages(it));

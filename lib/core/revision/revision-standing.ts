@@ -1,6 +1,6 @@
 import type { GroupRecord } from '../group/group-record.js';
 import type { Rollout, RolloutFailure } from '../rollout.js';
-import { failureOf } from '../rollout.js';
+import { rolloutFailureOf } from '../rollout.js';
 
 export type RevisionFacts = Pick<GroupRecord, 'history' | 'steady' | 'finished' | 'untried'>;
 
@@ -24,15 +24,15 @@ export const revisionStanding = (
   if (finished.includes(number) || steady?.number === number)
     return { evidence: 'converged', failure: undefined, rolledBackFrom };
   const failure = rollouts
-    .flatMap((rollout) => (covers(history, rollout, number) ? (failureOf(rollout) ?? []) : []))
+    .flatMap((rollout) => (covers(history, rollout, number) ? (rolloutFailureOf(rollout) ?? []) : []))
     .find(({ drain }) => !drain);
   return { evidence: untried.includes(number) ? 'untried' : 'tried', failure, rolledBackFrom };
 };
 
-export const hasConverged = (group: RevisionFacts, number: number): boolean =>
+export const hasRevisionConverged = (group: RevisionFacts, number: number): boolean =>
   revisionStanding(group, number).evidence === 'converged';
 
-export const isWithdrawn = (group: RevisionFacts, number: number): boolean =>
+export const isRevisionWithdrawn = (group: RevisionFacts, number: number): boolean =>
   revisionStanding(group, number).rolledBackFrom;
 
 /** A rollout continues under commits that keep its config, such as a scale, so it covers those revisions too. */

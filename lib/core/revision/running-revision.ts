@@ -1,13 +1,13 @@
 import type { CommittedRevision, GroupRecord } from '../group/group-record.js';
-import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import { differsFromDeclared } from '../member/outdated.js';
 import type { Problem } from '../problem/problem.js';
-import { isHeld } from '../rollout.js';
+import { isRolloutSuspended } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
-import { isOfPredecessor } from './history.js';
+import { isOfDestroyedGroup } from './history.js';
 
 /** The revision that all healthy members of a cluster run. */
-export interface RunningRevision {
+export interface ClusterRunningRevision {
   readonly entry: CommittedRevision;
   readonly isDeclared: boolean;
   readonly isRunBy: (member: InstanceRecord) => boolean;
@@ -18,13 +18,13 @@ export interface RunningRevision {
  * only one that can join. It is absent unless the rollout is suspended, and for other groups, where a shared outage would spread a
  * release (docs/internals/protocol/clusters.md#one-way-upgrades).
  */
-export const runningRevision = (
+export const revisionOfHealthyMembers = (
   group: GroupRecord,
   { quorum }: Revision,
   records: readonly InstanceRecord[],
-): RunningRevision | undefined => {
-  if (quorum === undefined || !isHeld(group.rollout)) return undefined;
-  const healthy = records.filter((it) => isPresent(it) && it.everHealthy && it.health === 'healthy');
+): ClusterRunningRevision | undefined => {
+  if (quorum === undefined || !isRolloutSuspended(group.rollout)) return undefined;
+  const healthy = records.filter((it) => isLiveMember(it) && it.everHealthy && it.health === 'healthy');
   const [oldest] = healthy.sort((a, b) => a.launchedAt - b.launchedAt);
   if (oldest === undefined) return undefined;
   const { configHash, launchedAt } = oldest;
@@ -34,7 +34,7 @@ export const runningRevision = (
   // A `Refresh` keeps the config hash, so the time of the launch decides. EC2 rounds it down to the second.
   const before = isDeclared || configHash !== group.configHash ? Number.POSITIVE_INFINITY : launchedAt + 1000;
   const entry = group.history.find((it) => it.configHash === configHash && it.at < before);
-  if (entry === undefined || isOfPredecessor(group, entry.number) || !healthy.every(isRunBy))
+  if (entry === undefined || isOfDestroyedGroup(group, entry.number) || !healthy.every(isRunBy))
     return undefined;
   return { entry, isDeclared, isRunBy };
 };
@@ -46,7 +46,7 @@ export const revisionToKeep = (
   records: readonly InstanceRecord[],
 ): Problem['toKeep'] => {
   const { backoff, fallbackBackoff, rollout, steady } = group;
-  const running = runningRevision(group, revision, records);
+  const running = revisionOfHealthyMembers(group, revision, records);
   // The back-off ends when the group converges, and the older version still cannot join then.
   const hasFailed = backoff.instance !== undefined || fallbackBackoff?.failures || group.status.toKeep;
   if (running === undefined || steady === undefined || !hasFailed) return undefined;

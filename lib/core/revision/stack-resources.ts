@@ -13,48 +13,49 @@ export interface StackResource {
 }
 
 /** A resource's request to declare a group. `isNew`: the resource has not declared this group before. */
-export interface Declaration {
+export interface StackDeclaration {
   readonly resource: StackResource;
   readonly isNew: boolean;
 }
 
 type Resources = readonly StackResource[];
 
-export const STACK_RESOURCES_KEPT = 8;
+export const MAX_STACK_RESOURCES = 8;
 
 const UNKNOWN = 'unknown';
 
 /** The list of a restored group. */
-export const ONE_UNKNOWN: Resources = [{ id: UNKNOWN }];
+export const UNKNOWN_STACK_RESOURCES: Resources = [{ id: UNKNOWN }];
 
 /** A stored group without a list counts as declared by one unknown resource. */
-export const resourcesOf = (group: {
+export const stackResourcesOf = (group: {
   readonly stackResources?: Resources;
   readonly stackUpdates?: unknown;
 }): Resources =>
   group.stackResources ??
-  (group.stackUpdates === undefined ? [{ id: UNKNOWN, presumed: true }] : ONE_UNKNOWN);
+  (group.stackUpdates === undefined ? [{ id: UNKNOWN, presumed: true }] : UNKNOWN_STACK_RESOURCES);
 
 /** The resources that declare the group. The one with the latest request is first. */
-export const declaring = (resources: Resources): Resources => resources.filter(({ deleted }) => !deleted);
+export const declaringStackResources = (resources: Resources): Resources =>
+  resources.filter(({ deleted }) => !deleted);
 
 /** Whether a stack is known to declare the group. A restore or a user's commit also leaves an unknown resource. */
-export const isInStack = (group: Parameters<typeof resourcesOf>[0]): boolean =>
-  declaring(resourcesOf(group)).some(
+export const isDeclaredByStack = (group: Parameters<typeof stackResourcesOf>[0]): boolean =>
+  declaringStackResources(stackResourcesOf(group)).some(
     ({ id, presumed }) => id !== UNKNOWN || (!presumed && group.stackUpdates !== undefined),
   );
 
 /** A resource that is neither new nor on record is the unknown one. */
-export const withResource = (all: Resources, { resource, isNew }: Declaration): Resources => {
+export const withStackResource = (all: Resources, { resource, isNew }: StackDeclaration): Resources => {
   if (resource.request !== undefined && all.some(({ request }) => request === resource.request)) return all;
   const replaced = isNew || all.some(({ id }) => id === resource.id) ? resource.id : UNKNOWN;
   // A move is over by the next deployment. Otherwise no resource could ever remove a group that it took over from a user.
   const isUpdate = !isNew && !resource.deleted;
   return [resource, ...all.filter(({ id, presumed }) => id !== replaced && !(presumed && isUpdate))]
     .sort((a, b) => Number(a.deleted ?? false) - Number(b.deleted ?? false))
-    .slice(0, STACK_RESOURCES_KEPT);
+    .slice(0, MAX_STACK_RESOURCES);
 };
 
 /** The list after a resource's Delete, or after the failed creation of a new resource. */
-export const withoutResource = (resources: Resources, id: string, isNew: boolean): Resources =>
-  withResource(resources, { resource: { id, deleted: true }, isNew });
+export const withoutStackResource = (resources: Resources, id: string, isNew: boolean): Resources =>
+  withStackResource(resources, { resource: { id, deleted: true }, isNew });

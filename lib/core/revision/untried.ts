@@ -1,26 +1,26 @@
 import { contentHash } from '../base/content-hash.js';
 import type { GroupRecord } from '../group/group-record.js';
-import type { Classified } from '../member/classify.js';
+import type { ClassifiedMember } from '../member/classify.js';
 import type { Revision } from '../spec/group-spec.js';
-import { isSameResolved, resolvedOf } from '../spec/resolved.js';
-import { originOf } from './origin.js';
-import { hasConverged, revisionStanding } from './revision-standing.js';
+import { areSameResolutions, resolvedAliasesOf } from '../spec/resolved.js';
+import { revisionOriginOf } from './origin.js';
+import { hasRevisionConverged, revisionStanding } from './revision-standing.js';
 
 /** Identifies what a revision launches: its config hash, and the images that its aliases resolved to. */
 export const revisionKey = (revision: Revision): string =>
-  contentHash([revision.spec.configHash, resolvedOf(revision)]);
+  contentHash([revision.spec.configHash, resolvedAliasesOf(revision)]);
 
 /**
  * The steady revision, if it launches other instances than the declared one. With the same config hash, only a restart tells their
  * instances apart.
  */
-export const fallbackOf = (
+export const fallbackRevisionOf = (
   { restartBefore }: Pick<GroupRecord, 'restartBefore'>,
   declared: Revision,
   steady: Revision | undefined,
 ): Revision | undefined => {
   if (steady?.spec.configHash !== declared.spec.configHash) return steady;
-  const hasOtherImages = !isSameResolved(resolvedOf(steady), resolvedOf(declared));
+  const hasOtherImages = !areSameResolutions(resolvedAliasesOf(steady), resolvedAliasesOf(declared));
   return restartBefore !== undefined && hasOtherImages ? steady : undefined;
 };
 
@@ -32,11 +32,11 @@ export const launchesLikeSteady = (
 ): boolean => steady?.configHash === configHash && fallback === undefined;
 
 /** Whether no instance of the declared revision has been healthy yet (docs/internals/protocol/rollouts.md#untried-revisions). */
-export const isUntried = (
+export const isRevisionUntried = (
   group: GroupRecord,
   declared: Revision,
   fallback: Revision | undefined,
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
 ): boolean => {
   if (
     launchesLikeSteady(group, declared.spec, fallback) ||
@@ -47,7 +47,7 @@ export const isUntried = (
   return group.tried === undefined || group.tried !== revisionKey(declared);
 };
 
-const isEvidence = ({ bucket, finished, outdated, adoptedAsIs }: Classified): boolean =>
+const isEvidence = ({ bucket, finished, outdated, adoptedAsIs }: ClassifiedMember): boolean =>
   (bucket === 'healthy' || finished) && !outdated && !adoptedAsIs;
 
 /** The group converged under the same spec before. A rollback may have changed that spec's size. */
@@ -56,11 +56,11 @@ const repeatsConverged = (group: GroupRecord): boolean => {
   const restored = history[0]?.restores;
   // The images of a failed `Refresh` have the config hash of a revision that converged.
   const restoresUntried = restored !== undefined && revisionStanding(group, restored).evidence === 'untried';
-  const restoresConfig = originOf(history[0]) === 'rollback' && !restoresUntried;
+  const restoresConfig = revisionOriginOf(history[0]) === 'rollback' && !restoresUntried;
   return history.some(
     (entry) =>
       (entry.specHash === specHash || (restoresConfig && entry.configHash === configHash)) &&
-      hasConverged(group, entry.number),
+      hasRevisionConverged(group, entry.number),
   );
 };
 

@@ -1,21 +1,21 @@
-import { instantOf, type Now, reached, untimed } from '../base/plan-clock.js';
+import { type ClockOrInstant, hasReached, instantOf, nowWithoutTimer } from '../base/plan-clock.js';
 import { freezeInForce } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { closedWindow } from '../group/holding.js';
+import { closedWindowBlocker } from '../group/holding.js';
 import type { Observation } from '../group/observation.js';
-import type { Classified } from '../member/classify.js';
-import { isStaying } from '../member/standing.js';
-import { checkedKey } from '../revision/checked-revision.js';
-import { isFixOnTrial, isRolling, type Rollout, type RolloutPhase } from '../rollout.js';
+import type { ClassifiedMember } from '../member/classify.js';
+import { holdsPlaceInGroup } from '../member/standing.js';
+import { launchCheckKey } from '../revision/checked-revision.js';
+import { isFixOnTrial, isRolloutRunning, type Rollout, type RolloutPhase } from '../rollout.js';
 import { resolveAmount } from '../spec/amount.js';
 import { declaredSize, type GroupSpec, type Revision } from '../spec/group-spec.js';
-import { withoutImposedWaits } from './rollout-clock.js';
+import { extendDeadlineByImposedWaits } from './rollout-clock.js';
 import type { RolloutFacts } from './rollout-facts.js';
-import { countFailures, withRefusedCheck } from './rollout-failures.js';
-import { failRollout, troubleOf } from './rollout-trouble.js';
+import { withNewRolloutFailures, withRefusedLaunchCheck } from './rollout-failures.js';
+import { failRollout, rolloutTroubleOf } from './rollout-trouble.js';
 
 /** The updated rollout, and how far it may go. */
-export interface Advanced {
+export interface AdvancedRollout {
   readonly rollout: Rollout;
   readonly rollBack?: { readonly reason: string };
   /** The most up-to-date instances, proved or not, that the current phase allows. */
@@ -24,12 +24,12 @@ export interface Advanced {
   readonly hold?: string;
 }
 
-export interface AdvanceInput {
+export interface AdvanceRolloutInput {
   readonly group: GroupRecord;
   readonly spec: GroupSpec;
   /** The declared revision, to name the image of a failed instance. */
   readonly revision?: Revision;
-  readonly members: readonly Classified[];
+  readonly members: readonly ClassifiedMember[];
   readonly facts: RolloutFacts;
   readonly observed: Pick<Observation, 'alarms' | 'window' | 'launchCheck'>;
   /** The revision that a failure is rolled back to. */
@@ -40,19 +40,19 @@ export interface AdvanceInput {
   readonly tries?: boolean;
   /** The size being rolled, without growth that is launched after the roll. */
   readonly size: number;
-  readonly now: Now;
+  readonly now: ClockOrInstant;
 }
 
 /** Advances a rollout as far as the observation allows: counts failures, passes phases and detects its end. */
-export const advanceRollout = (before: Rollout, input: AdvanceInput): Advanced => {
-  if (!isRolling(before)) return { rollout: completedByRepair(before, input) ?? before, cap: 0 };
+export const advanceRollout = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout => {
+  if (!isRolloutRunning(before)) return { rollout: completedByRepair(before, input) ?? before, cap: 0 };
   // No timer: neither the window nor the deadline matters to a rollout that ends now.
-  const ended = advance(before, { ...input, now: untimed(input.now) });
-  return isRolling(ended.rollout) ? advance(before, input) : ended;
+  const ended = advance(before, { ...input, now: nowWithoutTimer(input.now) });
+  return isRolloutRunning(ended.rollout) ? advance(before, input) : ended;
 };
 
 /** Repairs launch a rollback's target, so they can complete one that has failed. A resume would then replace nothing. */
-const completedByRepair = (rollout: Rollout, input: AdvanceInput): Rollout | undefined => {
+const completedByRepair = (rollout: Rollout, input: AdvanceRolloutInput): Rollout | undefined => {
   const { status, isRollback, configHash, failedRevision, failure } = rollout;
   const hasFailed = isRollback && (status === 'failed' || status === 'paused');
   if (!hasFailed || configHash !== input.group.configHash || !isRolloutComplete(input)) return undefined;
@@ -66,16 +66,22 @@ const completedByRepair = (rollout: Rollout, input: AdvanceInput): Rollout | und
   );
 };
 
-const advance = (before: Rollout, input: AdvanceInput): Advanced => {
+const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout => {
   const { spec, group, now, observed } = input;
   const isFrozen = freezeInForce(group, now) !== undefined;
-  const closed = before.opportunistic ? undefined : closedWindow(observed.window, now);
+  const closed = before.opportunistic ? undefined : closedWindowBlocker(observed.window, now);
   const awaitsSnapshot = group.status.waits?.some(({ reason }) => reason === 'snapshot') === true;
   const isImposed = isFrozen || closed !== undefined || awaitsSnapshot;
-  const timed = withoutImposedWaits(before, isImposed, instantOf(now));
-  const failing = countFailures(timed, judged(timed, input), group, isFrozen, input.revision);
+  const timed = extendDeadlineByImposedWaits(before, isImposed, instantOf(now));
+  const failing = withNewRolloutFailures(
+    timed,
+    membersJudgedNow(timed, input),
+    group,
+    isFrozen,
+    input.revision,
+  );
   const counted = withProgress(isFrozen || closed ? failing : withLaunchCheck(failing, input), input);
-  const trouble = troubleOf(counted, spec, observed, now);
+  const trouble = rolloutTroubleOf(counted, spec, observed, now);
   const holds = trouble?.kind === 'hold' || (trouble !== undefined && toleratesAlarm(counted, input));
   if (trouble !== undefined && !holds) {
     const history = { ...group, downRevision: input.untried ? undefined : group.status.downRevision };
@@ -83,42 +89,48 @@ const advance = (before: Rollout, input: AdvanceInput): Advanced => {
     return { ...outcome, cap: 0, hold: outcome.rollBack?.reason ?? outcome.rollout.reason };
   }
   // While an alarm is not known to be OK, no phase ends, least of all a bake.
-  if (trouble !== undefined) return { rollout: counted, cap: capOf(counted, input), hold: trouble.why };
+  if (trouble !== undefined)
+    return { rollout: counted, cap: upToDateLimitOf(counted, input), hold: trouble.why };
   let rollout = counted;
   for (let next = passPhase(rollout, input); next !== rollout; next = passPhase(rollout, input))
     rollout = next;
-  return { rollout, cap: capOf(rollout, input), ...(closed && { hold: closed.why }) };
+  return { rollout, cap: upToDateLimitOf(rollout, input), ...(closed && { hold: closed.why }) };
 };
 
 /** A canary that has waited for its quorum gets a whole `HealthTimeout` from the user's consent, like the members that it has waited for. */
-const judged = (rollout: Rollout, input: AdvanceInput): readonly Classified[] =>
+const membersJudgedNow = (rollout: Rollout, input: AdvanceRolloutInput): readonly ClassifiedMember[] =>
   isFixOnTrial(rollout, input.spec, input.now)
     ? input.members.filter(({ member }) => member.everHealthy || member.launchedAt >= rollout.resumedAt)
     : input.members;
 
 const withLaunchCheck = (
   rollout: Rollout,
-  { group, revision, members, observed, now }: AdvanceInput,
+  { group, revision, members, observed, now }: AdvanceRolloutInput,
 ): Rollout =>
   observed.launchCheck === 'done' &&
   revision !== undefined &&
-  group.launchCheck?.key === checkedKey(revision) &&
+  group.launchCheck?.key === launchCheckKey(revision) &&
   !rollout.opportunistic
-    ? withRefusedCheck(rollout, group.launchCheck, members, revision, instantOf(now))
+    ? withRefusedLaunchCheck(rollout, group.launchCheck, members, revision, instantOf(now))
     : rollout;
 
 /**
  * With `OnFailure: continue` an alarm holds the rollout for as long as it lasts. It also only holds a fix on trial, because the outage
  * raises the alarm too, and a failure would end the consent before any launch.
  */
-const toleratesAlarm = (rollout: Rollout, input: AdvanceInput): boolean => {
+const toleratesAlarm = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const { spec, observed, now } = input;
   if (spec.updating.onFailure !== 'continue' && !isFixOnTrial(rollout, input.spec, input.now)) return false;
-  const withoutAlarms = troubleOf(rollout, { updating: { ...spec.updating, alarms: [] } }, observed, now);
+  const withoutAlarms = rolloutTroubleOf(
+    rollout,
+    { updating: { ...spec.updating, alarms: [] } },
+    observed,
+    now,
+  );
   return withoutAlarms === undefined;
 };
 
-const withProgress = (rollout: Rollout, { facts, size, now }: AdvanceInput): Rollout => {
+const withProgress = (rollout: Rollout, { facts, size, now }: AdvanceRolloutInput): Rollout => {
   const total = Math.max(size, facts.fresh);
   const replaced = Math.min(facts.proved, total);
   if (total === rollout.total && replaced === rollout.replaced) return rollout;
@@ -130,18 +142,23 @@ const withProgress = (rollout: Rollout, { facts, size, now }: AdvanceInput): Rol
   };
 };
 
-const into = (rollout: Rollout, phase: RolloutPhase, now: Now, waitSeconds?: number): Rollout => {
+const enterPhase = (
+  rollout: Rollout,
+  phase: RolloutPhase,
+  now: ClockOrInstant,
+  waitSeconds?: number,
+): Rollout => {
   const { waitUntil: _, canaries: __, ...rest } = rollout;
   const waitUntil = waitSeconds === undefined ? {} : { waitUntil: instantOf(now) + waitSeconds * 1000 };
   return { ...rest, phase, progressedAt: instantOf(now), ...waitUntil };
 };
 
 /** Returns the same object when the rollout stays in its phase. */
-const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
+const passPhase = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
   const { now, spec } = input;
-  if (!isRolling(rollout)) return rollout;
+  if (!isRolloutRunning(rollout)) return rollout;
   if (rollout.opportunistic) return passOpportunistic(rollout, input);
-  const isOver = reached(now, rollout.waitUntil ?? 0);
+  const isOver = hasReached(now, rollout.waitUntil ?? 0);
   switch (rollout.phase) {
     case 'canary': {
       // Without an instance, bakes and checkpoints have nothing to watch.
@@ -149,32 +166,34 @@ const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
       const own = withoutAdopted(input);
       if (own.facts.proved < canarySize(rollout, own)) return rollout;
       const bake = rollout.isRollback ? 0 : (spec.updating.canary?.bakeSeconds ?? 0);
-      if (bake === 0) return into(rollout, 'rolling', now);
-      return { ...into(rollout, 'canary-bake', now, bake), canaries: canarySize(rollout, own) };
+      if (bake === 0) return enterPhase(rollout, 'rolling', now);
+      return { ...enterPhase(rollout, 'canary-bake', now, bake), canaries: canarySize(rollout, own) };
     }
     case 'canary-bake':
-      if (hasLostCanary(rollout, withoutAdopted(input))) return into(rollout, 'canary', now);
-      return isOver ? into(rollout, 'rolling', now) : rollout;
+      if (hasLostCanary(rollout, withoutAdopted(input))) return enterPhase(rollout, 'canary', now);
+      return isOver ? enterPhase(rollout, 'rolling', now) : rollout;
     case 'rolling':
       return passRolling(rollout, input);
     case 'checkpoint':
-      return isOver ? { ...into(rollout, 'rolling', now), checkpoints: rollout.checkpoints + 1 } : rollout;
+      return isOver
+        ? { ...enterPhase(rollout, 'rolling', now), checkpoints: rollout.checkpoints + 1 }
+        : rollout;
     case 'growing':
       return passGrowing(rollout, input);
     case 'bake':
-      if (!isRolled(input)) return into(rollout, 'rolling', now);
+      if (!isRolled(input)) return enterPhase(rollout, 'rolling', now);
       return isOver && isRolloutComplete(input) ? succeeded(rollout, input) : rollout;
   }
 };
 
 /** The rollout is over when the revision is tried, or when the group no longer needs the instance that was to try it. */
-const passOpportunistic = (rollout: Rollout, input: AdvanceInput): Rollout =>
+const passOpportunistic = (rollout: Rollout, input: AdvanceRolloutInput): Rollout =>
   input.untried && (input.tries || input.facts.fresh > 0) ? rollout : succeeded(rollout, input);
 
 /** A member that was adopted with another config keeps its place, but is no canary. */
-const withoutAdopted = (input: AdvanceInput): AdvanceInput => {
+const withoutAdopted = (input: AdvanceRolloutInput): AdvanceRolloutInput => {
   const { members, facts, size } = input;
-  const adopted = members.filter((entry) => entry.adoptedAsIs && isStaying(entry));
+  const adopted = members.filter((entry) => entry.adoptedAsIs && holdsPlaceInGroup(entry));
   if (adopted.length === 0) return input;
   return {
     ...input,
@@ -185,10 +204,11 @@ const withoutAdopted = (input: AdvanceInput): AdvanceInput => {
 };
 
 /** The successor of a lost canary gets a whole bake. An ephemeral canary that has finished its work is not lost. */
-const hasLostCanary = (rollout: Rollout, input: AdvanceInput): boolean => {
+const hasLostCanary = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const left = input.members.filter(
     (entry) =>
-      !entry.outdated && (entry.finished || (isStaying(entry) && entry.member.everHealthy && !entry.proving)),
+      !entry.outdated &&
+      (entry.finished || (holdsPlaceInGroup(entry) && entry.member.everHealthy && !entry.proving)),
   );
   return (
     Math.max(left.length, input.facts.proved) < Math.min(rollout.canaries ?? 1, canarySize(rollout, input))
@@ -196,35 +216,36 @@ const hasLostCanary = (rollout: Rollout, input: AdvanceInput): boolean => {
 };
 
 /** A group grows only after all its earlier members are replaced and proved. */
-const passRolling = (rollout: Rollout, input: AdvanceInput): Rollout => {
+const passRolling = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
   const { facts, now, size } = input;
   const checkpoint = checkpointOf(rollout, input);
   if (checkpoint !== undefined && facts.proved >= checkpoint.at) {
     const { wait } = checkpoint;
-    if (wait.kind === 'seconds') return into(rollout, 'checkpoint', now, wait.seconds);
+    if (wait.kind === 'seconds') return enterPhase(rollout, 'checkpoint', now, wait.seconds);
     return {
-      ...into(rollout, 'checkpoint', now),
+      ...enterPhase(rollout, 'checkpoint', now),
       status: 'paused',
       awaitsApproval: true,
       reason: `checkpoint: ${facts.proved} of ${rollout.total} done, waits for approval`,
     };
   }
-  return isRolled(input) && facts.proved >= size ? into(rollout, 'growing', now) : rollout;
+  return isRolled(input) && facts.proved >= size ? enterPhase(rollout, 'growing', now) : rollout;
 };
 
-const passGrowing = (rollout: Rollout, input: AdvanceInput): Rollout => {
-  if (!isRolled(input)) return into(rollout, 'rolling', input.now);
+const passGrowing = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
+  if (!isRolled(input)) return enterPhase(rollout, 'rolling', input.now);
   if (!isRolloutComplete(input)) return rollout;
   const bake = rollout.isRollback ? 0 : input.spec.updating.bakeSeconds;
-  return bake > 0 ? into(rollout, 'bake', input.now, bake) : succeeded(rollout, input);
+  return bake > 0 ? enterPhase(rollout, 'bake', input.now, bake) : succeeded(rollout, input);
 };
 
-const isRolled = ({ facts }: AdvanceInput): boolean => facts.outdated === 0 && facts.outdatedUnderWay === 0;
+const isRolled = ({ facts }: AdvanceRolloutInput): boolean =>
+  facts.outdated === 0 && facts.outdatedUnderWay === 0;
 
-const isRolloutComplete = (input: AdvanceInput): boolean =>
+const isRolloutComplete = (input: AdvanceRolloutInput): boolean =>
   isRolled(input) && input.facts.proved >= declaredSize(input.spec.allocation);
 
-const succeeded = (rollout: Rollout, input: AdvanceInput): Rollout => {
+const succeeded = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
   const { waitUntil: _, until: __, ...rest } = rollout;
   const back = rollout.status === 'rolling-back';
   return {
@@ -238,7 +259,7 @@ const succeeded = (rollout: Rollout, input: AdvanceInput): Rollout => {
   };
 };
 
-const successText = (rollout: Rollout, { now, facts, untried }: AdvanceInput): string => {
+const successText = (rollout: Rollout, { now, facts, untried }: AdvanceRolloutInput): string => {
   if (untried)
     return `untried: the group needs no instance of revision ${rollout.to} now, and none has been healthy`;
   const after = `after ${Math.round((instantOf(now) - rollout.startedAt) / 1000)} s`;
@@ -258,13 +279,13 @@ export const canarySize = (
   return Math.min(wanted, size);
 };
 
-const checkpointOf = (rollout: Rollout, { spec, size }: AdvanceInput) => {
+const checkpointOf = (rollout: Rollout, { spec, size }: AdvanceRolloutInput) => {
   const checkpoint = rollout.isRollback ? undefined : spec.updating.checkpoints[rollout.checkpoints];
   return checkpoint && { at: Math.ceil((checkpoint.atPercent * size) / 100), wait: checkpoint.wait };
 };
 
-const capOf = (rollout: Rollout, input: AdvanceInput): number => {
-  if (!isRolling(rollout)) return 0;
+const upToDateLimitOf = (rollout: Rollout, input: AdvanceRolloutInput): number => {
+  if (!isRolloutRunning(rollout)) return 0;
   if (rollout.opportunistic) return 1;
   switch (rollout.phase) {
     case 'canary':

@@ -1,13 +1,13 @@
 import type { Instant, RolloutId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { originOf } from '../revision/origin.js';
+import { revisionOriginOf } from '../revision/origin.js';
 import { currentRollback } from '../revision/rollback-target.js';
-import { isHeld, isRolling, type Rollout, undrainedOf } from '../rollout.js';
+import { isRolloutRunning, isRolloutSuspended, type Rollout, undrainedMembersOf } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { RolloutFacts } from './rollout-facts.js';
 
 /** The rollout in force, and the one that it superseded. */
-export interface Begun {
+export interface BegunRollout {
   readonly rollout?: Rollout;
   readonly superseded?: Rollout;
 }
@@ -23,15 +23,15 @@ export const beginRollout = (
   now: Instant,
   freshId: RolloutId | undefined,
   tries = false,
-): Begun => {
+): BegunRollout => {
   const { rollout } = group;
-  const isOpen = isRolling(rollout) || isHeld(rollout);
+  const isOpen = isRolloutRunning(rollout) || isRolloutSuspended(rollout);
   if (rollout !== undefined && isOpen && group.watch !== 'watched')
     return {
       rollout: { ...rollout, status: 'stopped', reason: `the group is ${group.watch}`, endedAt: now },
     };
-  if (rollout !== undefined && isOpen && targetsDeclared(group, rollout))
-    return { rollout: kept(rollout, revision) };
+  if (rollout !== undefined && isOpen && targetsDeclaredConfig(group, rollout))
+    return { rollout: continuedRollout(rollout, revision) };
   const isUnfinished = isOpen && rollout?.endedAt === undefined;
   const superseded =
     rollout !== undefined && isUnfinished ? supersededBy(rollout, group, revision, now) : undefined;
@@ -57,21 +57,21 @@ export const beginRollout = (
 };
 
 /** Whether the rollout targets the declared config. A restart needs a new rollout, and so does a config that returns after another. */
-export const targetsDeclared = (
+export const targetsDeclaredConfig = (
   { configHash, restartBefore, history }: Pick<GroupRecord, 'configHash' | 'restartBefore' | 'history'>,
   rollout: Rollout,
 ): boolean =>
   rollout.configHash === configHash &&
   rollout.restartBefore === restartBefore &&
   (!history.some((entry) => entry.number > rollout.to && entry.configHash !== configHash) ||
-    isRolling(rollout));
+    isRolloutRunning(rollout));
 
 /** After a commit that replaces no instances, the rollout continues under the newer revision. */
-const kept = (rollout: Rollout, { number, spec }: Revision): Rollout => {
+const continuedRollout = (rollout: Rollout, { number, spec }: Revision): Rollout => {
   const current = rollout.to === number ? rollout : { ...rollout, to: number };
   const { opportunistic, ...replacing } = current;
   if (spec.updating.strategy === 'rolling') return opportunistic ? replacing : current;
-  if (!isRolling(current) || opportunistic) return current;
+  if (!isRolloutRunning(current) || opportunistic) return current;
   return { ...current, status: 'stopped', reason: 'Updating.Strategy is opportunistic now' };
 };
 
@@ -102,7 +102,7 @@ const newRollout = (
   to: number,
   configHash: group.configHash,
   ...(group.restartBefore === undefined ? {} : { restartBefore: group.restartBefore }),
-  isRollback: originOf(group.history[0]) === 'rollback' || currentRollback(group) !== undefined,
+  isRollback: revisionOriginOf(group.history[0]) === 'rollback' || currentRollback(group) !== undefined,
   startedAt: now,
   resumedAt: now,
   phase: 'canary',
@@ -111,7 +111,7 @@ const newRollout = (
   total: there,
   failures: 0,
   failed: [],
-  ...(undrainedOf(group.rollout).length > 0 && { undrained: undrainedOf(group.rollout) }),
+  ...(undrainedMembersOf(group.rollout).length > 0 && { undrained: undrainedMembersOf(group.rollout) }),
   progressedAt: now,
   waitsFor: '',
   execution: 0,
@@ -119,7 +119,7 @@ const newRollout = (
 });
 
 const reasonOf = ({ history }: Pick<GroupRecord, 'history'>, number: number): string => {
-  const origin = originOf(history[0]);
+  const origin = revisionOriginOf(history[0]);
   if (origin === 'restart' || origin === 'rollback') return `a ${origin} was requested`;
   if (origin === 'refresh') return 'a Refresh found other images';
   return `revision ${number} was committed`;

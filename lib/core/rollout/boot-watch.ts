@@ -2,14 +2,14 @@
 
 import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { type HealthReport, type InstanceRecord, isPresent } from '../member/instance.js';
-import { isHeld, isRolling, type Rollout } from '../rollout.js';
-import type { Updating } from '../spec/group-spec.js';
+import { type HealthReport, type InstanceRecord, isLiveMember } from '../member/instance.js';
+import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../rollout.js';
+import type { UpdatePolicy } from '../spec/group-spec.js';
 
 type Watching = Pick<GroupRecord, 'rollout' | 'steady'>;
 
 /** How an instance's user data has run at its first boot. */
-export interface FirstBoot {
+export interface FirstBootResult {
   readonly script: 'succeeded' | 'failed' | 'running';
   /** For a script that has succeeded: the time from cloud-init's start until its end. */
   readonly seconds: number;
@@ -19,18 +19,20 @@ export interface FirstBoot {
 const ANSWER = /^boot (succeeded|failed|running) (\d{1,9}) ([01])\nend 1\n?$/;
 
 /** Parses the output of `first-boot.sh`. Returns `undefined` if the node does not know. */
-export const parseFirstBoot = (stdout: string): FirstBoot | undefined => {
+export const parseFirstBoot = (stdout: string): FirstBootResult | undefined => {
   const [, script, seconds, rebooted] = ANSWER.exec(stdout) ?? [];
   if (script !== 'succeeded' && script !== 'failed' && script !== 'running') return undefined;
   return { script, seconds: Number(seconds), hasRebooted: rebooted === '1' };
 };
 
 /** Whether an old member's script would pass the check that its successor gets. */
-export const endedInTime = ({ script, seconds }: FirstBoot, { healthTimeoutSeconds }: Updating): boolean =>
-  script === 'succeeded' && seconds <= healthTimeoutSeconds;
+export const bootSucceededInTime = (
+  { script, seconds }: FirstBootResult,
+  { healthTimeoutSeconds }: UpdatePolicy,
+): boolean => script === 'succeeded' && seconds <= healthTimeoutSeconds;
 
 /** Whether the next rollout takes over the watch. Its outdated members may all have the broken script, so it must not ask them. */
-export const passesWatchOn = ({ rollout, steady }: Watching): boolean =>
+export const nextRolloutWatchesBoot = ({ rollout, steady }: Watching): boolean =>
   rollout?.watchesBoot === true &&
   steady !== undefined &&
   rollout.status !== 'succeeded' &&
@@ -40,8 +42,8 @@ export const passesWatchOn = ({ rollout, steady }: Watching): boolean =>
  * Whether a member is healthy only once its boot script has succeeded. A member of an earlier, failed release stays subject to that, or a
  * later rollout would count it as serving. Repairs with the last converged config and a rollback's members are exempt.
  */
-export const awaitsBoot = ({ rollout, steady }: Watching, member: InstanceRecord): boolean => {
-  if (!rollout?.watchesBoot || !(isRolling(rollout) || isHeld(rollout))) return false;
+export const awaitsBootScript = ({ rollout, steady }: Watching, member: InstanceRecord): boolean => {
+  if (!rollout?.watchesBoot || !(isRolloutRunning(rollout) || isRolloutSuspended(rollout))) return false;
   if (member.everHealthy || member.adoptedUnder !== undefined) return false;
   if (rollout.isRollback && member.configHash === rollout.configHash) return false;
   return member.proving !== undefined || member.configHash !== steady?.configHash;
@@ -54,15 +56,15 @@ const REMEDY =
   'If that is intended, end the script with exit 0, raise Updating.HealthTimeout, or set a HealthCheck';
 
 /** Returns the report for a member that passes its status checks. Silence is no failure, and a script may reboot its instance. */
-export const bootReport = (
+export const bootScriptHealthReport = (
   status: HealthReport,
-  boot: FirstBoot | undefined,
+  boot: FirstBootResult | undefined,
   member: InstanceRecord,
   {
     rollout,
     updating,
     now,
-  }: { readonly rollout?: Rollout; readonly updating: Updating; readonly now: Instant },
+  }: { readonly rollout?: Rollout; readonly updating: UpdatePolicy; readonly now: Instant },
 ): HealthReport => {
   if (boot?.hasRebooted || boot?.script === 'succeeded') return status;
   if (boot?.script === 'failed')
@@ -70,7 +72,7 @@ export const bootReport = (
       health: 'unhealthy',
       reason: `its boot script failed; see /var/log/cloud-init-output.log. ${REMEDY}`,
     };
-  const isChecked = isRolling(rollout) && member.proving === rollout.id;
+  const isChecked = isRolloutRunning(rollout) && member.proving === rollout.id;
   const age = now - member.launchedAt;
   if (boot === undefined) {
     // A rollout's own member is admitted when `hasSilentSuccessor` ends the watch.
@@ -87,6 +89,6 @@ export const bootReport = (
 export const hasSilentSuccessor = (rollout: Rollout, members: readonly InstanceRecord[]): boolean =>
   members.some((member) => {
     const { proving, checks, launchedAt } = member;
-    if (proving !== rollout.id || !isPresent(member) || checks?.healthy !== 0) return false;
+    if (proving !== rollout.id || !isLiveMember(member) || checks?.healthy !== 0) return false;
     return checks.at - Math.max(launchedAt, rollout.resumedAt, checks.notHealthyAt ?? 0) >= SILENCE_MS;
   });

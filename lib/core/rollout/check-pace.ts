@@ -1,17 +1,17 @@
 import type { Instant } from '../base/ids.js';
-import type { HealthChecks, InstanceRecord } from '../member/instance.js';
-import type { Bounds } from '../rollout.js';
-import type { Updating } from '../spec/group-spec.js';
+import type { InstanceRecord, RolloutHealthChecks } from '../member/instance.js';
+import type { DurationBounds } from '../rollout.js';
+import type { UpdatePolicy } from '../spec/group-spec.js';
 import { CHECK_INTERVAL_MS, hasEnoughHealthyChecks } from './prove.js';
 
 /** A new instance that is not proved yet. */
-export interface Unproved {
+export interface UnprovedInstance {
   readonly launchedAt: Instant;
-  readonly checks?: HealthChecks;
+  readonly checks?: RolloutHealthChecks;
 }
 
-const SHORTEST_MS = 1_000;
-const LONGEST_MS = 60_000;
+const MIN_CHECK_WAIT_MS = 1_000;
+const MAX_CHECK_WAIT_MS = 60_000;
 /** When the bounds differ by at most this fraction, the check is scheduled at the upper bound. */
 const CLOSE = 0.05;
 
@@ -20,21 +20,21 @@ const CLOSE = 0.05;
  * the last one. With it, the first check bisects the bounds measured on earlier instances, so that ever fewer checks are needed and a
  * slow boot costs no more of them than a fast one.
  */
-export const secondsToCheck = (
-  batch: readonly Unproved[],
-  updating: Updating,
-  boot: ExpectedBoot | undefined,
+export const secondsUntilNextCheck = (
+  batch: readonly UnprovedInstance[],
+  updating: UpdatePolicy,
+  boot: ExpectedBootTime | undefined,
   now: Instant,
 ): number => {
   const waits = batch.map((entry) =>
     (entry.checks?.healthy ?? 0) > 0 ? proofWait(entry, updating, now) : bootWait(entry, updating, boot, now),
   );
-  const shortest = waits.reduce((a, b) => Math.min(a, b), LONGEST_MS);
-  return Math.ceil(Math.min(LONGEST_MS, Math.max(SHORTEST_MS, shortest)) / 1000);
+  const shortest = waits.reduce((a, b) => Math.min(a, b), MAX_CHECK_WAIT_MS);
+  return Math.ceil(Math.min(MAX_CHECK_WAIT_MS, Math.max(MIN_CHECK_WAIT_MS, shortest)) / 1000);
 };
 
 /** The boot time that a rollout has measured on its new instances, or estimates from older members. */
-export interface ExpectedBoot extends Bounds {
+export interface ExpectedBootTime extends DurationBounds {
   readonly isGuess?: true;
 }
 
@@ -45,13 +45,13 @@ const PREVIOUS_CHECK = 2 / 3;
  * Estimates the boot time from how long current members took to be found healthy. After an outage has left none, the lost members count.
  * `undefined` when no member gives a usable figure.
  */
-export const expectedBoot = (
+export const expectedBootTime = (
   members: readonly Pick<
     InstanceRecord,
     'health' | 'healthSince' | 'launchedAt' | 'goneAt' | 'destroyedByUs'
   >[],
-  { healthTimeoutSeconds }: Pick<Updating, 'healthTimeoutSeconds'>,
-): ExpectedBoot | undefined => {
+  { healthTimeoutSeconds }: Pick<UpdatePolicy, 'healthTimeoutSeconds'>,
+): ExpectedBootTime | undefined => {
   let atMost = Number.POSITIVE_INFINITY;
   const healthy = members.filter(({ health }) => health === 'healthy');
   const current = healthy.filter(({ goneAt }) => goneAt === undefined);
@@ -66,9 +66,9 @@ export const expectedBoot = (
 
 /** The wait counts from the last check, so an overdue instance is checked at once. Another check comes at `HealthTimeout`. */
 const bootWait = (
-  { launchedAt, checks }: Unproved,
-  { healthTimeoutSeconds }: Updating,
-  boot: ExpectedBoot | undefined,
+  { launchedAt, checks }: UnprovedInstance,
+  { healthTimeoutSeconds }: UpdatePolicy,
+  boot: ExpectedBootTime | undefined,
   now: Instant,
 ): number => {
   const checkedAge = checks === undefined ? 0 : checks.at - launchedAt;
@@ -81,23 +81,23 @@ const bootWait = (
  * The check that finds the status checks passed also registers the instance, so the next ones back off from that time. Otherwise
  * every instance is found healthy at the upper bound, which then never falls.
  */
-const targetCheckAt = (checks: HealthChecks | undefined): Instant =>
+const targetCheckAt = (checks: RolloutHealthChecks | undefined): Instant =>
   checks?.initializing?.endedAt === undefined || checks.failedCall !== undefined
     ? Number.POSITIVE_INFINITY
     : checks.at + Math.max(CHECK_INTERVAL_MS, (checks.at - checks.initializing.endedAt) / 2);
 
 /** The instance's age at its next check, given that it was not healthy at the age `checkedAge`. */
-const nextAge = (checkedAge: number, boot: ExpectedBoot | undefined): number => {
+const nextAge = (checkedAge: number, boot: ExpectedBootTime | undefined): number => {
   if (boot === undefined) return checkedAge * 1.5;
-  const isClose = boot.atMost - boot.atLeast <= Math.max(SHORTEST_MS, boot.atMost * CLOSE);
+  const isClose = boot.atMost - boot.atLeast <= Math.max(MIN_CHECK_WAIT_MS, boot.atMost * CLOSE);
   const first = isClose ? boot.atMost : (boot.atLeast + boot.atMost) / 2;
-  if (checkedAge < first - SHORTEST_MS / 2) return first;
-  if (checkedAge < boot.atMost - SHORTEST_MS / 2) return boot.atMost;
+  if (checkedAge < first - MIN_CHECK_WAIT_MS / 2) return first;
+  if (checkedAge < boot.atMost - MIN_CHECK_WAIT_MS / 2) return boot.atMost;
   return checkedAge * (boot.isGuess ? 1.5 : 1.1);
 };
 
 /** The wait for an instance that is healthy, but not yet for long enough or for enough checks. A long wait for its target backs off. */
-const proofWait = ({ checks }: Unproved, updating: Updating, now: Instant): number => {
+const proofWait = ({ checks }: UnprovedInstance, updating: UpdatePolicy, now: Instant): number => {
   if (checks === undefined || hasEnoughHealthyChecks(checks, updating)) return 0;
   const counted = checks.at + CHECK_INTERVAL_MS - now;
   const healthyMs = now - (checks.healthySince ?? now);

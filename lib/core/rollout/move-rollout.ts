@@ -1,40 +1,40 @@
-import { instantOf, type Now } from '../base/plan-clock.js';
+import { type ClockOrInstant, instantOf } from '../base/plan-clock.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { Observation } from '../group/observation.js';
-import { type Classified, classify } from '../member/classify.js';
-import { isStaying } from '../member/standing.js';
-import { fallbackOf, isUntried } from '../revision/untried.js';
-import { isHeld, isRolling, type Rollout } from '../rollout.js';
+import { type ClassifiedMember, classifyMembers } from '../member/classify.js';
+import { holdsPlaceInGroup } from '../member/standing.js';
+import { fallbackRevisionOf, isRevisionUntried } from '../revision/untried.js';
+import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../rollout.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
-import { type Advanced, advanceRollout } from './advance-rollout.js';
+import { type AdvancedRollout, advanceRollout } from './advance-rollout.js';
 import { beginRollout } from './begin-rollout.js';
 import { effectiveAllocation, type RolloutFacts, rolloutFacts } from './rollout-facts.js';
 
 /** The state of a group's rollout, and the classified members, whose buckets depend on it. */
 export interface RolloutStep {
   /** Oldest first. */
-  readonly members: readonly Classified[];
+  readonly members: readonly ClassifiedMember[];
   readonly facts: RolloutFacts;
   /** No instance of the declared revision has been healthy yet. */
   readonly untried: boolean;
   /** The steady revision, if it launches other instances than the declared one. */
   readonly fallback: Revision | undefined;
   /** Absent when nothing has ever been rolled out. */
-  readonly advanced?: Advanced;
+  readonly advanced?: AdvancedRollout;
   /** The rollout that a new one has superseded. */
   readonly superseded?: Rollout;
 }
 
 /** Begins the rollout that a group needs, or advances its current one. `tries`: the group needs a launch, and its revision is untried. */
-export const moveRollout = (
+export const beginOrAdvanceRollout = (
   group: GroupRecord,
   revision: Revision,
   observed: Observation,
-  now: Now,
+  now: ClockOrInstant,
   tries = false,
 ): RolloutStep => {
   const { spec } = revision;
-  const first = classify(observed.members, group, revision, now);
+  const first = classifyMembers(observed.members, group, revision, now);
   const { rollout, superseded } = beginRollout(
     group,
     revision,
@@ -44,11 +44,11 @@ export const moveRollout = (
     tries,
   );
   const isOther = rollout?.id !== group.rollout?.id;
-  const members = isOther ? classify(observed.members, group, revision, now, rollout) : first;
+  const members = isOther ? classifyMembers(observed.members, group, revision, now, rollout) : first;
   const facts = rolloutFacts(members, group);
   const size = declaredSize(effectiveAllocation(spec, group, rollout, members));
-  const fallback = fallbackOf(group, revision, observed.steady);
-  const untried = group.watch === 'watched' && isUntried(group, revision, fallback, members);
+  const fallback = fallbackRevisionOf(group, revision, observed.steady);
+  const untried = group.watch === 'watched' && isRevisionUntried(group, revision, fallback, members);
   const advanced =
     rollout &&
     advanceRollout(rollout, {
@@ -78,13 +78,13 @@ export const moveRollout = (
  * Whether a launch has to begin a rollout that tries the revision. Members adopted with another config would count as its canary, and
  * the canary of a quorum cannot become healthy without older members.
  */
-export const needsTrial = (
+export const needsTrialRollout = (
   { untried, fallback, advanced, members, facts }: RolloutStep,
   { quorum }: Revision,
 ): boolean =>
   untried &&
   fallback !== undefined &&
-  !isRolling(advanced?.rollout) &&
-  !isHeld(advanced?.rollout) &&
-  !members.some((entry) => entry.adoptedAsIs && isStaying(entry)) &&
+  !isRolloutRunning(advanced?.rollout) &&
+  !isRolloutSuspended(advanced?.rollout) &&
+  !members.some((entry) => entry.adoptedAsIs && holdsPlaceInGroup(entry)) &&
   (quorum === undefined || facts.outdated > 0);

@@ -1,16 +1,16 @@
 import type { InstanceId, Instant } from '../base/ids.js';
-import { initializingAfter } from '../member/initializing.js';
+import { initializingAfterReport } from '../member/initializing.js';
 import {
-  type HealthChecks,
   type HealthReport,
   type InstanceRecord,
-  isPresent,
-  isUp,
+  isLiveMember,
+  isPendingOrRunning,
+  type RolloutHealthChecks,
 } from '../member/instance.js';
 import { HEALTH_VALID_MS, runningSince, wasStartedAgain } from '../member/standing.js';
-import { transition } from '../member/transition.js';
-import type { Bounds, Rollout } from '../rollout.js';
-import type { Updating } from '../spec/group-spec.js';
+import { applyMemberEvent } from '../member/transition.js';
+import type { DurationBounds, Rollout } from '../rollout.js';
+import type { UpdatePolicy } from '../spec/group-spec.js';
 
 /** InfraKit polls every 10 s: a consecutive healthy check counts only if it comes at least this long after the last. */
 export const CHECK_INTERVAL_MS = 10_000;
@@ -20,15 +20,15 @@ export const CHECK_INTERVAL_MS = 10_000;
  * nothing about the instance: it neither ends a healthy streak nor counts as a failure. The streak begins while a leader's load
  * balancer registers the member, so that the two waits do not add up.
  */
-export const afterCheck = (
-  before: HealthChecks | undefined,
+export const checksAfterReport = (
+  before: RolloutHealthChecks | undefined,
   report: HealthReport,
   now: Instant,
-): HealthChecks => {
+): RolloutHealthChecks => {
   const { health, reason, unreached, ownCheck, failedCall, targetAnswer } = report;
   const awaitsTarget = health === 'unknown' && report.awaitsTarget;
   const unanswered = report.unanswered && !awaitsTarget;
-  const initializing = initializingAfter(before?.initializing, report, now);
+  const initializing = initializingAfterReport(before?.initializing, report, now);
   const isStreak = before !== undefined && before.healthy > 0 && now - before.at <= HEALTH_VALID_MS;
   const streak = isStreak ? before : undefined;
   const { notHealthyAt } = before ?? {};
@@ -70,43 +70,44 @@ export const afterCheck = (
 
 /** The instance has been healthy for as many consecutive checks, and for as long, as the spec requires; by default once. */
 export const hasEnoughHealthyChecks = (
-  checks: HealthChecks,
-  { count = 1, durationSeconds = 0 }: Pick<Updating, 'count' | 'durationSeconds'>,
+  checks: RolloutHealthChecks,
+  { count = 1, durationSeconds = 0 }: Pick<UpdatePolicy, 'count' | 'durationSeconds'>,
 ): boolean =>
   checks.health === 'healthy' &&
   checks.healthySince !== undefined &&
   checks.healthy >= count &&
   checks.at - checks.healthySince >= durationSeconds * 1000;
 
-export interface Proved {
+export interface ProvedMembers {
   readonly records: readonly InstanceRecord[];
   /** The records that became healthy members, to be written. */
   readonly changed: readonly InstanceRecord[];
   /** How long each took from its launch until its first healthy check, in milliseconds. */
   readonly times: ReadonlyMap<InstanceId, number>;
-  readonly boot?: Bounds;
+  readonly boot?: DurationBounds;
 }
 
 /** Marks new instances healthy once their checks have proved them. */
-export const proveMembers = (
+export const markProvedMembers = (
   records: readonly InstanceRecord[],
   rollout: Rollout,
-  updating: Updating,
+  updating: UpdatePolicy,
   now: Instant,
-): Proved => {
+): ProvedMembers => {
   const changed: InstanceRecord[] = [];
   const times = new Map<InstanceId, number>();
   let boot = rollout.boot;
   const next = records.map((record) => {
-    if (record.proving !== rollout.id || !isPresent(record)) return record;
+    if (record.proving !== rollout.id || !isLiveMember(record)) return record;
     const wasServing = hasServed(record, updating, now);
     const checks = wasServing ? undefined : record.checks;
     // Checks from before a stop or a restart prove nothing. `launchedAt` is by EC2's clock, so it is not compared.
     const isCurrent =
-      isUp(record.state) && (!wasStartedAgain(record) || (checks?.at ?? 0) >= runningSince(record));
+      isPendingOrRunning(record.state) &&
+      (!wasStartedAgain(record) || (checks?.at ?? 0) >= runningSince(record));
     if (!wasServing && !(checks && isCurrent && hasEnoughHealthyChecks(checks, updating)))
-      return transition(record, { kind: 'proving' }, now);
-    const proved = transition(record, { kind: 'proved', checks }, now);
+      return applyMemberEvent(record, { kind: 'proving' }, now);
+    const proved = applyMemberEvent(record, { kind: 'proved', checks }, now);
     changed.push(proved);
     if (checks === undefined) return proved;
     times.set(record.id, proved.healthSince - record.launchedAt);
@@ -122,7 +123,7 @@ export const proveMembers = (
 /** Passes, which check the member while its rollout is held, have found it healthy for as long as its checks would have taken. */
 const hasServed = (
   { everHealthy, health, healthSince }: InstanceRecord,
-  { count = 1, durationSeconds = 0 }: Updating,
+  { count = 1, durationSeconds = 0 }: UpdatePolicy,
   now: Instant,
 ): boolean =>
   everHealthy &&
@@ -133,7 +134,10 @@ const hasServed = (
  * Updates the bounds of the boot time. The newest instance sets the upper bound; an earlier lower bound is kept while it is
  * consistent. An instance that was checked late, because no execution was running, changes nothing.
  */
-const withBoot = (before: Bounds | undefined, { atMost, atLeast }: Bounds): Bounds => {
+const withBoot = (
+  before: DurationBounds | undefined,
+  { atMost, atLeast }: DurationBounds,
+): DurationBounds => {
   if (before !== undefined && atMost > before.atMost && atLeast < before.atMost) return before;
   const known = before !== undefined && before.atLeast < atMost ? before.atLeast : 0;
   return { atMost, atLeast: Math.min(Math.max(known, atLeast), atMost) };

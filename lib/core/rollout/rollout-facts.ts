@@ -1,9 +1,9 @@
 import type { GroupRecord } from '../group/group-record.js';
-import type { Classified } from '../member/classify.js';
-import { isEarly } from '../member/stand-in.js';
-import { hasDoneJob, isStaying } from '../member/standing.js';
-import { type LaunchOrder, launchesOutdated } from '../order.js';
-import { isRolling, type Rollout } from '../rollout.js';
+import type { ClassifiedMember } from '../member/classify.js';
+import { isEarlyStandIn } from '../member/stand-in.js';
+import { hasDoneJob, holdsPlaceInGroup } from '../member/standing.js';
+import { type LaunchOrder, launchesOutdatedInstances } from '../order.js';
+import { isRolloutRunning, type Rollout } from '../rollout.js';
 import { type Allocation, declaredSize, type GroupSpec } from '../spec/group-spec.js';
 
 /** A rollout's progress, counted from the members and the ledger. */
@@ -19,14 +19,14 @@ export interface RolloutFacts {
 }
 
 export const rolloutFacts = (
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
   { orders, configHash }: Pick<GroupRecord, 'orders' | 'configHash'>,
 ): RolloutFacts => {
-  const staying = members.filter(isStaying);
+  const staying = members.filter(holdsPlaceInGroup);
   const launches = orders.filter((order): order is LaunchOrder => order.kind === 'launch');
   const ordered = (isOld: boolean): number =>
     launches
-      .filter((order) => launchesOutdated(order, configHash) === isOld)
+      .filter((order) => launchesOutdatedInstances(order, configHash) === isOld)
       .reduce((sum, order) => sum + order.count, 0);
   const current = staying.filter((entry) => !entry.outdated);
   const outdated = staying.length - current.length;
@@ -38,7 +38,7 @@ export const rolloutFacts = (
     proved:
       current.filter(({ bucket }) => bucket === 'healthy').length +
       provedByJobs(members) -
-      hiddenFailures(current),
+      countHiddenFailures(current),
   };
 };
 
@@ -46,15 +46,17 @@ export const rolloutFacts = (
  * Counts the up-to-date members that fail while a stand-in among these members serves for them. A rollout treats them as unavailable.
  * Otherwise a revision whose instances fail late would spread, or succeed, before the first failure counts.
  */
-export const hiddenFailures = (members: readonly Classified[]): number => {
-  const serving = members.filter(({ bucket, member }) => isEarly(member) && bucket === 'healthy').length;
+export const countHiddenFailures = (members: readonly ClassifiedMember[]): number => {
+  const serving = members.filter(
+    ({ bucket, member }) => isEarlyStandIn(member) && bucket === 'healthy',
+  ).length;
   if (serving === 0) return 0;
   const failed = members.filter(({ bucket, outdated }) => bucket === 'unhealthy' && !outdated);
   return Math.min(serving, failed.length);
 };
 
 /** Runners with short jobs end before health checks prove them, so each one that has done its job proves one that is booting. */
-const provedByJobs = (members: readonly Classified[]): number => {
+const provedByJobs = (members: readonly ClassifiedMember[]): number => {
   const done = members.filter((entry) => hasDoneJob(entry) && !entry.outdated).length;
   if (done === 0) return 0;
   return Math.min(done, members.filter(({ bucket, outdated }) => bucket === 'booting' && !outdated).length);
@@ -68,13 +70,13 @@ export const effectiveAllocation = (
   spec: GroupSpec,
   group: Pick<GroupRecord, 'basis' | 'orders' | 'volumes'>,
   rollout: Rollout | undefined,
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
 ): Allocation => {
   const { allocation } = spec;
   const basis = beforeGrowth(spec, group, rollout);
   if (basis === undefined) return allocation;
   const launches = group.orders.filter((order): order is LaunchOrder => order.kind === 'launch');
-  const staying = members.filter(isStaying);
+  const staying = members.filter(holdsPlaceInGroup);
   if (allocation.kind === 'size') {
     const ordered = launches.reduce((sum, order) => sum + order.count, 0);
     // Stand-ins exceed the rollout's total and do not count as growth.
@@ -82,20 +84,20 @@ export const effectiveAllocation = (
     return { kind: 'size', size: Math.min(allocation.size, Math.max(declaredSize(basis), there)) };
   }
   const had = basis.kind === 'logicalIds' ? basis.logicalIds : [];
-  const held = new Set([
+  const occupiedIds = new Set([
     ...had,
     ...staying.map((entry) => entry.member.logicalId),
     ...launches.map((order) => order.slot),
     // The cluster may still list a pet that has data, and then releases no other member until that pet is back.
     ...(group.volumes ?? []).filter(({ current }) => current).map(({ slot }) => slot),
   ]);
-  const kept = allocation.logicalIds.filter((id) => held.has(id));
+  const remainingIds = allocation.logicalIds.filter((id) => occupiedIds.has(id));
   // An ID that replaces another is a swap, not growth.
-  const exchanged = Math.max(0, had.length - kept.length);
-  const added = new Set(allocation.logicalIds.filter((id) => !held.has(id)).slice(0, exchanged));
+  const exchanged = Math.max(0, had.length - remainingIds.length);
+  const added = new Set(allocation.logicalIds.filter((id) => !occupiedIds.has(id)).slice(0, exchanged));
   return {
     kind: 'logicalIds',
-    logicalIds: allocation.logicalIds.filter((id) => held.has(id) || added.has(id)),
+    logicalIds: allocation.logicalIds.filter((id) => occupiedIds.has(id) || added.has(id)),
   };
 };
 
@@ -106,14 +108,14 @@ const beforeGrowth = (
   rollout: Rollout | undefined,
 ): Allocation | undefined => {
   const replaces =
-    isRolling(rollout) && !rollout.opportunistic && basis !== undefined && declaredSize(basis) > 0;
+    isRolloutRunning(rollout) && !rollout.opportunistic && basis !== undefined && declaredSize(basis) > 0;
   const growsLater = replaces && rollout.phase !== 'growing' && rollout.phase !== 'bake';
   // A size that follows a schedule or the load is needed at once.
   return growsLater && scaling === undefined && basis?.kind === allocation.kind ? basis : undefined;
 };
 
 /** The members that a cluster counts its majority by when one leaves. Those that a rollout adds at its end do not count yet. */
-export const clusterAllocation = (
+export const allocationForMajority = (
   spec: Pick<GroupSpec, 'allocation' | 'scaling'>,
   group: Pick<GroupRecord, 'basis' | 'rollout'>,
 ): Allocation => {

@@ -1,21 +1,21 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { LaunchCheck } from '../group/launch-check.js';
-import { coversPlace } from '../group/refused-place.js';
-import type { Classified } from '../member/classify.js';
+import { refusalBlocksSuccessor } from '../group/refused-place.js';
+import type { ClassifiedMember } from '../member/classify.js';
 import type { InstanceRecord } from '../member/instance.js';
 import { stateReasonText, stopCause } from '../member/instance.js';
-import { candidateNote } from '../revision/candidate.js';
-import type { FailureCause, Rollout } from '../rollout.js';
+import { launchCandidateNote } from '../revision/candidate.js';
+import type { Rollout, RolloutFailureCause } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 
 /** Failed instances are remembered up to this many, so that each is counted once. */
-const REMEMBERED = 100;
+const MAX_REMEMBERED_FAILURES = 100;
 
 /** Counts new failures: failed instances, each once, and a launch that EC2 refused. */
-export const countFailures = (
+export const withNewRolloutFailures = (
   rollout: Rollout,
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
   { backoff }: Pick<GroupRecord, 'backoff'>,
   isFrozen: boolean,
   revision: Revision | undefined,
@@ -28,7 +28,9 @@ export const countFailures = (
   const last = failed.at(-1);
   const ids = failed.map((entry) => entry.member.id);
   const counted =
-    last === undefined ? rollout : { ...withFailed(rollout, ids), lastFailure: causeOf(last, revision) };
+    last === undefined
+      ? rollout
+      : { ...withFailedInstances(rollout, ids), lastFailure: causeOf(last, revision) };
   const { refusedAt } = backoff;
   const isRefused =
     refusedAt !== undefined &&
@@ -41,28 +43,28 @@ export const countFailures = (
  * Counts a confirmed refusal of the launch check that keeps an outdated member, once until the rollout is resumed. Only a pass that has
  * just repeated the check may call this, so that a refusal which has ended fails nothing.
  */
-export const withRefusedCheck = (
+export const withRefusedLaunchCheck = (
   rollout: Rollout,
   check: LaunchCheck | undefined,
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
   revision: Revision,
   now: Instant,
 ): Rollout => {
   const refusal = check?.inconclusiveSince === undefined ? check?.refusal : undefined;
   if (!refusal?.confirmed) return rollout;
   const isCounted = (rollout.refusedAt ?? 0) >= Math.max(refusal.since, rollout.resumedAt);
-  const isKept = ({ outdated, service, member }: Classified) =>
-    outdated && service === 'yes' && coversPlace(refusal, revision, member);
+  const isKept = ({ outdated, service, member }: ClassifiedMember) =>
+    outdated && service === 'yes' && refusalBlocksSuccessor(refusal, revision, member);
   if (isCounted || !members.some(isKept)) return rollout;
   const lastFailure = { why: `EC2 would refuse the launch: ${refusal.why}` };
   return { ...rollout, failures: rollout.failures + 1, refusedAt: now, lastFailure };
 };
 
 const causeOf = (
-  { member, bucket, failedHook }: Classified,
+  { member, bucket, failedHook }: ClassifiedMember,
   revision: Revision | undefined,
-): FailureCause => {
-  const note = revision === undefined ? '' : candidateNote(revision, member);
+): RolloutFailureCause => {
+  const note = revision === undefined ? '' : launchCandidateNote(revision, member);
   const { id: instance, everHealthy, checks, healthReason, stateReason, state } = member;
   if (failedHook !== undefined) return { instance, why: `${instance}: ${failedHook}` };
   if (bucket !== 'unhealthy' || state !== 'running') {
@@ -80,18 +82,18 @@ const causeOf = (
 export const withFailedDrains = (
   rollout: Rollout,
   ids: readonly InstanceId[],
-  last: FailureCause,
+  last: RolloutFailureCause,
 ): Rollout => ({
-  ...withFailed(rollout, ids),
+  ...withFailedInstances(rollout, ids),
   failures: rollout.failures + ids.length,
   lastFailure: { ...last, drain: true },
 });
 
 /** As many drains as can be on order at once. */
-export const MAX_UNDRAINED = 200;
+export const MAX_UNDRAINED_MEMBERS = 200;
 
 /** Records the members that stay after a failed drain, and forgets those that are no longer `present`. */
-export const withUndrained = (
+export const withUndrainedMembers = (
   rollout: Rollout,
   ids: readonly InstanceId[],
   present: ReadonlySet<InstanceId>,
@@ -99,16 +101,16 @@ export const withUndrained = (
   ...rollout,
   undrained: [...new Set([...(rollout.undrained ?? []), ...ids])]
     .filter((id) => present.has(id))
-    .slice(-MAX_UNDRAINED),
+    .slice(-MAX_UNDRAINED_MEMBERS),
 });
 
 /** Counts failed instances, each only once. */
-export const withFailed = (rollout: Rollout, ids: readonly InstanceId[]): Rollout => {
+export const withFailedInstances = (rollout: Rollout, ids: readonly InstanceId[]): Rollout => {
   const fresh = ids.filter((id) => !rollout.failed.includes(id));
   return {
     ...rollout,
     failures: rollout.failures + fresh.length,
-    failed: [...rollout.failed, ...fresh].slice(-REMEMBERED),
+    failed: [...rollout.failed, ...fresh].slice(-MAX_REMEMBERED_FAILURES),
   };
 };
 
@@ -124,7 +126,7 @@ const isEndedByOthers = (member: InstanceRecord): boolean =>
   stopCause(member) === 'spot' || stopCause(member) === 'user';
 
 /** The member was not proved in time, ended before it was proved, or was later unhealthy for longer than the grace. */
-const isFailed = (entry: Classified, rollout: Rollout): boolean => {
+const isFailed = (entry: ClassifiedMember, rollout: Rollout): boolean => {
   const { member, bucket, outdated, pastGrace } = entry;
   // Failures of the config that a rollback is leaving do not count.
   if (outdated || entry.finished) return false;

@@ -1,31 +1,31 @@
 import type { Instant } from '../base/ids.js';
-import type { Now } from '../base/plan-clock.js';
-import type { DownRevision } from '../cluster/way-back.js';
+import type { ClockOrInstant } from '../base/plan-clock.js';
+import type { OutageRevision } from '../cluster/way-back.js';
 import type { Observation } from '../group/observation.js';
-import { automaticTarget, type RevisionHistory } from '../revision/rollback-target.js';
-import type { FailureCause, Rollout } from '../rollout.js';
+import { automaticRollbackTarget, type RevisionHistory } from '../revision/rollback-target.js';
+import type { Rollout, RolloutFailureCause } from '../rollout.js';
 import type { GroupSpec, Revision } from '../spec/group-spec.js';
-import type { Obstacle } from '../state/rollout-progress.js';
-import { isPastDeadline } from './rollout-clock.js';
+import type { RolloutObstacle } from '../state/rollout-progress.js';
+import { isRolloutPastDeadline } from './rollout-clock.js';
 
 /** Why a rollout cannot go on as it is: `hold` for now, or `fail`. */
-export interface Trouble {
+export interface RolloutTrouble {
   readonly kind: 'hold' | 'fail';
   readonly why: string;
   /** The failure that exceeded `MaxFailures`. */
-  readonly cause?: FailureCause;
+  readonly cause?: RolloutFailureCause;
 }
 
 /**
  * Why a rollout must hold or fail now. A rollback ignores alarms, since it leaves the config that raised them. An alarm that is
  * missing, unreadable or without data holds the rollout, since it is not known to be OK.
  */
-export const troubleOf = (
+export const rolloutTroubleOf = (
   rollout: Rollout,
   { updating }: Pick<GroupSpec, 'updating'>,
   observed: Pick<Observation, 'alarms'>,
-  now: Now,
-): Trouble | undefined => {
+  now: ClockOrInstant,
+): RolloutTrouble | undefined => {
   const { deadlineSeconds, maxFailures } = updating;
   if (rollout.failures > maxFailures && (updating.onFailure !== 'continue' || rollout.isRollback)) {
     const failures = `${rollout.failures} failure${rollout.failures === 1 ? '' : 's'}`;
@@ -34,18 +34,18 @@ export const troubleOf = (
     return { kind: 'fail', why: `${failures}, MaxFailures is ${maxFailures} (last: ${last})`, ...cause };
   }
   if (rollout.opportunistic) return undefined;
-  if (deadlineSeconds !== undefined && isPastDeadline(rollout, deadlineSeconds, now))
+  if (deadlineSeconds !== undefined && isRolloutPastDeadline(rollout, deadlineSeconds, now))
     return { kind: 'fail', why: `not done within its deadline of ${deadlineSeconds} s` };
-  const alarm = alarmObstacle(rollout, updating.alarms, observed.alarms);
+  const alarm = rolloutAlarmObstacle(rollout, updating.alarms, observed.alarms);
   return alarm && { kind: alarm.stuckOn === 'alarm-firing' ? 'fail' : 'hold', why: alarm.why };
 };
 
 /** The first of the rollout's alarms that is not known to be OK. */
-export const alarmObstacle = (
+export const rolloutAlarmObstacle = (
   { status, isRollback, opportunistic }: Rollout,
   names: readonly string[],
   states: Observation['alarms'] = 'unreadable',
-): (Obstacle & Pick<Trouble, 'why'>) | undefined => {
+): (RolloutObstacle & Pick<RolloutTrouble, 'why'>) | undefined => {
   if (status === 'rolling-back' || isRollback || opportunistic) return undefined;
   if (names.length === 0) return undefined;
   if (states === 'unreadable')
@@ -64,7 +64,7 @@ export const alarmObstacle = (
     : { stuckOn: 'alarm-missing', resource: unsure, why: `alarm "${unsure}" does not exist` };
 };
 
-export interface Outcome {
+export interface RolloutFailureOutcome {
   readonly rollout: Rollout;
   /** The steady revision is to be committed again. */
   readonly rollBack?: { readonly reason: string };
@@ -72,7 +72,7 @@ export interface Outcome {
 
 interface History extends RevisionHistory {
   /** Set only once an instance of the declared revision has been healthy. */
-  readonly downRevision?: DownRevision | undefined;
+  readonly downRevision?: OutageRevision | undefined;
 }
 
 /** A user has confirmed the declared config as the fix of an outage that a rollback would bring back. */
@@ -80,7 +80,8 @@ const returnsToOutage = (group: History): boolean => {
   const { downRevision: down, history, configHash } = group;
   if (!down?.isConfirmed || down.configHash !== configHash) return false;
   return (
-    history.find(({ number }) => number === down.revision)?.configHash === automaticTarget(group)?.configHash
+    history.find(({ number }) => number === down.revision)?.configHash ===
+    automaticRollbackTarget(group)?.configHash
   );
 };
 
@@ -90,21 +91,23 @@ export const failRollout = (
   { updating }: Pick<GroupSpec, 'updating'>,
   group: History,
   fallback: Revision | undefined,
-  { why, cause = { why } }: Trouble,
+  { why, cause = { why } }: RolloutTrouble,
   now: Instant,
-): Outcome => {
+): RolloutFailureOutcome => {
   // After an automatic rollback, `failure` stays that of the revision which was rolled back.
   const rollout =
     before.failedRevision === undefined ? { ...before, failure: { ...cause, revision: before.to } } : before;
   const still = { ...rollout, waitsFor: '', progressedAt: now };
   if (rollout.status === 'rolling-back')
     return { rollout: { ...still, status: 'failed', reason: `the rollback failed: ${why}`, endedAt: now } };
-  const paused = (reason: string): Outcome => ({ rollout: { ...still, status: 'paused', reason } });
+  const paused = (reason: string): RolloutFailureOutcome => ({
+    rollout: { ...still, status: 'paused', reason },
+  });
   if (rollout.isRollback || updating.onFailure === 'pause') return paused(why);
   if (updating.onFailure === 'continue')
     return { rollout: { ...still, status: 'failed', reason: why, endedAt: now } };
   const { steady, configHash } = group;
-  if (steady === undefined || automaticTarget(group) === undefined)
+  if (steady === undefined || automaticRollbackTarget(group) === undefined)
     return paused(`${why}; no revision has converged that could be rolled back to`);
   if (returnsToOutage(group))
     return paused(`${why}; it is not rolled back, because the cluster was down with the revision before it`);

@@ -1,13 +1,19 @@
 import type { Instant } from '../base/ids.js';
-import type { Short } from '../spec/group-spec.js';
-import { type Forecast, isComplete, sourceText, type Total, type TrackedLoad } from './load-source.js';
-import { afterQuarter } from './scale-in-step.js';
-import type { Scaled } from './scaled.js';
-import { type SizeLimits, withinLimits } from './size-limits.js';
+import type { ForecastPolicy } from '../spec/group-spec.js';
+import {
+  isLoadComplete,
+  type LoadForecast,
+  loadSourceText,
+  type RecentLoad,
+  type TrackedLoad,
+} from './load-source.js';
+import { sizeAfterQuarterStep } from './scale-in-step.js';
+import type { ScalingState } from './scaled.js';
+import { clampToSizeLimits, type SizeLimits } from './size-limits.js';
 
 interface ForecastInput {
   readonly track: readonly TrackedLoad[];
-  readonly totals: readonly Total[];
+  readonly totals: readonly RecentLoad[];
   readonly limits: SizeLimits;
   readonly held?: string;
   readonly now: Instant;
@@ -19,7 +25,7 @@ const STEP_MS = 60_000;
 export const largestForecast = (
   { track, totals }: ForecastInput,
   current: number,
-): Pick<Scaled, 'size' | 'because'> => {
+): Pick<ScalingState, 'size' | 'because'> => {
   let top = { size: 0, because: '' };
   for (const [index, source] of track.entries()) {
     const total = totals[index];
@@ -36,32 +42,36 @@ export const largestForecast = (
   return top;
 };
 
-export const reserveOf = ({ size, expected }: Forecast): number => Math.max(0, size - expected);
+export const forecastReserveOf = ({ size, expected }: LoadForecast): number => Math.max(0, size - expected);
 
-const needText = (source: TrackedLoad, { expected }: Forecast): string =>
-  `a forecast ${Math.round(expected * source.perInstance)} ${sourceText(source)} needs ${expected.toFixed(1)} instances`;
+const needText = (source: TrackedLoad, { expected }: LoadForecast): string =>
+  `a forecast ${Math.round(expected * source.perInstance)} ${loadSourceText(source)} needs ${expected.toFixed(1)} instances`;
 
-export const forecastText = (source: TrackedLoad, forecast: Forecast): string =>
-  `${needText(source, forecast)}, with ${reserveOf(forecast).toFixed(1)} in reserve`;
+export const forecastText = (source: TrackedLoad, forecast: LoadForecast): string =>
+  `${needText(source, forecast)}, with ${forecastReserveOf(forecast).toFixed(1)} in reserve`;
 
 /**
  * The size with `Scaling.Short`; `current` is within the limits. The group scales out at once. It scales in at most once a minute,
  * and never while a source is unknown or has a gap.
  */
-export const followForecast = (current: Scaled, short: Short, input: ForecastInput): Scaled => {
+export const sizeByForecast = (
+  current: ScalingState,
+  short: ForecastPolicy,
+  input: ForecastInput,
+): ScalingState => {
   const { totals, limits, held, now } = input;
   const { size, since, shrinks } = current;
   const top = largestForecast(input, size);
-  const wanted = withinLimits(top.size, limits);
+  const wanted = clampToSizeLimits(top.size, limits);
   if (wanted > size) return { size: wanted, since: now, because: top.because };
   const settled = { size, since, because: current.because };
-  if (wanted === size || !totals.every(isComplete)) return settled;
+  if (wanted === size || !totals.every(isLoadComplete)) return settled;
   if (held !== undefined) return { ...settled, kept: { need: wanted, by: held } };
   const need = short.afterSeconds === 0 ? wanted : Math.min(size - 1, Math.max(wanted, shrinks?.need ?? 0));
   const at = shrinks?.at ?? Math.max(now + short.afterSeconds * 1000, since + STEP_MS);
   if (now < at) return { ...settled, shrinks: { at, need } };
   // A limit in the document is applied by the planner, as it is without `Short`.
-  const next = short.limit === undefined ? Math.max(need, afterQuarter(size)) : need;
+  const next = short.limit === undefined ? Math.max(need, sizeAfterQuarterStep(size)) : need;
   return {
     size: next,
     since: now,

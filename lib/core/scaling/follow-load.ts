@@ -1,24 +1,29 @@
 import type { Instant } from '../base/ids.js';
-import type { Short } from '../spec/group-spec.js';
+import type { ForecastPolicy } from '../spec/group-spec.js';
 import { plural } from '../text/plural.js';
-import { followForecast, largestForecast } from './follow-forecast.js';
+import { largestForecast, sizeByForecast } from './follow-forecast.js';
 import {
-  isComplete,
-  isForecast,
-  isUnknown,
-  sourceText,
-  type Total,
+  isForecastableSource,
+  isLoadComplete,
+  isLoadUnknown,
+  loadSourceText,
+  type RecentLoad,
   type TrackedLoad,
 } from './load-source.js';
-import { dueOf, type Scaled, type ScaleInWindow, SOON } from './scaled.js';
-import { type SizeLimits, withinLimits } from './size-limits.js';
-import { wholeInstances } from './whole-instances.js';
+import {
+  OSCILLATION_AFTER_MULTIPLE,
+  type ScaleInWindow,
+  type ScalingState,
+  scaleInDueTimes,
+} from './scaled.js';
+import { clampToSizeLimits, type SizeLimits } from './size-limits.js';
+import { roundUpInstances } from './whole-instances.js';
 
-export interface LoadInput {
+export interface LoadScalingInput {
   readonly track: readonly TrackedLoad[];
   readonly scaleInAfterSeconds: number;
   /** In the order of `track`. */
-  readonly totals: readonly Total[];
+  readonly totals: readonly RecentLoad[];
   readonly limits: SizeLimits;
   /** The size to begin with. */
   readonly declared: number;
@@ -27,11 +32,11 @@ export interface LoadInput {
   /** The minimum size once a load has been unknown for `BLIND_MS`. */
   readonly fallback?: number;
   /** Sources other than queues are sized by the forecasts in `totals`. */
-  readonly short?: Short;
+  readonly short?: ForecastPolicy;
   readonly now: Instant;
 }
 
-const BLIND_MS = 600_000;
+const LOAD_UNKNOWN_MS = 600_000;
 /** The headroom kept when scaling in, so that a smaller fluctuation changes nothing. */
 const SPARE = 0.1;
 /** A saving below this share of the instances must last `SOON` times `After` before the group scales in. */
@@ -51,39 +56,48 @@ const CLOSELY = 0.05;
  * The group scales out at once, to the largest need of any source. It scales in when the peak need over a whole `After` fits into
  * clearly fewer instances with headroom, and never while a source is unreadable.
  */
-export const followLoad = (before: Scaled | undefined, input: LoadInput): Scaled => {
+export const sizeByLoad = (before: ScalingState | undefined, input: LoadScalingInput): ScalingState => {
   const { blindSince, ...known } = followKnown(before, input);
   const { fallback, totals, limits, now } = input;
-  if (fallback === undefined || !totals.some(isUnknown)) return known;
+  if (fallback === undefined || !totals.some(isLoadUnknown)) return known;
   const since = blindSince ?? before?.blindSince ?? now;
-  const size = withinLimits(fallback, limits);
-  const isEnough = now - since < BLIND_MS || known.size >= size;
-  return { ...(isEnough ? known : changed(size, now, 'Fallback: its load is unknown')), blindSince: since };
+  const size = clampToSizeLimits(fallback, limits);
+  const isEnough = now - since < LOAD_UNKNOWN_MS || known.size >= size;
+  return {
+    ...(isEnough ? known : resizedState(size, now, 'Fallback: its load is unknown')),
+    blindSince: since,
+  };
 };
 
 /** After a change of size, decides again to start the scale-in timers at once, so that the same load again changes nothing. */
-const followKnown = (before: Scaled | undefined, input: LoadInput): Scaled => {
-  const found = decide(before, input);
-  return found.size === before?.size ? found : decide(found, input);
+const followKnown = (before: ScalingState | undefined, input: LoadScalingInput): ScalingState => {
+  const found = decideLoadSize(before, input);
+  return found.size === before?.size ? found : decideLoadSize(found, input);
 };
 
-const decide = (before: Scaled | undefined, input: LoadInput): Scaled => {
+const decideLoadSize = (before: ScalingState | undefined, input: LoadScalingInput): ScalingState => {
   const { track, limits, short, now } = input;
-  const begun: Scaled = before ?? { size: input.declared, since: now, because: `${input.declared} declared` };
-  const size = withinLimits(begun.size, limits);
-  const current = size === begun.size ? begun : changed(size, now, limitsText(limits));
+  const begun: ScalingState = before ?? {
+    size: input.declared,
+    since: now,
+    because: `${input.declared} declared`,
+  };
+  const size = clampToSizeLimits(begun.size, limits);
+  const current = size === begun.size ? begun : resizedState(size, now, limitsText(limits));
   if (short === undefined) return followTotals(current, input);
-  return track.every(isForecast) ? followForecast(current, short, input) : followQueues(current, input);
+  return track.every(isForecastableSource)
+    ? sizeByForecast(current, short, input)
+    : followQueues(current, input);
 };
 
 /** With `Short` and a queue, the queue's rule decides, and the forecasts of the other sources are its minimum. */
-const followQueues = (current: Scaled, input: LoadInput): Scaled => {
+const followQueues = (current: ScalingState, input: LoadScalingInput): ScalingState => {
   const forecast = largestForecast(input, current.size);
-  const min = withinLimits(forecast.size, input.limits);
-  const isQueue = input.track.map((source) => !isForecast(source));
-  const isKnown = input.totals.every((total, index) => isQueue[index] || isComplete(total));
+  const min = clampToSizeLimits(forecast.size, input.limits);
+  const isQueue = input.track.map((source) => !isForecastableSource(source));
+  const isKnown = input.totals.every((total, index) => isQueue[index] || isLoadComplete(total));
   const held = input.held ?? (isKnown ? undefined : 'another load is unknown');
-  return followTotals(min > current.size ? changed(min, input.now, forecast.because) : current, {
+  return followTotals(min > current.size ? resizedState(min, input.now, forecast.because) : current, {
     ...input,
     track: input.track.filter((_, index) => isQueue[index]),
     totals: input.totals.filter((_, index) => isQueue[index]),
@@ -92,23 +106,23 @@ const followQueues = (current: Scaled, input: LoadInput): Scaled => {
   });
 };
 
-const followTotals = (current: Scaled, input: LoadInput): Scaled => {
+const followTotals = (current: ScalingState, input: LoadScalingInput): ScalingState => {
   const { track, totals, limits, now, scaleInAfterSeconds } = input;
   const { size } = current;
   const needs = track.map((source, index) => ({ source, total: totals[index] }));
   const top = needs.reduce(
-    (found, one) => (leastOf(one) > leastOf(found) ? one : found),
+    (found, one) => (minInstancesNeeded(one) > minInstancesNeeded(found) ? one : found),
     needs[0] ?? NOTHING,
   );
-  const wanted = withinLimits(wholeInstances(leastOf(top)), limits);
-  if (wanted > size) return grown(current, wanted, because(top), input);
+  const wanted = clampToSizeLimits(roundUpInstances(minInstancesNeeded(top)), limits);
+  if (wanted > size) return scaledOutState(current, wanted, loadReasonText(top), input);
   const { below, less, kept: _, shrinks: __, ...rest } = current;
   const settled = rest.swings === undefined ? rest : { ...rest, swings: Math.max(rest.swings, wanted) };
-  const load = needs.reduce((found, one) => Math.max(found, mostOf(one)), 0);
+  const load = needs.reduce((found, one) => Math.max(found, maxInstancesNeeded(one)), 0);
   const isFar = movesFar(settled.range, input);
   const spare = isFar ? CLOSELY : SPARE;
-  const fits = wholeInstances(load / (1 - spare));
-  const need = withinLimits(fits, limits);
+  const fits = roundUpInstances(load / (1 - spare));
+  const need = clampToSizeLimits(fits, limits);
   const isUnbounded = track.length === 0 || !Number.isFinite(load);
   if (need >= size || isUnbounded) return settled;
   if (input.held !== undefined) return { ...settled, kept: { need, by: input.held } };
@@ -116,39 +130,51 @@ const followTotals = (current: Scaled, input: LoadInput): Scaled => {
     settled.swings === undefined || isFar
       ? fits <= Math.min(size - 1, Math.round((1 - (isFar ? CLOSELY : WORTH_IT)) * size))
       : load <= CLEARLY_LESS * (settled.swings - 1);
-  const lesser: Scaled = {
+  const lesser: ScalingState = {
     ...settled,
-    less: enough(less, need, now),
-    ...(isWorthIt ? { below: enough(below, need, now) } : {}),
+    less: extendScaleInWindow(less, need, now),
+    ...(isWorthIt ? { below: extendScaleInWindow(below, need, now) } : {}),
   };
-  const due = dueOf(lesser, scaleInAfterSeconds).find(({ at }) => at <= now)?.enough;
+  const due = scaleInDueTimes(lesser, scaleInAfterSeconds).find(({ at }) => at <= now)?.enough;
   if (due === undefined) return lesser;
   const { swings } = settled;
   const minutes = Math.round((now - due.since) / 60_000);
-  const given = isLately(settled.left, due.need, input) ? settled.left.size : size;
+  const given = didScaleInLately(settled.left, due.need, input) ? settled.left.size : size;
   return {
-    ...changed(due.need, now, `${because(top)}; no more were needed for ${plural(minutes, 'minute')}`),
+    ...resizedState(
+      due.need,
+      now,
+      `${loadReasonText(top)}; no more were needed for ${plural(minutes, 'minute')}`,
+    ),
     left: { size: Math.max(size, given), at: now },
     range: rangeWith(settled.range, (1 - spare) * due.need, input),
     ...(swings === undefined || due === lesser.below ? {} : { swings }),
   };
 };
 
-const enough = (before: ScaleInWindow | undefined, need: number, now: Instant): ScaleInWindow => ({
+const extendScaleInWindow = (
+  before: ScaleInWindow | undefined,
+  need: number,
+  now: Instant,
+): ScaleInWindow => ({
   since: before?.since ?? now,
   need: Math.max(need, before?.need ?? 0),
 });
 
-type Time = Pick<LoadInput, 'now' | 'scaleInAfterSeconds'>;
+type Time = Pick<LoadScalingInput, 'now' | 'scaleInAfterSeconds'>;
 
 const isWithin = (since: Instant | undefined, { now, scaleInAfterSeconds }: Time): boolean =>
-  since !== undefined && now - since <= SOON * scaleInAfterSeconds * 1000;
+  since !== undefined && now - since <= OSCILLATION_AFTER_MULTIPLE * scaleInAfterSeconds * 1000;
 
 /** Whether the group recently scaled in from a size that its load may swing back to. A load that fell far below it is no swing. */
-const isLately = (left: Scaled['left'], size: number, time: Time): left is NonNullable<Scaled['left']> =>
+const didScaleInLately = (
+  left: ScalingState['left'],
+  size: number,
+  time: Time,
+): left is NonNullable<ScalingState['left']> =>
   left !== undefined && isWithin(left.at, time) && size >= CLEARLY_LESS * (left.size - 1);
 
-type Range = NonNullable<Scaled['range']>;
+type Range = NonNullable<ScalingState['range']>;
 
 const rangeWith = (before: Range | undefined, instances: number, time: Time): Range => {
   const found = { instances, at: time.now };
@@ -165,20 +191,25 @@ const movesFar = (range: Range | undefined, time: Time): boolean =>
   range.low.instances <= CLEARLY_LESS * (range.high.instances - 1);
 
 /** Scales out. A load that returns soon is likely to do so again, so the group resumes its earlier size and scales in more slowly. */
-const grown = (before: Scaled, wanted: number, why: string, input: LoadInput): Scaled => {
+const scaledOutState = (
+  before: ScalingState,
+  wanted: number,
+  why: string,
+  input: LoadScalingInput,
+): ScalingState => {
   const { left, since, size: had } = before;
   const range = rangeWith(before.range, wanted, input);
-  if (movesFar(range, input)) return { ...changed(wanted, input.now, why), range };
-  const swings = isLately(left, had, input);
+  if (movesFar(range, input)) return { ...resizedState(wanted, input.now, why), range };
+  const swings = didScaleInLately(left, had, input);
   const climbs = left?.at !== since && isWithin(since, input);
   const returns = swings && left.size > wanted;
-  const ahead = climbs ? wholeInstances((1 + AHEAD) * had) : 0;
-  const size = withinLimits(returns ? left.size : Math.max(wanted, ahead), input.limits);
+  const ahead = climbs ? roundUpInstances((1 + AHEAD) * had) : 0;
+  const size = clampToSizeLimits(returns ? left.size : Math.max(wanted, ahead), input.limits);
   const more = returns
     ? 'as many as before, because its load fluctuates'
     : 'with headroom, because its load is rising';
   return {
-    ...changed(size, input.now, size === wanted ? why : `${why}; ${more}`),
+    ...resizedState(size, input.now, size === wanted ? why : `${why}; ${more}`),
     range,
     ...(swings || before.swings !== undefined ? { swings: wanted } : {}),
   };
@@ -186,24 +217,29 @@ const grown = (before: Scaled, wanted: number, why: string, input: LoadInput): S
 
 interface Need {
   readonly source: TrackedLoad;
-  readonly total: Total;
+  readonly total: RecentLoad;
 }
 
 const NOTHING: Need = { source: { queue: '', perInstance: 1 }, total: 0 };
 
 /** A source's lower bound; 0 when unknown, so that it never causes a scale-out. */
-export const leastHeld = (total: Total): number => (typeof total === 'object' ? total.least : (total ?? 0));
+export const lowerBoundOfLoad = (total: RecentLoad): number =>
+  typeof total === 'object' ? total.least : (total ?? 0);
 
 /** The lower bound of the recent load, in instances. */
-const leastOf = ({ source, total }: Need): number => leastHeld(total) / source.perInstance;
+const minInstancesNeeded = ({ source, total }: Need): number => lowerBoundOfLoad(total) / source.perInstance;
 
 /** The upper bound of the recent load, in instances; infinite when unknown. */
-const mostOf = ({ source, total }: Need): number =>
+const maxInstancesNeeded = ({ source, total }: Need): number =>
   ((typeof total === 'object' ? total.most : total) ?? Number.POSITIVE_INFINITY) / source.perInstance;
 
-const changed = (size: number, since: Instant, why: string): Scaled => ({ size, since, because: why });
+const resizedState = (size: number, since: Instant, why: string): ScalingState => ({
+  size,
+  since,
+  because: why,
+});
 
 const limitsText = ({ min, max }: SizeLimits): string => `Scaling allows ${min} to ${max}`;
 
-const because = ({ source, total }: Need): string =>
-  `${leastHeld(total)} ${sourceText(source)}, ${source.perInstance} an instance`;
+const loadReasonText = ({ source, total }: Need): string =>
+  `${lowerBoundOfLoad(total)} ${loadSourceText(source)}, ${source.perInstance} an instance`;

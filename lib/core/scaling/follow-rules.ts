@@ -1,10 +1,10 @@
 import type { Instant } from '../base/ids.js';
 import { resolveAmount } from '../spec/amount.js';
-import type { Scaling, ScalingRule } from '../spec/group-spec.js';
-import { followLoad, type LoadInput } from './follow-load.js';
-import { isComplete, isUnknown } from './load-source.js';
-import type { RaisedAlarm, Scaled, Sized } from './scaled.js';
-import { lookingAhead, withinLimits } from './size-limits.js';
+import type { ScalingRule, ScalingSpec } from '../spec/group-spec.js';
+import { type LoadScalingInput, sizeByLoad } from './follow-load.js';
+import { isLoadComplete, isLoadUnknown } from './load-source.js';
+import type { RaisedAlarm, ScalingState, SizeDecision } from './scaled.js';
+import { clampToSizeLimits, limitsWithLookAhead } from './size-limits.js';
 
 /** CloudWatch's words for the state of an alarm. */
 export type AlarmState = 'OK' | 'ALARM' | 'INSUFFICIENT_DATA';
@@ -12,16 +12,19 @@ export type AlarmState = 'OK' | 'ALARM' | 'INSUFFICIENT_DATA';
 /** States by name; an alarm that does not exist is missing. */
 export type AlarmStates = ReadonlyMap<string, AlarmState> | 'unreadable';
 
-export interface ScaleInput extends LoadInput {
+export interface ScalingInput extends LoadScalingInput {
   readonly rules?: readonly ScalingRule[] | undefined;
   /** States of the alarms that `rules` name. */
   readonly alarms?: AlarmStates | undefined;
 }
 
 /** The part of the input that a document determines. */
-export type Policy = Pick<ScaleInput, 'track' | 'rules' | 'scaleInAfterSeconds' | 'fallback' | 'short'>;
+export type ScalingPolicy = Pick<
+  ScalingInput,
+  'track' | 'rules' | 'scaleInAfterSeconds' | 'fallback' | 'short'
+>;
 
-export const policyOf = ({ track, rules, scaleIn, fallback, short }: Scaling): Policy => ({
+export const scalingPolicyOf = ({ track, rules, scaleIn, fallback, short }: ScalingSpec): ScalingPolicy => ({
   track,
   scaleInAfterSeconds: scaleIn.afterSeconds,
   ...(rules === undefined ? {} : { rules }),
@@ -34,19 +37,19 @@ export const policyOf = ({ track, rules, scaleIn, fallback, short }: Scaling): P
  * Then the load alone decides again; without a load the size stays. A scale-in rule applies only while nothing else needs the
  * size. An alarm that has no data or is unreadable changes nothing.
  */
-export const followAll = (before: Scaled | undefined, given: ScaleInput): Scaled => {
-  const limits = lookingAhead(given.limits, before?.size ?? 0);
+export const sizeByLoadsAndRules = (before: ScalingState | undefined, given: ScalingInput): ScalingState => {
+  const limits = limitsWithLookAhead(given.limits, before?.size ?? 0);
   const input = limits === given.limits ? given : { ...given, limits };
   const found = followOnce(before, input);
   // After a change of size, run again to start the scale-in timers, so that the same input again changes nothing.
   return found.size === before?.size ? found : followOnce(found, input);
 };
 
-const followOnce = (before: Scaled | undefined, input: ScaleInput): Scaled => {
+const followOnce = (before: ScalingState | undefined, input: ScalingInput): ScalingState => {
   if (before?.unheld === undefined) return followBoth(before, input);
   const { unheld, ...held } = before;
   if (input.track.length > 0) return followBoth(held, input);
-  const size = withinLimits(unheld, input.limits);
+  const size = clampToSizeLimits(unheld, input.limits);
   if (size < held.size && isNeededNow(held, input)) {
     const found = followBoth(held, input);
     // An alarm that raised the size overrides the size from before the hold.
@@ -56,28 +59,29 @@ const followOnce = (before: Scaled | undefined, input: ScaleInput): Scaled => {
 };
 
 /** Whether a size that only a user asked for must stay a little longer. */
-const isNeededNow = (before: Scaled, input: ScaleInput): boolean =>
+const isNeededNow = (before: ScalingState, input: ScalingInput): boolean =>
   input.held !== undefined ||
   input.alarms === 'unreadable' ||
   raisedNow(before, input).some((alarm) => alarm.adds && !isOver(alarm, input));
 
-const followBoth = (before: Scaled | undefined, input: ScaleInput): Scaled => {
+const followBoth = (before: ScalingState | undefined, input: ScalingInput): ScalingState => {
   const { rules = [], alarms: states = NONE, limits, now } = input;
-  if (rules.length === 0 && before?.alarms === undefined) return followLoad(before, input);
+  if (rules.length === 0 && before?.alarms === undefined) return sizeByLoad(before, input);
   const hasLoad = input.track.length > 0;
   const adding = rules.filter(({ adds }) => adds);
   const held = input.held ?? (adding.length > 0 && states === 'unreadable' ? UNREADABLE : undefined);
-  const load = followLoad(loadOf(before, hasLoad), held === undefined ? input : { ...input, held });
+  const load = sizeByLoad(loadOf(before, hasLoad), held === undefined ? input : { ...input, held });
   const alarms = raisedNow(before, input);
   // Capacity that an alarm added is removed only when the group may scale in and its load is known.
-  const isBlind = held !== undefined || input.totals.some(isUnknown);
+  const isBlind = held !== undefined || input.totals.some(isLoadUnknown);
   const isRaised = alarms.some((alarm) => alarm.adds && !isOver(alarm, input));
   const isHolding = isRaised || (isBlind && before?.lifted !== undefined);
-  const from = withinLimits(before?.size ?? input.declared, limits);
+  const from = clampToSizeLimits(before?.size ?? input.declared, limits);
   const due = rules.filter((rule) => isDue(rule, alarms, input));
   const raising = due.filter(({ adds }) => adds);
   const to =
-    raisedBy(raising, from, input) ?? (hasLoad ? keptAt(before, raising, isHolding, from) : undefined);
+    raisedBy(raising, from, input) ??
+    (hasLoad ? sizeWhileAlarmRaised(before, raising, isHolding, from) : undefined);
   if (to !== undefined) {
     const found = hasLoad ? largerOf(to, load, input, isRaised ? undefined : held) : to;
     return withAlarms(found, alarms, found.size > from ? raising : [], now);
@@ -94,14 +98,14 @@ const NONE: AlarmStates = new Map();
 const UNREADABLE = 'its alarms cannot be read';
 
 /** The state by the load alone. Without a load, it is the size that alarms have set. */
-const loadOf = (before: Scaled | undefined, hasLoad: boolean): Scaled | undefined => {
+const loadOf = (before: ScalingState | undefined, hasLoad: boolean): ScalingState | undefined => {
   if (before === undefined) return undefined;
   const { alarms: _, lifted, ...own } = before;
   return (hasLoad ? lifted?.load : undefined) ?? own;
 };
 
 /** Alarms that are or recently were in ALARM, including those whose rule was removed. */
-const raisedNow = (before: Scaled | undefined, input: ScaleInput): readonly RaisedAlarm[] => {
+const raisedNow = (before: ScalingState | undefined, input: ScalingInput): readonly RaisedAlarm[] => {
   const { rules = [], alarms: states = NONE, now } = input;
   const known = before?.alarms ?? [];
   const gone = known.filter(({ name }) => rules.every(({ alarm }) => alarm !== name));
@@ -123,14 +127,14 @@ const raisedNow = (before: Scaled | undefined, input: ScaleInput): readonly Rais
 };
 
 /** Whether the alarm has been clear for `After`, so that it no longer holds the size. */
-const isOver = ({ overAt }: RaisedAlarm, { scaleInAfterSeconds, now }: ScaleInput): boolean =>
+const isOver = ({ overAt }: RaisedAlarm, { scaleInAfterSeconds, now }: ScalingInput): boolean =>
   overAt !== undefined && now >= overAt + scaleInAfterSeconds * 1000;
 
 /** In ALARM, and not within its cool-down. */
 const isDue = (
   { alarm, cooldownSeconds }: ScalingRule,
   raised: readonly RaisedAlarm[],
-  { alarms: states = NONE, now }: ScaleInput,
+  { alarms: states = NONE, now }: ScalingInput,
 ): boolean => {
   if (states === 'unreadable' || states.get(alarm) !== 'ALARM') return false;
   const changedAt = raised.find(({ name }) => name === alarm)?.changedAt;
@@ -144,63 +148,63 @@ const changeBy = ({ by, adds }: ScalingRule, size: number): number =>
 const raisedBy = (
   due: readonly ScalingRule[],
   from: number,
-  { limits, now }: ScaleInput,
-): Sized | undefined => {
+  { limits, now }: ScalingInput,
+): SizeDecision | undefined => {
   const [rule] = due.toSorted((one, other) => changeBy(other, from) - changeBy(one, from));
   if (rule === undefined) return undefined;
-  const size = withinLimits(from + changeBy(rule, from), limits);
+  const size = clampToSizeLimits(from + changeBy(rule, from), limits);
   return size > from ? { size, since: now, because: ruleText(rule, from) } : undefined;
 };
 
 /** Scales in by the rule that removes the fewest, but not below what a load has needed during the whole `After`. */
 const loweredBy = (
   due: readonly ScalingRule[],
-  { size: from, less }: Scaled,
-  { track, limits, scaleInAfterSeconds, now }: ScaleInput,
-): Scaled | undefined => {
+  { size: from, less }: ScalingState,
+  { track, limits, scaleInAfterSeconds, now }: ScalingInput,
+): ScalingState | undefined => {
   const [rule] = due.toSorted((one, other) => changeBy(one, from) - changeBy(other, from));
   if (rule === undefined) return undefined;
   const hasLoad = track.length > 0;
   const isSpare = less !== undefined && now >= less.since + scaleInAfterSeconds * 1000;
   const least = hasLoad ? (isSpare ? less.need : from) : limits.min;
-  const size = Math.max(least, withinLimits(from - changeBy(rule, from), limits));
+  const size = Math.max(least, clampToSizeLimits(from - changeBy(rule, from), limits));
   if (size >= from) return undefined;
   const left = hasLoad ? { left: { size: from, at: now } } : {};
   return { size, since: now, because: ruleText(rule, from), ...left };
 };
 
 /** An active alarm that cannot add more still prevents scaling in. */
-const keptAt = (
-  before: Scaled | undefined,
+const sizeWhileAlarmRaised = (
+  before: ScalingState | undefined,
   raising: readonly ScalingRule[],
   isHolding: boolean,
   size: number,
-): Sized | undefined => {
+): SizeDecision | undefined => {
   if (before === undefined || !isHolding) return undefined;
   return raising.length > 0 ? { size, since: before.since, because: before.because } : before.lifted?.to;
 };
 
 /** The larger of the alarm's size and the load's size applies. Both are kept in `lifted`. `by` is what keeps it after the alarm. */
 const largerOf = (
-  to: Sized,
-  load: Scaled,
-  { limits, totals }: ScaleInput,
+  to: SizeDecision,
+  load: ScalingState,
+  { limits, totals }: ScalingInput,
   by: string | undefined,
-): Scaled => {
-  const lifted = { ...to, size: withinLimits(to.size, limits) };
+): ScalingState => {
+  const lifted = { ...to, size: clampToSizeLimits(to.size, limits) };
   const { size, since, because } = lifted.size >= load.size ? lifted : load;
   const need = load.kept?.need ?? load.size;
-  const isBounded = totals.every((it) => typeof it === 'number' || isComplete(it));
+  const isBounded = totals.every((it) => typeof it === 'number' || isLoadComplete(it));
   const isKept = by !== undefined && need < size && isBounded;
   return { size, since, because, lifted: { to, load }, ...(isKept && { kept: { need, by } }) };
 };
 
 const withAlarms = (
-  scaled: Scaled,
+  scaled: ScalingState,
   raised: readonly RaisedAlarm[],
   acted: readonly ScalingRule[],
   now: Instant,
-): Scaled => {
+): ScalingState => {
   const names = new Set(acted.map(({ alarm }) => alarm));
   const alarms = raised.map((alarm) => (names.has(alarm.name) ? { ...alarm, changedAt: now } : alarm));
   return alarms.length === 0 ? scaled : { ...scaled, alarms };

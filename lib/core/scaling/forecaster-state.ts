@@ -1,13 +1,13 @@
-import { BINS, type Histogram } from './histogram.js';
+import { HISTOGRAM_BINS, type Histogram } from './histogram.js';
 
 /** The spans of the moving averages, in minutes. */
-export const SPANS = [3, 10, 40, 180, 720];
+export const AVERAGE_SPAN_MINUTES = [3, 10, 40, 180, 720];
 /** The size covers the highest forecast of this many minutes. */
-export const KEPT = 3;
+export const RECENT_FORECASTS = 3;
 
 /** A forecast that waits for its minute. */
-export const SLOT = { root: 0, guess: 1, peak: 2, unit: 3, floor: 4, size: 5, features: 6 } as const;
-export const SLOT_LENGTH = SLOT.features + SPANS.length;
+export const FORECAST_SLOT = { root: 0, guess: 1, peak: 2, unit: 3, floor: 4, size: 5, features: 6 } as const;
+export const FORECAST_SLOT_LENGTH = FORECAST_SLOT.features + AVERAGE_SPAN_MINUTES.length;
 
 /**
  * A forecaster's learned state. Loads are in instances, and a "root" is the square root of one. All numbers are 32-bit floats,
@@ -48,11 +48,15 @@ export interface ForecasterState {
 }
 
 const SCALARS = 7;
-const FIXED_LENGTH = SCALARS + SPANS.length * (3 + SPANS.length) + 2 * KEPT + 2 * BINS;
+const FIXED_LENGTH =
+  SCALARS +
+  AVERAGE_SPAN_MINUTES.length * (3 + AVERAGE_SPAN_MINUTES.length) +
+  2 * RECENT_FORECASTS +
+  2 * HISTOGRAM_BINS;
 
 const emptyState = (ahead: number): ForecasterState => {
   // One more number, for an unconfirmed jump.
-  const all = new Float32Array(FIXED_LENGTH + ahead * SLOT_LENGTH + 1);
+  const all = new Float32Array(FIXED_LENGTH + ahead * FORECAST_SLOT_LENGTH + 1);
   let offset = SCALARS;
   const next = (length: number): Float32Array => {
     offset += length;
@@ -69,15 +73,15 @@ const emptyState = (ahead: number): ForecasterState => {
     debt: 0,
     size: 0,
     unconfirmed: 0,
-    means: next(SPANS.length),
-    weights: next(SPANS.length),
-    xx: next(SPANS.length ** 2),
-    xy: next(SPANS.length),
-    guesses: next(KEPT),
-    latest: next(KEPT),
-    margins: next(BINS),
-    roots: next(BINS),
-    slots: next(ahead * SLOT_LENGTH),
+    means: next(AVERAGE_SPAN_MINUTES.length),
+    weights: next(AVERAGE_SPAN_MINUTES.length),
+    xx: next(AVERAGE_SPAN_MINUTES.length ** 2),
+    xy: next(AVERAGE_SPAN_MINUTES.length),
+    guesses: next(RECENT_FORECASTS),
+    latest: next(RECENT_FORECASTS),
+    margins: next(HISTOGRAM_BINS),
+    roots: next(HISTOGRAM_BINS),
+    slots: next(ahead * FORECAST_SLOT_LENGTH),
   };
 };
 
@@ -88,7 +92,7 @@ const reused = new Map<number, ForecasterState>();
  * Reads a stored state, or begins an empty one. If it was stored with another horizon, its open forecasts are dropped. The result is
  * valid until the next call.
  */
-export const unpackState = (packed: string | undefined, ahead: number): ForecasterState => {
+export const unpackForecasterState = (packed: string | undefined, ahead: number): ForecasterState => {
   const state = reused.get(ahead) ?? emptyState(ahead);
   reused.set(ahead, state);
   const { all, bytes } = state;
@@ -97,7 +101,7 @@ export const unpackState = (packed: string | undefined, ahead: number): Forecast
   const length = Buffer.byteLength(packed ?? '', 'base64') / 4;
   if (length !== all.length && length !== all.length - 1) {
     all.fill(0, FIXED_LENGTH);
-    if ((length - FIXED_LENGTH) % SLOT_LENGTH === 1)
+    if ((length - FIXED_LENGTH) % FORECAST_SLOT_LENGTH === 1)
       all[all.length - 1] = Buffer.from(packed ?? '', 'base64').readFloatLE(4 * (length - 1));
   }
   state.seen = all[0] ?? 0;
@@ -115,7 +119,7 @@ export const unpackState = (packed: string | undefined, ahead: number): Forecast
  * The state as base64. A change of this layout needs a new `FORMAT` in `learned.ts`. An unconfirmed jump is appended, which earlier
  * releases read as another horizon.
  */
-export const packState = (state: ForecasterState): string => {
+export const packForecasterState = (state: ForecasterState): string => {
   const { all, bytes, seen, gap, idle, usualError, recentError, debt, size, unconfirmed } = state;
   all.set([seen, gap, idle, usualError, recentError, debt, size]);
   all[all.length - 1] = unconfirmed;

@@ -1,15 +1,15 @@
 import {
+  AVERAGE_SPAN_MINUTES,
+  FORECAST_SLOT,
+  FORECAST_SLOT_LENGTH,
   type ForecasterState,
-  packState,
-  SLOT,
-  SLOT_LENGTH,
-  SPANS,
-  unpackState,
+  packForecasterState,
+  unpackForecasterState,
 } from './forecaster-state.js';
-import { addValue, exceededBy, type Scale } from './histogram.js';
-import type { Forecast } from './load-source.js';
-import type { Points } from './read-points.js';
-import { wholeInstances } from './whole-instances.js';
+import { addToHistogram, type HistogramScale, upperQuantileOf } from './histogram.js';
+import type { LoadForecast } from './load-source.js';
+import type { MetricPoints } from './read-points.js';
+import { roundUpInstances } from './whole-instances.js';
 
 /*
  * Finds the size at which a load is short for a given share of minutes. It works on the square root of the load in instances, whose
@@ -29,15 +29,15 @@ import { wholeInstances } from './whole-instances.js';
  * each source, and only a pass stores it. The three newest minutes are never stored, because CloudWatch may still change them.
  */
 
-export const DAY_MINUTES = 1_440;
+export const MINUTES_PER_DAY = 1_440;
 /** Weights and histograms fade over this time, and a new forecaster learns from as much history. */
-export const MEMORY_MINUTES = 3 * DAY_MINUTES;
+export const FORECAST_MEMORY_MINUTES = 3 * MINUTES_PER_DAY;
 /** The newest point in CloudWatch is this many minutes old. */
-export const LAG_MINUTES = 2;
+export const METRIC_LAG_MINUTES = 2;
 /** The extra reserve of a forecaster without history. It falls to nothing during the first day. */
 const CAUTION = 0.25;
 
-const FADE = 1 - 1 / MEMORY_MINUTES;
+const FADE = 1 - 1 / FORECAST_MEMORY_MINUTES;
 const RECENT_MINUTES = 15;
 /** The histograms are used from this many minutes on. Until then the reserve is `FIRST_MARGIN` typical errors. */
 const FIRST_MINUTES = 60;
@@ -46,7 +46,7 @@ const FIRST_MARGIN = 3;
 const AIM = 0.9;
 /** A week with a tenth too many short minutes adds 0.2 to the debt. */
 const GAIN = 0.0002;
-const MOST_DEBT = 2.5;
+const MAX_DEBT = 2.5;
 /** A size above this multiple of the latest loads needs a load that was seen often enough. */
 const CAP = 1.3;
 /** A load counts as often seen only after more than this many minutes, however short the history is. */
@@ -59,15 +59,15 @@ const DROP = 4;
 const BAND = 0.75;
 const IDLE_MINUTES = 30;
 /** Above the largest size of a group, and within the range of `ROOTS`. */
-export const MOST_LOAD = 12_000;
-const LEAST_ERROR = 1e-3;
+export const MAX_FORECAST_LOAD = 12_000;
+const MIN_FORECAST_ERROR = 1e-3;
 /** Near a planned step, a change of more than this many typical errors is that step. */
 const STEP = 3;
 
-const MARGINS: Scale = { zeroAt: 32, fineness: 14 };
-const ROOTS: Scale = { zeroAt: 0, fineness: 20 };
+const MARGINS: HistogramScale = { zeroAt: 32, fineness: 14 };
+const ROOTS: HistogramScale = { zeroAt: 0, fineness: 20 };
 
-export interface Goal {
+export interface ForecastGoal {
   /** The share of minutes that may be short. */
   readonly share: number;
   /** The minutes from the newest point until an instance that is launched for it is in service. */
@@ -78,19 +78,19 @@ export interface TrainingInput {
   /** The minute of the first load, counted from 1970. */
   readonly from: number;
   /** In instances. */
-  readonly loads: Points;
+  readonly loads: MetricPoints;
   /** The number of loads that are final. The others may still change, so they count for the forecast and are not stored. */
   readonly settled: number;
   /** Whether no instance was in service in that minute. */
   readonly isDown: (minute: number) => boolean;
   /** One for each load. */
-  readonly hints?: readonly Hint[];
+  readonly hints?: readonly PatternHint[];
   /** The minutes are added to it. */
-  readonly tally?: Tally | undefined;
+  readonly tally?: ForecastTally | undefined;
 }
 
 /** The prediction of a load's pattern for one minute. */
-export interface Hint {
+export interface PatternHint {
   /** The root that the load is expected to rise to within the horizon, or 0. */
   readonly root: number;
   /** Whether a rise or a fall is expected around this minute, and around the one in which it was forecast. */
@@ -99,65 +99,65 @@ export interface Hint {
 }
 
 /** The minutes whose size could be judged, the sum of their sizes, and those that were short. */
-export interface Tally {
+export interface ForecastTally {
   minutes: number;
   instances: number;
   short: number;
 }
 
 /** Learns from the next minutes of a load. The result does not depend on how the minutes are divided among calls. */
-export const learnLoad = (
+export const trainForecaster = (
   packed: string | undefined,
-  goal: Goal,
+  goal: ForecastGoal,
   { from, loads, settled, isDown, hints, tally }: TrainingInput,
-): { readonly packed: string; readonly forecast: Forecast } => {
-  let state = unpackState(packed, goal.ahead);
+): { readonly packed: string; readonly forecast: LoadForecast } => {
+  let state = unpackForecasterState(packed, goal.ahead);
   let stored: string | undefined;
   for (let index = 0; index < loads.length; index += 1) {
-    if (index === settled) stored = packState(state);
+    if (index === settled) stored = packForecasterState(state);
     const load = loads[index];
     const minute = from + index;
     const isProvisional = index >= settled && index === loads.length - 1;
     if (isProvisional && load !== undefined && looksIncomplete(state, load)) break;
     // The first point had nothing to be compared with.
     if (state.seen === 1 && load !== undefined && highest(state.latest) > JUMP * Math.max(1, load))
-      state = unpackState(undefined, goal.ahead);
+      state = unpackForecasterState(undefined, goal.ahead);
     // The load during an outage measures the outage, unless the forecaster itself chose a size of zero.
     if (load === undefined || (state.size > 0 && isDown(minute))) skip(state, goal, minute);
-    else observe(state, goal, minute, Math.min(load, MOST_LOAD), hints?.[index], tally);
+    else observe(state, goal, minute, Math.min(load, MAX_FORECAST_LOAD), hints?.[index], tally);
   }
-  return { packed: stored ?? packState(state), forecast: forecastOf(state) };
+  return { packed: stored ?? packForecasterState(state), forecast: forecastOf(state) };
 };
 
 /** CloudWatch returns a sum before all its samples have arrived. As an error of the forecast, it would raise the reserve. */
 const looksIncomplete = ({ seen, latest, usualError }: ForecasterState, load: number): boolean =>
   seen > 1 && Math.sqrt(latest[0] ?? 0) - Math.sqrt(load) > DROP * usualError;
 
-const forecastOf = ({ seen, size, guesses, latest }: ForecasterState): Forecast => {
-  const caution = CAUTION * (1 - seen / DAY_MINUTES);
+const forecastOf = ({ seen, size, guesses, latest }: ForecasterState): LoadForecast => {
+  const caution = CAUTION * (1 - seen / MINUTES_PER_DAY);
   return {
-    size: caution > 0 ? Math.max(size, wholeInstances((1 + caution) * highest(latest))) : size,
+    size: caution > 0 ? Math.max(size, roundUpInstances((1 + caution) * highest(latest))) : size,
     expected: (guesses[0] ?? 0) ** 2,
     minutes: seen,
   };
 };
 
-const slotAt = ({ ahead }: Goal, minute: number): number => (minute % ahead) * SLOT_LENGTH;
+const slotAt = ({ ahead }: ForecastGoal, minute: number): number => (minute % ahead) * FORECAST_SLOT_LENGTH;
 
-const skip = (state: ForecasterState, goal: Goal, minute: number): void => {
-  state.slots[slotAt(goal, minute) + SLOT.unit] = 0;
-  state.gap = Math.min(MEMORY_MINUTES, state.gap + 1);
+const skip = (state: ForecasterState, goal: ForecastGoal, minute: number): void => {
+  state.slots[slotAt(goal, minute) + FORECAST_SLOT.unit] = 0;
+  state.gap = Math.min(FORECAST_MEMORY_MINUTES, state.gap + 1);
 };
 
-const allowedShare = ({ debt }: ForecasterState, { share }: Goal): number =>
+const allowedShare = ({ debt }: ForecasterState, { share }: ForecastGoal): number =>
   Math.min(0.5, share * Math.exp(-debt));
 
 /** The highest load that has occurred often enough to keep capacity for it. */
 const oftenSeen = (state: ForecasterState, share: number): number =>
-  exceededBy(state.roots, ROOTS, Math.max(share / 2, RARE_MINUTES / state.seen)) ** 2;
+  upperQuantileOf(state.roots, ROOTS, Math.max(share / 2, RARE_MINUTES / state.seen)) ** 2;
 
 /** The load to forecast from. A jump counts as the load before it until the next point confirms it. */
-const confirmLoad = (state: ForecasterState, goal: Goal, reported: number): number => {
+const confirmLoad = (state: ForecasterState, goal: ForecastGoal, reported: number): number => {
   const { latest, unconfirmed, seen, size } = state;
   const before = Math.max(latest[0] ?? 0, Math.min(unconfirmed, reported));
   latest[0] = before;
@@ -171,11 +171,11 @@ const confirmLoad = (state: ForecasterState, goal: Goal, reported: number): numb
 
 const observe = (
   state: ForecasterState,
-  goal: Goal,
+  goal: ForecastGoal,
   minute: number,
   reported: number,
-  hint: Hint | undefined,
-  tally: Tally | undefined,
+  hint: PatternHint | undefined,
+  tally: ForecastTally | undefined,
 ): void => {
   const load = confirmLoad(state, goal, reported);
   const { means, weights, slots, guesses, latest } = state;
@@ -186,34 +186,34 @@ const observe = (
     state.usualError = Math.fround(0.05 * root + 0.01);
     state.recentError = state.usualError;
   }
-  if (slots[slot + SLOT.unit] !== 0) {
+  if (slots[slot + FORECAST_SLOT.unit] !== 0) {
     const isShort = judgeSize(state, goal, slot, reported);
     if (tally !== undefined) addTo(tally, state.size, isShort);
-    const error = Math.abs(root - (slots[slot + SLOT.guess] ?? 0));
+    const error = Math.abs(root - (slots[slot + FORECAST_SLOT.guess] ?? 0));
     if (!hint?.wasNear || error <= STEP * state.usualError) judgeForecast(state, slot, root);
     if (minute % RECENT_MINUTES === 0) solveWeights(state);
   }
   if (hint?.isNear) forgetLevel(state, root);
   let guess = root;
-  for (let index = 0; index < SPANS.length; index += 1) {
-    const kept = 1 - 1 / (SPANS[index] ?? 1);
+  for (let index = 0; index < AVERAGE_SPAN_MINUTES.length; index += 1) {
+    const kept = 1 - 1 / (AVERAGE_SPAN_MINUTES[index] ?? 1);
     const feature = ((means[index] ?? 0) - root) * (state.gap === 0 ? kept : kept ** (state.gap + 1));
     means[index] = root + feature;
-    slots[slot + SLOT.features + index] = feature;
+    slots[slot + FORECAST_SLOT.features + index] = feature;
     guess += (weights[index] ?? 0) * feature;
   }
   prepend(guesses, Math.max(0, guess));
   prepend(latest, load);
-  addValue(state.roots, ROOTS, Math.sqrt(reported), FADE);
-  state.seen = Math.min(10 * MEMORY_MINUTES, state.seen + 1);
+  addToHistogram(state.roots, ROOTS, Math.sqrt(reported), FADE);
+  state.seen = Math.min(10 * FORECAST_MEMORY_MINUTES, state.seen + 1);
   state.idle = load === 0 ? Math.min(IDLE_MINUTES, state.idle + 1) : 0;
   state.gap = 0;
-  slots[slot + SLOT.root] = root;
-  slots[slot + SLOT.guess] = guess;
+  slots[slot + FORECAST_SLOT.root] = root;
+  slots[slot + FORECAST_SLOT.guess] = guess;
   chooseSize(state, goal, slot, hint?.root ?? 0);
 };
 
-const addTo = (tally: Tally, size: number, isShort: boolean): void => {
+const addTo = (tally: ForecastTally, size: number, isShort: boolean): void => {
   tally.minutes += 1;
   tally.instances += size;
   if (isShort) tally.short += 1;
@@ -232,54 +232,58 @@ const resetDistant = (values: Float32Array, root: number, reach: number): void =
 };
 
 /** Records which reserve this minute would have needed, and returns whether it was short of the chosen size. */
-const judgeSize = (state: ForecasterState, goal: Goal, slot: number, load: number): boolean => {
+const judgeSize = (state: ForecasterState, goal: ForecastGoal, slot: number, load: number): boolean => {
   const { slots } = state;
   // A launch takes the whole horizon, and a termination only the lag: the lowest size chosen in between is in service.
   let peak = Number.POSITIVE_INFINITY;
   let size = Number.POSITIVE_INFINITY;
-  for (let later = 0, other = slot; later <= goal.ahead - LAG_MINUTES; later += 1, other += SLOT_LENGTH) {
+  for (
+    let later = 0, other = slot;
+    later <= goal.ahead - METRIC_LAG_MINUTES;
+    later += 1, other += FORECAST_SLOT_LENGTH
+  ) {
     if (other === slots.length) other = 0;
-    if (slots[other + SLOT.unit] === 0) continue;
-    const otherPeak = slots[other + SLOT.peak] ?? 0;
-    const otherSize = slots[other + SLOT.size] ?? 0;
+    if (slots[other + FORECAST_SLOT.unit] === 0) continue;
+    const otherPeak = slots[other + FORECAST_SLOT.peak] ?? 0;
+    const otherSize = slots[other + FORECAST_SLOT.size] ?? 0;
     if (otherPeak < peak) peak = otherPeak;
     if (otherSize < size) size = otherSize;
   }
-  const need = wholeInstances(load);
+  const need = roundUpInstances(load);
   // Sizes are rounded up, so any wish above `need - 1` would have sufficed.
   const margin =
-    need <= (slots[slot + SLOT.floor] ?? 0)
+    need <= (slots[slot + FORECAST_SLOT.floor] ?? 0)
       ? Number.NEGATIVE_INFINITY
-      : (Math.sqrt(need - 1) - peak) / (slots[slot + SLOT.unit] ?? 1);
-  addValue(state.margins, MARGINS, margin, FADE);
+      : (Math.sqrt(need - 1) - peak) / (slots[slot + FORECAST_SLOT.unit] ?? 1);
+  addToHistogram(state.margins, MARGINS, margin, FADE);
   // The chosen size counts, not the actual one: `Max` and failed launches must not raise the debt.
   const debt = state.debt + GAIN * ((need > size ? 1 / goal.share : 0) - AIM);
-  state.debt = Math.fround(Math.max(-MOST_DEBT, Math.min(MOST_DEBT, debt)));
+  state.debt = Math.fround(Math.max(-MAX_DEBT, Math.min(MAX_DEBT, debt)));
   return need > size;
 };
 
 const judgeForecast = (state: ForecasterState, slot: number, root: number): void => {
   const { slots, xx, xy, seen, usualError, recentError } = state;
-  const error = Math.abs(root - (slots[slot + SLOT.guess] ?? 0));
-  const unit = LEAST_ERROR + usualError;
-  state.usualError = Math.fround(usualError + (error - usualError) / Math.min(DAY_MINUTES, seen + 1));
+  const error = Math.abs(root - (slots[slot + FORECAST_SLOT.guess] ?? 0));
+  const unit = MIN_FORECAST_ERROR + usualError;
+  state.usualError = Math.fround(usualError + (error - usualError) / Math.min(MINUTES_PER_DAY, seen + 1));
   state.recentError = Math.fround(recentError + (error - recentError) / Math.min(RECENT_MINUTES, seen + 1));
   // An error beyond three typical ones weighs less, so that one burst does not bend the weights.
   const weight = 1 / (unit * Math.max(unit, error / 3));
-  const change = root - (slots[slot + SLOT.root] ?? 0);
-  for (let row = 0; row < SPANS.length; row += 1) {
-    const feature = weight * (slots[slot + SLOT.features + row] ?? 0);
+  const change = root - (slots[slot + FORECAST_SLOT.root] ?? 0);
+  for (let row = 0; row < AVERAGE_SPAN_MINUTES.length; row += 1) {
+    const feature = weight * (slots[slot + FORECAST_SLOT.features + row] ?? 0);
     xy[row] = FADE * (xy[row] ?? 0) + feature * change;
-    for (let column = 0; column < SPANS.length; column += 1) {
-      const cell = row * SPANS.length + column;
-      xx[cell] = FADE * (xx[cell] ?? 0) + feature * (slots[slot + SLOT.features + column] ?? 0);
+    for (let column = 0; column < AVERAGE_SPAN_MINUTES.length; column += 1) {
+      const cell = row * AVERAGE_SPAN_MINUTES.length + column;
+      xx[cell] = FADE * (xx[cell] ?? 0) + feature * (slots[slot + FORECAST_SLOT.features + column] ?? 0);
     }
   }
 };
 
 /** Ridge regression, by four Gauss-Seidel sweeps from the current weights. */
 const solveWeights = ({ xx, xy, weights }: ForecasterState): void => {
-  const count = SPANS.length;
+  const count = AVERAGE_SPAN_MINUTES.length;
   for (let step = 0; step < 4 * count; step += 1) {
     const row = step % count;
     let rest = xy[row] ?? 0;
@@ -289,27 +293,29 @@ const solveWeights = ({ xx, xy, weights }: ForecasterState): void => {
   }
 };
 
-const chooseSize = (state: ForecasterState, goal: Goal, slot: number, planned: number): void => {
+const chooseSize = (state: ForecasterState, goal: ForecastGoal, slot: number, planned: number): void => {
   const { slots, latest, seen, debt } = state;
-  const unit = Math.cbrt((LEAST_ERROR + state.usualError) ** 2 * (LEAST_ERROR + state.recentError));
+  const unit = Math.cbrt(
+    (MIN_FORECAST_ERROR + state.usualError) ** 2 * (MIN_FORECAST_ERROR + state.recentError),
+  );
   const isNew = seen < FIRST_MINUTES;
   const peak = Math.max(planned, highest(state.guesses));
   const share = allowedShare(state, goal);
-  const margin = isNew ? FIRST_MARGIN : exceededBy(state.margins, MARGINS, share);
-  let wish = Math.min(MOST_LOAD, Math.max(0, peak + margin * unit) ** 2);
+  const margin = isNew ? FIRST_MARGIN : upperQuantileOf(state.margins, MARGINS, share);
+  let wish = Math.min(MAX_FORECAST_LOAD, Math.max(0, peak + margin * unit) ** 2);
   // Without the cap, each burst would launch instances that are ready when it is over.
   const near = CAP * Math.max(planned ** 2, highest(latest));
   if (wish > near) wish = Math.min(wish, Math.max(near, oftenSeen(state, share)));
-  const floor = wholeInstances(Math.max(planned ** 2, Math.min(latest[0] ?? 0, latest[1] ?? 0)));
-  const size = Math.max(floor, wholeInstances(wish));
+  const floor = roundUpInstances(Math.max(planned ** 2, Math.min(latest[0] ?? 0, latest[1] ?? 0)));
+  const size = Math.max(floor, roundUpInstances(wish));
   const isWorthIt = size >= state.size || Math.sqrt(state.size - 1) - Math.sqrt(wish) >= BAND * unit;
   // Each start from zero costs short minutes, so an idle group keeps its reserve while the debt is high.
   if (state.idle >= IDLE_MINUTES && debt < 1 && planned === 0) state.size = 0;
   else if (isWorthIt) state.size = size;
-  slots[slot + SLOT.peak] = peak;
-  slots[slot + SLOT.unit] = unit;
-  slots[slot + SLOT.floor] = floor;
-  slots[slot + SLOT.size] = state.size;
+  slots[slot + FORECAST_SLOT.peak] = peak;
+  slots[slot + FORECAST_SLOT.unit] = unit;
+  slots[slot + FORECAST_SLOT.floor] = floor;
+  slots[slot + FORECAST_SLOT.size] = state.size;
 };
 
 const prepend = (values: Float32Array, value: number): void => {

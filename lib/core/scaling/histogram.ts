@@ -2,10 +2,10 @@
 export type Histogram = Float32Array;
 
 /** A multiple of four: the loops below take four bins a turn, since a replay spends much of its time in them. */
-export const BINS = 96;
+export const HISTOGRAM_BINS = 96;
 
 /** The layout of a histogram's bins. Values beyond its range count in the first or the last bin. */
-export interface Scale {
+export interface HistogramScale {
   /** The bin that begins at zero. */
   readonly zeroAt: number;
   /** The number of bins in which `1 + |value|` grows by a factor of e. */
@@ -13,11 +13,16 @@ export interface Scale {
 }
 
 /** Multiplies all weights by `fade`, and adds the value with a weight of 1. */
-export const addValue = (bins: Histogram, { zeroAt, fineness }: Scale, value: number, fade: number): void => {
+export const addToHistogram = (
+  bins: Histogram,
+  { zeroAt, fineness }: HistogramScale,
+  value: number,
+  fade: number,
+): void => {
   const place = zeroAt + Math.sign(value) * fineness * Math.log1p(Math.abs(value));
-  const hit = Math.max(0, Math.min(BINS - 1, Math.floor(place)));
+  const hit = Math.max(0, Math.min(HISTOGRAM_BINS - 1, Math.floor(place)));
   const weight = (bins[hit] ?? 0) * fade + 1;
-  for (let bin = 0; bin < BINS; bin += 4) {
+  for (let bin = 0; bin < HISTOGRAM_BINS; bin += 4) {
     const first = bins[bin] ?? 0;
     const second = bins[bin + 1] ?? 0;
     const third = bins[bin + 2] ?? 0;
@@ -32,10 +37,14 @@ export const addValue = (bins: Histogram, { zeroAt, fineness }: Scale, value: nu
 };
 
 /** The value that this share of the weight exceeds, interpolated within its bin. */
-export const exceededBy = (bins: Histogram, { zeroAt, fineness }: Scale, share: number): number => {
+export const upperQuantileOf = (
+  bins: Histogram,
+  { zeroAt, fineness }: HistogramScale,
+  share: number,
+): number => {
   let left = 0;
   let top = -1;
-  for (let bin = 0; bin < BINS; bin += 4) {
+  for (let bin = 0; bin < HISTOGRAM_BINS; bin += 4) {
     const first = bins[bin] ?? 0;
     const second = bins[bin + 1] ?? 0;
     const third = bins[bin + 2] ?? 0;

@@ -1,6 +1,6 @@
 import type { GroupRecord } from '../group/group-record.js';
-import { declaredSize, followsLoad, type GroupSpec, type Scaling } from '../spec/group-spec.js';
-import { sizeLimits, withinLimits } from './size-limits.js';
+import { declaredSize, type GroupSpec, type ScalingSpec, scalesOnLoadOrAlarms } from '../spec/group-spec.js';
+import { clampToSizeLimits, scheduledSizeLimits } from './size-limits.js';
 
 /**
  * The `Size` of the last committed document. It is unknown once something else, such as a rollback, has changed the size:
@@ -10,23 +10,23 @@ export const lastDocumentSize = ({ lastDocument, declared }: GroupRecord): numbe
   lastDocument?.declared === declared ? lastDocument.size : undefined;
 
 /** The size to declare so that a group keeps its current size under the `next` spec; `undefined` if that spec declares it. */
-export const keptSize = (
+export const sizeToCarryOver = (
   { scaled }: GroupRecord,
   current: GroupSpec,
   next: GroupSpec,
 ): number | undefined => {
   const declared = declaredSize(current.allocation);
-  const stopsFollowing = followsLoad(current.scaling) && !followsLoad(next.scaling);
+  const stopsFollowing = scalesOnLoadOrAlarms(current.scaling) && !scalesOnLoadOrAlarms(next.scaling);
   const size = stopsFollowing ? (scaled?.size ?? declared) : declared;
   const kept = withinAnyLimits(withinAnyLimits(size, current.scaling), next.scaling);
   return [size, kept].includes(declaredSize(next.allocation)) ? undefined : kept;
 };
 
 /** A schedule can allow sizes beyond the group's `Min` and `Max`, so the result must not depend on the time of the commit. */
-const withinAnyLimits = (size: number, scaling: Scaling | undefined): number => {
+const withinAnyLimits = (size: number, scaling: ScalingSpec | undefined): number => {
   if (scaling === undefined) return size;
-  const all = [scaling, ...scaling.schedules.map((schedule) => sizeLimits(scaling, [schedule]))];
-  return withinLimits(size, {
+  const all = [scaling, ...scaling.schedules.map((schedule) => scheduledSizeLimits(scaling, [schedule]))];
+  return clampToSizeLimits(size, {
     min: Math.min(...all.map(({ min }) => min)),
     max: Math.max(...all.map(({ max }) => max)),
   });

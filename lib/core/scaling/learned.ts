@@ -1,25 +1,37 @@
 import { contentHash } from '../base/content-hash.js';
 import type { Instant } from '../base/ids.js';
-import type { Scaling } from '../spec/group-spec.js';
-import { DAY_MINUTES, type Goal, LAG_MINUTES, learnLoad, MEMORY_MINUTES } from './forecaster.js';
-import { type Forecast, isForecast, type Total, type TrackedLoad } from './load-source.js';
-import { followOutlook, type Outlook, plannedForecast } from './pattern/outlook.js';
-import { LATE, type Points } from './read-points.js';
-import { LONGEST_BOOT_SECONDS, minuteOf, type ServiceLog, servingAt, withServing } from './service-log.js';
-import { wholeInstances } from './whole-instances.js';
+import type { ScalingSpec } from '../spec/group-spec.js';
+import {
+  FORECAST_MEMORY_MINUTES,
+  type ForecastGoal,
+  METRIC_LAG_MINUTES,
+  MINUTES_PER_DAY,
+  trainForecaster,
+} from './forecaster.js';
+import { isForecastableSource, type LoadForecast, type RecentLoad, type TrackedLoad } from './load-source.js';
+import { continueOutlook, type PatternOutlook, plannedForecast } from './pattern/outlook.js';
+import { LATE_POINTS, type MetricPoints } from './read-points.js';
+import {
+  appendInServiceCount,
+  epochMinuteOf,
+  type InServiceLog,
+  inServiceCountAt,
+  MAX_BOOT_SECONDS,
+} from './service-log.js';
+import { roundUpInstances } from './whole-instances.js';
 
 /**
  * The learned state of a group with `Scaling.Short`. Passes store it with the status. The sweep continues from it in memory with the
  * newer points of CloudWatch, so a minute that changes no size needs no write. Minutes count from 1970.
  */
-export interface Learned {
+export interface LearnedLoadState {
   /** One for each source that is not a queue, in the order of `Track`. */
   readonly models: readonly Model[];
   /** One for each model whose source has been read. Without them, `models` alone sizes the group. */
-  readonly outlooks?: readonly Outlook[];
+  readonly outlooks?: readonly PatternOutlook[];
   /** The measured time from launch to service. */
   readonly bootSeconds?: number;
-  readonly serving: ServiceLog;
+  readonly serving: InServiceLog;
   /** The first minute that counts of each member whose CPU is read. */
   readonly warmFrom?: Readonly<Record<string, number>>;
   /** The last minute that `days` includes. */
@@ -27,7 +39,7 @@ export interface Learned {
   /** For each of the last days, the minutes with a known load, and those in which it exceeded the instances in service. */
   readonly days: readonly { readonly day: number; readonly minutes: number; readonly short: number }[];
   /** The last forecast of the source that needs the most; absent while no load is known. */
-  readonly forecast?: Pick<Forecast, 'size' | 'expected' | 'minutes'> & { readonly at: Instant };
+  readonly forecast?: Pick<LoadForecast, 'size' | 'expected' | 'minutes'> & { readonly at: Instant };
 }
 
 interface Model {
@@ -42,21 +54,21 @@ interface Model {
   readonly state?: string;
 }
 
-export type ForecastSettings = Pick<Scaling, 'track' | 'everySeconds'> & {
+export type ForecastSettings = Pick<ScalingSpec, 'track' | 'everySeconds'> & {
   readonly short: { readonly share: number };
 };
 
 /** A pass stores what the sweeps have learned at least this often, which limits the points that a sweep reads. */
-export const STORED_EVERY_MS = 3_600_000;
+export const FORECAST_STORE_INTERVAL_MS = 3_600_000;
 export const ASSUMED_BOOT_SECONDS = 120;
 /** The period of EC2's basic monitoring. */
-export const SPARSE_MINUTES = 5;
+export const BASIC_MONITORING_MINUTES = 5;
 const CPU_LATE = 12;
 /** A boot that ends this little after a full minute does not lengthen the horizon. */
 const LATE_BOOT_SECONDS = 15;
 /** The group does not scale in before a forecaster has seen this many minutes. */
 const READY_MINUTES = 15;
-const DAYS_KEPT = 7;
+const MAX_TALLIED_DAYS = 7;
 const FORMAT = 1;
 
 const aheadOf = (
@@ -64,9 +76,9 @@ const aheadOf = (
   bootSeconds = ASSUMED_BOOT_SECONDS,
   isSparse = false,
 ): number =>
-  Math.ceil((Math.min(bootSeconds, LONGEST_BOOT_SECONDS) - LATE_BOOT_SECONDS) / 60) +
-  LAG_MINUTES +
-  Math.max(everySeconds / 60, isSparse ? SPARSE_MINUTES : 1) -
+  Math.ceil((Math.min(bootSeconds, MAX_BOOT_SECONDS) - LATE_BOOT_SECONDS) / 60) +
+  METRIC_LAG_MINUTES +
+  Math.max(everySeconds / 60, isSparse ? BASIC_MONITORING_MINUTES : 1) -
   1;
 
 /**
@@ -74,14 +86,14 @@ const aheadOf = (
  * A CPU model survives a change of the boot time, since the members that its history came from may be gone.
  */
 export const resumeLearning = (
-  stored: Learned | undefined,
+  stored: LearnedLoadState | undefined,
   settings: ForecastSettings,
   bootSeconds: number | undefined,
   now: Instant,
-): Learned => {
-  const oldest = minuteOf(now) - 1 - MEMORY_MINUTES;
+): LearnedLoadState => {
+  const oldest = epochMinuteOf(now) - 1 - FORECAST_MEMORY_MINUTES;
   const ahead = aheadOf(settings, bootSeconds);
-  const models = settings.track.filter(isForecast).map((source): Model => {
+  const models = settings.track.filter(isForecastableSource).map((source): Model => {
     const what = JSON.stringify('cpu' in source ? { cpu: source.perInstance } : source);
     const key = contentHash([FORMAT, JSON.parse(what)]).slice(0, 12);
     const known = stored?.models.find((model) => model.key === key && model.through >= oldest);
@@ -101,55 +113,64 @@ export const resumeLearning = (
 };
 
 /** The group is short when any source is, so the sources divide the allowed share. */
-const shareOf = ({ models }: Learned, { short }: ForecastSettings): number => short.share / models.length;
+const shareOf = ({ models }: LearnedLoadState, { short }: ForecastSettings): number =>
+  short.share / models.length;
 
 /** The goal of a source's pattern. A planned step comes at a known time, so its horizon covers the whole boot. */
-export const goalOf = (learned: Learned, settings: ForecastSettings, { isSparse }: Model): Goal => ({
+export const patternGoalOf = (
+  learned: LearnedLoadState,
+  settings: ForecastSettings,
+  { isSparse }: Model,
+): ForecastGoal => ({
   share: shareOf(learned, settings),
   ahead: aheadOf(settings, (learned.bootSeconds ?? ASSUMED_BOOT_SECONDS) + LATE_BOOT_SECONDS, isSparse),
 });
 
 /** The number of full minutes before `now` that the models have yet to learn from. */
-export const minutesToLearn = ({ models }: Learned, now: Instant): number =>
-  Math.max(0, ...models.map(({ through }) => minuteOf(now) - 1 - through));
+export const minutesToLearn = ({ models }: LearnedLoadState, now: Instant): number =>
+  Math.max(0, ...models.map(({ through }) => epochMinuteOf(now) - 1 - through));
 
 /** The last minute whose point no longer changes. */
-export const finalThrough = (source: TrackedLoad, now: Instant): number =>
-  minuteOf(now) - 1 - ('cpu' in source ? CPU_LATE : LATE);
+export const lastFinalMinute = (source: TrackedLoad, now: Instant): number =>
+  epochMinuteOf(now) - 1 - ('cpu' in source ? CPU_LATE : LATE_POINTS);
 
 /** Records the number of instances that are in service from now on. */
-export const withService = (learned: Learned, count: number, now: Instant): Learned => {
-  const needed = minuteOf(now) - minutesToLearn(learned, now) - SPARSE_MINUTES;
-  return { ...learned, serving: withServing(learned.serving, count, now, needed) };
+export const withInServiceCount = (
+  learned: LearnedLoadState,
+  count: number,
+  now: Instant,
+): LearnedLoadState => {
+  const needed = epochMinuteOf(now) - minutesToLearn(learned, now) - BASIC_MONITORING_MINUTES;
+  return { ...learned, serving: appendInServiceCount(learned.serving, count, now, needed) };
 };
 
 /** A reading of one load source. */
-export interface Reading {
-  readonly total: Total;
+export interface LoadReading {
+  readonly total: RecentLoad;
   /** The group's total of each minute, up to the last full one. Absent for a queue, and if the source was unreadable. */
-  readonly points?: Points;
+  readonly points?: MetricPoints;
   readonly isSparse?: boolean | undefined;
 }
 
 /** Learns from the readings, which are in the order of `Track`, and adds each source's forecast to its total. */
-export const learnLoads = (
-  learned: Learned,
+export const learnFromLoadReadings = (
+  learned: LearnedLoadState,
   settings: ForecastSettings,
-  readings: readonly Reading[],
+  readings: readonly LoadReading[],
   now: Instant,
-): { readonly learned: Learned; readonly totals: readonly Total[] } => {
+): { readonly learned: LearnedLoadState; readonly totals: readonly RecentLoad[] } => {
   const totals = readings.map(({ total }) => total);
   const needs: Need[] = [];
   const models: Model[] = [];
-  const outlooks: Outlook[] = [];
-  let top: Forecast | undefined;
+  const outlooks: PatternOutlook[] = [];
+  let top: LoadForecast | undefined;
   for (const [index, source] of settings.track.entries()) {
     const model = learned.models[models.length];
-    if (model === undefined || !isForecast(source)) continue;
+    if (model === undefined || !isForecastableSource(source)) continue;
     const reading = readings[index];
-    const need = needOf(source, reading?.points ?? [], now);
+    const need = instancesNeededByMinute(source, reading?.points ?? [], now);
     const outlook = learned.outlooks?.find(({ key }) => key === model.key);
-    const taught = reading && teach(model, need, { learned, settings, source, reading, outlook, now });
+    const taught = reading && trainModel(model, need, { learned, settings, source, reading, outlook, now });
     needs.push(need);
     models.push(taught?.model ?? model);
     const next = taught?.outlook ?? outlook;
@@ -162,7 +183,7 @@ export const learnLoads = (
       continue;
     }
     // The current load counts even if it taught nothing, so that a group recovers from an outage.
-    const size = Math.max(taught.forecast.size, wholeInstances(leastOf(need, now)));
+    const size = Math.max(taught.forecast.size, roundUpInstances(lowerOfNewestLoads(need, now)));
     const forecast = size === taught.forecast.size ? taught.forecast : { ...taught.forecast, size };
     const { least, most } = total;
     if (most === undefined) totals[index] = { ...total, forecast };
@@ -174,7 +195,7 @@ export const learnLoads = (
   const { serving, bootSeconds, warmFrom } = learned;
   const counted = Math.max(learned.counted, through);
   // A replay comes here for each minute, and spreading `learned` took a sixth of its time.
-  const next: { -readonly [Key in keyof Learned]: Learned[Key] } = {
+  const next: { -readonly [Key in keyof LearnedLoadState]: LearnedLoadState[Key] } = {
     models,
     serving,
     counted,
@@ -191,8 +212,12 @@ export const learnLoads = (
 /** A source's load in a minute, in instances. */
 type Need = (minute: number) => number | undefined;
 
-export const needOf = ({ perInstance }: TrackedLoad, points: Points, now: Instant): Need => {
-  const first = minuteOf(now) - points.length;
+export const instancesNeededByMinute = (
+  { perInstance }: TrackedLoad,
+  points: MetricPoints,
+  now: Instant,
+): Need => {
+  const first = epochMinuteOf(now) - points.length;
   return (minute) => {
     const value = minute < first ? undefined : points[minute - first];
     return value !== undefined && value >= 0 && Number.isFinite(value) ? value / perInstance : undefined;
@@ -200,31 +225,35 @@ export const needOf = ({ perInstance }: TrackedLoad, points: Points, now: Instan
 };
 
 /** The lower of the two newest loads. */
-const leastOf = (need: Need, now: Instant): number => {
+const lowerOfNewestLoads = (need: Need, now: Instant): number => {
   const newest: number[] = [];
   for (let back = 1; back <= CPU_LATE && newest.length < 2; back += 1) {
-    const load = need(minuteOf(now) - back);
+    const load = need(epochMinuteOf(now) - back);
     if (load !== undefined) newest.push(load);
   }
   return Math.min(newest[0] ?? 0, newest[1] ?? 0);
 };
 
 interface Teaching {
-  readonly learned: Learned;
+  readonly learned: LearnedLoadState;
   readonly settings: ForecastSettings;
   readonly source: TrackedLoad;
-  readonly reading: Reading;
-  readonly outlook: Outlook | undefined;
+  readonly reading: LoadReading;
+  readonly outlook: PatternOutlook | undefined;
   readonly now: Instant;
 }
 
-const teach = (model: Model, need: Need, { learned, settings, source, reading, outlook, now }: Teaching) => {
-  const end = minuteOf(now);
+const trainModel = (
+  model: Model,
+  need: Need,
+  { learned, settings, source, reading, outlook, now }: Teaching,
+) => {
+  const end = epochMinuteOf(now);
   if (reading.points === undefined) {
     const forecast = outlook && plannedForecast(outlook, end);
     return forecast && { model, outlook, forecast };
   }
-  const through = Math.max(model.through, finalThrough(source, now));
+  const through = Math.max(model.through, lastFinalMinute(source, now));
   const isSparse = reading.isSparse ?? model.isSparse;
   const ahead = aheadOf(settings, learned.bootSeconds, isSparse);
   let from = model.through + 1;
@@ -234,27 +263,35 @@ const teach = (model: Model, need: Need, { learned, settings, source, reading, o
   for (let minute = from; minute < end; minute += 1) loads.push(need(minute));
   // The minutes after the newest point are late, not missing.
   while (loads.length > through + 1 - from && loads.at(-1) === undefined) loads.pop();
-  const isDown = (minute: number): boolean => servingAt(learned.serving, minute) === 0;
+  const isDown = (minute: number): boolean => inServiceCountAt(learned.serving, minute) === 0;
   const input = { from, loads, settled: through + 1 - from, isDown };
-  const followed = followOutlook(outlook ?? { key: model.key, through: from - 1, unsaved: [] }, input, end);
+  const followed = continueOutlook(outlook ?? { key: model.key, through: from - 1, unsaved: [] }, input, end);
   // The plain forecaster always learns the final minutes, so that it can take over at any time.
   const lesson = followed.forecast
     ? { from, loads: loads.slice(0, input.settled), settled: input.settled, isDown }
     : input;
-  const { packed, forecast } = learnLoad(model.state, { share: shareOf(learned, settings), ahead }, lesson);
+  const { packed, forecast } = trainForecaster(
+    model.state,
+    { share: shareOf(learned, settings), ahead },
+    lesson,
+  );
   const next: Model = { key: model.key, through, ahead, state: packed, ...(isSparse ? { isSparse } : {}) };
   return { model: next, outlook: followed.outlook, forecast: followed.forecast ?? forecast };
 };
 
-const countShort = ({ serving, counted, days }: Learned, needs: readonly Need[], through: number) => {
+const countShort = (
+  { serving, counted, days }: LearnedLoadState,
+  needs: readonly Need[],
+  through: number,
+) => {
   const found = [...days];
   for (let minute = Math.max(counted + 1, serving[0]?.from ?? through + 1); minute <= through; minute += 1) {
     const known = needs.map((need) => need(minute)).filter((load) => load !== undefined);
     if (known.length === 0) continue;
-    const day = Math.floor(minute / DAY_MINUTES);
+    const day = Math.floor(minute / MINUTES_PER_DAY);
     const { minutes = 0, short = 0 } = (found.at(-1)?.day === day && found.pop()) || {};
-    const isShort = wholeInstances(Math.max(...known)) > (servingAt(serving, minute) ?? 0);
+    const isShort = roundUpInstances(Math.max(...known)) > (inServiceCountAt(serving, minute) ?? 0);
     found.push({ day, minutes: minutes + 1, short: short + Number(isShort) });
   }
-  return found.filter(({ day }) => day > Math.floor(through / DAY_MINUTES) - DAYS_KEPT);
+  return found.filter(({ day }) => day > Math.floor(through / MINUTES_PER_DAY) - MAX_TALLIED_DAYS);
 };

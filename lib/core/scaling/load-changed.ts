@@ -1,33 +1,42 @@
 import type { Instant } from '../base/ids.js';
-import { type AlarmStates, followAll, type Policy, type ScaleInput } from './follow-rules.js';
-import type { Total } from './load-source.js';
-import type { Scaled } from './scaled.js';
+import {
+  type AlarmStates,
+  type ScalingInput,
+  type ScalingPolicy,
+  sizeByLoadsAndRules,
+} from './follow-rules.js';
+import type { RecentLoad } from './load-source.js';
+import type { ScalingState } from './scaled.js';
 
 /** The state that the sweep needs for a group that tracks its load. */
-export interface FollowedLoad extends Policy, Pick<ScaleInput, 'limits' | 'held'> {
-  readonly scaled: Scaled;
+export interface LoadTrackingState extends ScalingPolicy, Pick<ScalingInput, 'limits' | 'held'> {
+  readonly scaled: ScalingState;
   /** How often it is read; absent: in each sweep. */
   readonly everySeconds?: number;
 }
 
 /** A reading of a group's loads and alarms. */
-export interface LoadSeen {
-  readonly totals: readonly Total[];
+export interface LoadAndAlarmReading {
+  readonly totals: readonly RecentLoad[];
   readonly alarms?: AlarmStates;
 }
 
 /** Whether the sweep's reading needs a pass: it would change the size or the scale-in timers. */
 export const hasLoadChanged = (
-  { scaled, ...followed }: FollowedLoad,
-  seen: LoadSeen,
+  { scaled, ...followed }: LoadTrackingState,
+  seen: LoadAndAlarmReading,
   now: Instant,
-): boolean => !isSameScaled(scaled, followAll(scaled, { ...followed, ...seen, declared: scaled.size, now }));
+): boolean =>
+  !isSameScalingState(
+    scaled,
+    sizeByLoadsAndRules(scaled, { ...followed, ...seen, declared: scaled.size, now }),
+  );
 
 /** Compares by value, whatever the order of the stored keys. */
-export const isSameScaled = (one: Scaled | undefined, other: Scaled | undefined): boolean =>
+export const isSameScalingState = (one: ScalingState | undefined, other: ScalingState | undefined): boolean =>
   JSON.stringify(partsOf(one)) === JSON.stringify(partsOf(other));
 
-const partsOf = (scaled: Scaled | undefined): unknown =>
+const partsOf = (scaled: ScalingState | undefined): unknown =>
   scaled && [
     scaled.size,
     scaled.since,

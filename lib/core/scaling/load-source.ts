@@ -35,13 +35,13 @@ export interface CpuSource {
 export type TrackedLoad = LoadSource & { readonly perInstance: number };
 
 /** Whether `Scaling.Short` applies to the source. A queue holds its work until an instance takes it, so it is never short. */
-export const isForecast = (source: LoadSource): boolean => !('queue' in source);
+export const isForecastableSource = (source: LoadSource): boolean => !('queue' in source);
 
 /** The last part of a queue's URL. */
 export const queueName = (url: string): string => url.split('/').at(-1) ?? url;
 
 /** Which load it is, in a few words: `messages in jobs`. */
-export const sourceText = (source: LoadSource): string => {
+export const loadSourceText = (source: LoadSource): string => {
   if ('queue' in source) return `messages in ${queueName(source.queue)}`;
   if ('targetGroup' in source) return `requests a minute to ${targetGroupName(source.targetGroup)}`;
   if ('cpu' in source) return '% of CPU';
@@ -59,21 +59,22 @@ export interface CpuSample {
 }
 
 /** The recent load of a tracked source; `undefined` when unknown. */
-export type Total = number | Spread | undefined;
+export type RecentLoad = number | LoadBounds | undefined;
 
 /** Whether a metric's recent load is known without a gap. */
-export const isComplete = (total: Total): boolean => typeof total === 'object' && total.most !== undefined;
+export const isLoadComplete = (total: RecentLoad): boolean =>
+  typeof total === 'object' && total.most !== undefined;
 
 /** The one definition of an unknown load, for the size, `Fallback` and the status: it has no upper bound, and is not merely settling. */
-export const isUnknown = (total: Total): boolean =>
+export const isLoadUnknown = (total: RecentLoad): boolean =>
   total === undefined || (typeof total === 'object' && total.most === undefined && !total.isSettling);
 
 /** The lower and upper bound over the last minutes. `most` is absent if the data has a gap. */
-export interface Spread {
+export interface LoadBounds {
   readonly least: number;
   readonly most?: number;
   /** Set in a group with `Scaling.Short`. */
-  readonly forecast?: Forecast;
+  readonly forecast?: LoadForecast;
   /** There is no reading, only the forecast of a planned rise. */
   readonly isUnread?: true;
   /** `most` is absent only for some minutes, while members warm up or a forecaster begins. */
@@ -81,7 +82,7 @@ export interface Spread {
 }
 
 /** The capacity that a source is expected to need when an instance that is launched now is in service. */
-export interface Forecast {
+export interface LoadForecast {
   /** The expected load, in instances. */
   readonly expected: number;
   /** The instances to have: the expected load and a reserve. */

@@ -1,10 +1,10 @@
-import type { Points } from './read-points.js';
-import { wholeInstances } from './whole-instances.js';
+import type { MetricPoints } from './read-points.js';
+import { roundUpInstances } from './whole-instances.js';
 
 /** A load and the model of a group that it is played against. */
-export interface Play {
+export interface ReplayScenario {
   /** The load of each minute, in instances. */
-  readonly needs: Points;
+  readonly needs: MetricPoints;
   /** The instances that are in service at the start. */
   readonly first: number;
   /** The time from a launch until the instance is in service. It is billed. */
@@ -21,14 +21,14 @@ export interface Autoscaler {
   readonly decide: (minute: number, present: number, serving: number) => number;
 }
 
-export interface Score {
+export interface ReplayScore {
   readonly instanceHours: number;
   /** The time in which the load needed more instances than were in service. */
   readonly minutesShort: number;
   readonly launches: number;
 }
 
-export interface Played extends Score {
+export interface ReplayResult extends ReplayScore {
   /** The instances in service in each minute, from minute 0. */
   readonly serving: readonly number[];
 }
@@ -36,10 +36,11 @@ export interface Played extends Score {
 const FAST_TICKS = 4;
 
 /** Plays a load against an autoscaler. Launches always succeed, and a scale-in removes booting instances first, at no cost. */
-export const playLoad = (play: Play, scaler: Autoscaler): Played => toEnd(playByDay(play, scaler));
+export const replayAgainstAutoscaler = (play: ReplayScenario, scaler: Autoscaler): ReplayResult =>
+  runGeneratorToEnd(replayLoadByDay(play, scaler));
 
 /** Runs all remaining steps, and returns their result. */
-export const toEnd = <Result>(steps: Generator<void, Result>): Result => {
+export const runGeneratorToEnd = <Result>(steps: Generator<void, Result>): Result => {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value;
@@ -47,10 +48,10 @@ export const toEnd = <Result>(steps: Generator<void, Result>): Result => {
 };
 
 /** Like `playLoad`, but yields before each day of the load, so that the caller can stop. */
-export function* playByDay(
-  { needs, first, bootSeconds, scoreFrom }: Play,
+export function* replayLoadByDay(
+  { needs, first, bootSeconds, scoreFrom }: ReplayScenario,
   scaler: Autoscaler,
-): Generator<void, Played> {
+): Generator<void, ReplayResult> {
   const ticks = scaler.isFast || bootSeconds % 60 !== 0 ? FAST_TICKS : 1;
   const bootTicks = Math.ceil((bootSeconds * ticks) / 60);
   /** Oldest first. */
@@ -72,7 +73,7 @@ export function* playByDay(
   };
   for (let minute = 0; minute < needs.length; minute += 1) {
     if (minute % 1_440 === 0) yield;
-    const need = wholeInstances(needs[minute] ?? 0);
+    const need = roundUpInstances(needs[minute] ?? 0);
     const isScored = minute >= scoreFrom;
     for (let part = 0; part < ticks; part += 1) {
       const tick = minute * ticks + part;

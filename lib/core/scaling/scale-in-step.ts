@@ -1,10 +1,10 @@
-import { budgetOf, isZero, resolveAmount } from '../spec/amount.js';
-import type { Amount, GroupSpec } from '../spec/group-spec.js';
+import { disruptionBudgetOf, isZeroAmount, resolveAmount } from '../spec/amount.js';
+import type { CountOrPercent, GroupSpec } from '../spec/group-spec.js';
 
-const QUARTER: Amount = { kind: 'percent', percent: 25 };
+const QUARTER: CountOrPercent = { kind: 'percent', percent: 25 };
 
 /** The size after one step of a group with `Short` whose document sets no limit. */
-export const afterQuarter = (size: number): number =>
+export const sizeAfterQuarterStep = (size: number): number =>
   size - Math.max(1, resolveAmount(QUARTER, size, 'down'));
 
 /**
@@ -17,9 +17,9 @@ export const scaleInLimit = (
   size: number,
 ): number => {
   const { short, scaleIn } = spec.scaling ?? {};
-  const isByMost = scaleIn?.most !== undefined && isZero(spec.updating.maxUnavailable);
+  const isByMost = scaleIn?.most !== undefined && isZeroAmount(spec.updating.maxUnavailable);
   const hasBudget = !isByMost && (short === undefined || short.limit === 'MaxUnavailable');
   const most = scaleIn?.most ?? (hasBudget ? undefined : QUARTER);
-  const budget = hasBudget ? budgetOf(spec, size).maxUnavailable : Number.POSITIVE_INFINITY;
+  const budget = hasBudget ? disruptionBudgetOf(spec, size).maxUnavailable : Number.POSITIVE_INFINITY;
   return Math.max(1, most === undefined ? budget : Math.min(budget, resolveAmount(most, size, 'down')));
 };

@@ -1,7 +1,7 @@
 import type { Instant } from '../base/ids.js';
 
 /** The stored state of autoscaling: the size that loads and alarms call for, and the timers for scaling in. */
-export interface Scaled {
+export interface ScalingState {
   readonly size: number;
   readonly since: Instant;
   /** Why, with numbers. */
@@ -19,19 +19,19 @@ export interface Scaled {
   /** Set when the load returned soon after a scale-in: the peak need since then, in instances. */
   readonly swings?: number;
   /** The lowest and highest load, in instances, at recent changes of size. */
-  readonly range?: { readonly low: Filled; readonly high: Filled };
+  readonly range?: { readonly low: LoadAtTime; readonly high: LoadAtTime };
   /** Since when a load has been unknown; only with a `Fallback` size. */
   readonly blindSince?: Instant;
   /** Alarms of rules that are in ALARM, or were lately. */
   readonly alarms?: readonly RaisedAlarm[];
   /** The size that an alarm raised the group to, and the state by the load alone meanwhile. */
-  readonly lifted?: { readonly to: Sized; readonly load: Scaled };
+  readonly lifted?: { readonly to: SizeDecision; readonly load: ScalingState };
   /** The size before a user's hold, for a group that scales on alarms alone. */
   readonly unheld?: number;
 }
 
 /** A size, since when, and why. */
-export type Sized = Pick<Scaled, 'size' | 'since' | 'because'>;
+export type SizeDecision = Pick<ScalingState, 'size' | 'since' | 'because'>;
 
 /** Since when fewer instances would suffice, and the peak need in that time. */
 export interface ScaleInWindow {
@@ -39,7 +39,7 @@ export interface ScaleInWindow {
   readonly need: number;
 }
 
-export interface Filled {
+export interface LoadAtTime {
   readonly instances: number;
   readonly at: Instant;
 }
@@ -58,22 +58,34 @@ export interface RaisedAlarm {
  * "Soon", as a multiple of `After`: a day by default. A load that needs removed capacity again within this time is oscillating.
  * With a shorter time, a seven-hour cycle would look like a lasting change, and the size would follow every swing.
  */
-export const SOON = 96;
+export const OSCILLATION_AFTER_MULTIPLE = 96;
 
 /** Resets the scale-in timers and keeps the size. */
-export const uncounted = ({ below: _, less: __, shrinks: ___, alarms, lifted, ...kept }: Scaled): Scaled => ({
+export const withoutScaleInTimers = ({
+  below: _,
+  less: __,
+  shrinks: ___,
+  alarms,
+  lifted,
+  ...kept
+}: ScalingState): ScalingState => ({
   ...kept,
   ...(alarms === undefined ? {} : { alarms: alarms.map(({ overAt: _over, ...alarm }) => alarm) }),
-  ...(lifted === undefined ? {} : { lifted: { ...lifted, load: uncounted(lifted.load) } }),
+  ...(lifted === undefined ? {} : { lifted: { ...lifted, load: withoutScaleInTimers(lifted.load) } }),
 });
 
-export const dueOf = ({ below, less }: Scaled, afterSeconds: number) => [
+export const scaleInDueTimes = ({ below, less }: ScalingState, afterSeconds: number) => [
   ...(below === undefined ? [] : [{ enough: below, at: below.since + afterSeconds * 1000 }]),
-  ...(less === undefined ? [] : [{ enough: less, at: less.since + SOON * afterSeconds * 1000 }]),
+  ...(less === undefined
+    ? []
+    : [{ enough: less, at: less.since + OSCILLATION_AFTER_MULTIPLE * afterSeconds * 1000 }]),
 ];
 
 /** When the group scales in, unless the load rises before then. */
-export const smallerAt = (scaled: Scaled | undefined, afterSeconds: number): Instant | undefined => {
+export const nextScaleInAt = (
+  scaled: ScalingState | undefined,
+  afterSeconds: number,
+): Instant | undefined => {
   if (scaled === undefined) return undefined;
   const { lifted, alarms = [] } = scaled;
   if (lifted !== undefined && lifted.load.size < scaled.size) {
@@ -82,12 +94,12 @@ export const smallerAt = (scaled: Scaled | undefined, afterSeconds: number): Ins
     return Number.isFinite(over) ? over + afterSeconds * 1000 : undefined;
   }
   const load = lifted?.load ?? scaled;
-  const times = dueOf(load, afterSeconds).map(({ at }) => at);
+  const times = scaleInDueTimes(load, afterSeconds).map(({ at }) => at);
   return times.length === 0 ? load.shrinks?.at : Math.min(...times);
 };
 
 /** Why the size is what it is now. The reason for its last change is out of date once the load needs fewer instances. */
-export const sizeReason = ({ because, kept, less }: Scaled): string => {
+export const sizeReason = ({ because, kept, less }: ScalingState): string => {
   if (kept !== undefined) return `its load needs ${kept.need}, but ${kept.by}`;
   return less === undefined
     ? because

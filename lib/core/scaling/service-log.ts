@@ -1,43 +1,50 @@
 import type { Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
-import { bootingSince, serviceOf, wasStartedAgain } from '../member/standing.js';
+import { bootingSince, inServiceStateOf, wasStartedAgain } from '../member/standing.js';
 
 /** The number of instances in service, each from its minute on; oldest first. Minutes count from 1970. */
-export type ServiceLog = readonly { readonly from: number; readonly count: number }[];
+export type InServiceLog = readonly { readonly from: number; readonly count: number }[];
 
-export const minuteOf = (time: Instant): number => Math.floor(time / 60_000);
+export const epochMinuteOf = (time: Instant): number => Math.floor(time / 60_000);
 
-const MOST_ENTRIES = 30;
+const MAX_SERVICE_LOG_ENTRIES = 30;
 
 /** `undefined` before the log begins. */
-export const servingAt = (log: ServiceLog, minute: number): number | undefined =>
+export const inServiceCountAt = (log: InServiceLog, minute: number): number | undefined =>
   log.findLast(({ from }) => from <= minute)?.count;
 
 /** Adds the current count, and forgets the minutes before `needed`. A minute has the count that holds in its middle. */
-export const withServing = (log: ServiceLog, count: number, now: Instant, needed: number): ServiceLog => {
+export const appendInServiceCount = (
+  log: InServiceLog,
+  count: number,
+  now: Instant,
+  needed: number,
+): InServiceLog => {
   const from = Math.round(now / 60_000);
-  const kept = log.filter((entry, index) => entry.from < from && (log[index + 1]?.from ?? from) > needed);
-  return kept.at(-1)?.count === count ? kept : [...kept, { from, count }].slice(-MOST_ENTRIES);
+  const recent = log.filter((entry, index) => entry.from < from && (log[index + 1]?.from ?? from) > needed);
+  return recent.at(-1)?.count === count
+    ? recent
+    : [...recent, { from, count }].slice(-MAX_SERVICE_LOG_ENTRIES);
 };
 
 /** A member whose health is unknown counts: most likely it still takes load. */
-export const countServing = (members: readonly InstanceRecord[], now: Instant): number =>
-  members.filter((member) => serviceOf(member, now) !== 'no').length;
+export const countMembersInService = (members: readonly InstanceRecord[], now: Instant): number =>
+  members.filter((member) => inServiceStateOf(member, now) !== 'no').length;
 
 /** A longer time is taken for a recovery, not for a boot. */
-export const LONGEST_BOOT_SECONDS = 1_800;
+export const MAX_BOOT_SECONDS = 1_800;
 const BOOTS_MEASURED = 9;
 
 /** The median time from launch to service of the newest members. A change by less than a quarter keeps the known time. */
-export const bootSecondsOf = (
+export const medianBootSeconds = (
   members: readonly InstanceRecord[],
   known: number | undefined,
   now: Instant,
 ): number | undefined => {
   const times = members
-    .filter((member) => serviceOf(member, now) === 'yes' && !wasStartedAgain(member))
+    .filter((member) => inServiceStateOf(member, now) === 'yes' && !wasStartedAgain(member))
     .map((member) => ({ at: bootingSince(member), took: (member.healthSince - bootingSince(member)) / 1000 }))
-    .filter(({ took }) => took > 0 && took <= LONGEST_BOOT_SECONDS)
+    .filter(({ took }) => took > 0 && took <= MAX_BOOT_SECONDS)
     .sort((a, b) => b.at - a.at || b.took - a.took)
     .slice(0, BOOTS_MEASURED)
     .map(({ took }) => Math.round(took))

@@ -1,4 +1,4 @@
-import type { Scaling, ScalingSchedule } from '../spec/group-spec.js';
+import type { ScalingSchedule, ScalingSpec } from '../spec/group-spec.js';
 
 /** A group's minimum and maximum size. */
 export interface SizeLimits {
@@ -9,14 +9,14 @@ export interface SizeLimits {
 }
 
 /** Instances that a schedule needs again within this time are not worth terminating. */
-export const LOOK_AHEAD_MS = 600_000;
+export const SCHEDULE_LOOK_AHEAD_MS = 600_000;
 
 /**
  * The limits in force while these schedules are open. A schedule's `Min` and `Max` replace the group's, of several the
  * highest of each; a `Max` below the group's `Min` lowers that as well, so that `Max: 0` turns a group off.
  */
-export const sizeLimits = (
-  scaling: Pick<Scaling, 'min' | 'max'>,
+export const scheduledSizeLimits = (
+  scaling: Pick<ScalingSpec, 'min' | 'max'>,
   open: readonly Pick<ScalingSchedule, 'min' | 'max'>[],
 ): SizeLimits => {
   if (open.length === 0) return { min: scaling.min, max: scaling.max };
@@ -30,11 +30,11 @@ export const sizeLimits = (
   };
 };
 
-export const withinLimits = (size: number, { min, max }: SizeLimits): number =>
+export const clampToSizeLimits = (size: number, { min, max }: SizeLimits): number =>
   Math.min(max, Math.max(min, size));
 
 /** The limits for a group of `size` instances, which keeps as many of them as a schedule will soon ask for. */
-export const lookingAhead = (limits: SizeLimits, size: number): SizeLimits =>
+export const limitsWithLookAhead = (limits: SizeLimits, size: number): SizeLimits =>
   limits.soonMin === undefined
     ? limits
-    : { min: withinLimits(Math.min(size, limits.soonMin), limits), max: limits.max };
+    : { min: clampToSizeLimits(Math.min(size, limits.soonMin), limits), max: limits.max };

@@ -1,9 +1,9 @@
-import { leastHeld } from './follow-load.js';
-import { sourceText, type Total, type TrackedLoad } from './load-source.js';
-import { wholeInstances } from './whole-instances.js';
+import { lowerBoundOfLoad } from './follow-load.js';
+import { loadSourceText, type RecentLoad, type TrackedLoad } from './load-source.js';
+import { roundUpInstances } from './whole-instances.js';
 
 /** The capacity that one source needs. */
-export interface SourceNeed {
+export interface LoadSourceNeed {
   /** Which load it is, in words. */
   readonly source: string;
   /** How much of it one instance takes. */
@@ -14,11 +14,14 @@ export interface SourceNeed {
 }
 
 /** The capacity that each source needs, ignoring the size limits. */
-export const sourceNeeds = (track: readonly TrackedLoad[], totals: readonly Total[]): readonly SourceNeed[] =>
+export const loadSourceNeeds = (
+  track: readonly TrackedLoad[],
+  totals: readonly RecentLoad[],
+): readonly LoadSourceNeed[] =>
   track.map((source, index) => {
     const total = totals[index];
-    const about = { source: sourceText(source), perInstance: source.perInstance };
+    const about = { source: loadSourceText(source), perInstance: source.perInstance };
     if (total === undefined || (typeof total === 'object' && total.isUnread)) return about;
-    const load = leastHeld(total);
-    return { ...about, load, needs: wholeInstances(load / source.perInstance) };
+    const load = lowerBoundOfLoad(total);
+    return { ...about, load, needs: roundUpInstances(load / source.perInstance) };
   });

@@ -1,6 +1,6 @@
 /** A broken metric can report any number, and the table stores none above `Number.MAX_SAFE_INTEGER`. */
-const MOST = 1e9;
+const MAX_INSTANCES_NEEDED = 1e9;
 
 /** Rounds up, ignoring floating-point error. */
-export const wholeInstances = (instances: number): number =>
-  Math.min(MOST, Math.ceil(instances * (1 - 1e-12)));
+export const roundUpInstances = (instances: number): number =>
+  Math.min(MAX_INSTANCES_NEEDED, Math.ceil(instances * (1 - 1e-12)));

@@ -1,12 +1,12 @@
 /** The entries of `Abandon`. Each names data that a commit gives up (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
 
-import type { Backup } from '../cluster/backup.js';
+import type { BackupSpec } from '../cluster/backup.js';
 import type { SnapshotPolicy } from '../volumes/snapshots.js';
 import type { DeclaredVolume } from '../volumes/volume.js';
 import type { Revision } from './group-spec.js';
 
 /** Data that a commit deletes, or takes away from its software. */
-export interface Loss {
+export interface DataLoss {
   /** The entries that `Abandon` needs. */
   readonly entries: readonly string[];
   /** The line of the plan. */
@@ -14,23 +14,28 @@ export interface Loss {
 }
 
 /** The mount is unknown for a volume that only its attachment shows. */
-export const volumeEntry = ({ name, mount }: { readonly name: string; readonly mount?: string }): string =>
-  mount === undefined ? `volume ${name}` : `volume ${name} at ${mount}`;
+export const abandonVolumeEntry = ({
+  name,
+  mount,
+}: {
+  readonly name: string;
+  readonly mount?: string;
+}): string => (mount === undefined ? `volume ${name}` : `volume ${name} at ${mount}`);
 
-export const petEntry = (logicalId: string): string => `pet ${logicalId}`;
+export const abandonPetEntry = (logicalId: string): string => `pet ${logicalId}`;
 
 const FILES_UNDER = 'files under ';
 
-export const filesEntry = (mount: string): string => `${FILES_UNDER}${mount}`;
+export const abandonFilesEntry = (mount: string): string => `${FILES_UNDER}${mount}`;
 
-export const backupsEntry = ({ keep, baseSeconds, everySeconds }: Backup): string =>
+export const abandonBackupsEntry = ({ keep, baseSeconds, everySeconds }: BackupSpec): string =>
   keep === undefined ? 'all backups' : `${keep} backups every ${(baseSeconds ?? everySeconds) / 60}m`;
 
-export const snapshotsEntry = ({ keep, everySeconds }: SnapshotPolicy): string =>
+export const abandonSnapshotsEntry = ({ keep, everySeconds }: SnapshotPolicy): string =>
   `${keep} snapshots every ${everySeconds / 60}m`;
 
 /** A majority quorum has no entry, because every member has all of its data. */
-export const quorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
+export const abandonQuorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
   if (quorum?.leader) return 'quorum leader';
   return quorum?.sharded ? 'quorum shards' : undefined;
 };
@@ -39,10 +44,10 @@ const ENTRY_FORM =
   /^(?:volume \S|pet \S|files under \/|all backups$|\d{1,6} (?:backups|snapshots) every \d|quorum (?:leader|shards)$)/;
 
 /** Whether a text has the form of an entry. Any other would allow nothing. */
-export const isEntry = (text: string): boolean => ENTRY_FORM.test(text);
+export const isAbandonEntry = (text: string): boolean => ENTRY_FORM.test(text);
 
 /** Returns the volume that holds a path: the innermost one that is mounted at or above it. */
-export const volumeHolding = (
+export const volumeContainingPath = (
   { volumes = [] }: Pick<Revision, 'volumes'>,
   path: string,
 ): DeclaredVolume | undefined =>
@@ -51,18 +56,21 @@ export const volumeHolding = (
     .sort((one, other) => other.mount.length - one.mount.length)[0];
 
 /** Returns the entries for data that the revision still declares. Such an entry would allow a loss in a later commit. */
-export const prematureEntries = (
+export const prematureAbandonEntries = (
   revision: Pick<Revision, 'spec' | 'volumes' | 'quorum'>,
 ): readonly string[] => {
   const { abandon = [], allocation, backup, snapshots } = revision.spec;
   const declared = new Set([
-    ...(revision.volumes ?? []).flatMap((it) => [volumeEntry(it), volumeEntry({ name: it.name })]),
-    ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(petEntry) : []),
-    backup && backupsEntry(backup),
-    snapshots && snapshotsEntry(snapshots),
-    quorumEntry(revision),
+    ...(revision.volumes ?? []).flatMap((it) => [
+      abandonVolumeEntry(it),
+      abandonVolumeEntry({ name: it.name }),
+    ]),
+    ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(abandonPetEntry) : []),
+    backup && abandonBackupsEntry(backup),
+    snapshots && abandonSnapshotsEntry(snapshots),
+    abandonQuorumEntry(revision),
   ]);
-  const showsFiles = (path: string) => (volumeHolding(revision, path)?.mount ?? path) !== path;
+  const showsFiles = (path: string) => (volumeContainingPath(revision, path)?.mount ?? path) !== path;
   return abandon.filter(
     (entry) =>
       declared.has(entry) || (entry.startsWith(FILES_UNDER) && showsFiles(entry.slice(FILES_UNDER.length))),

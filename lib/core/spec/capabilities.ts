@@ -2,7 +2,7 @@ import type { JsonObject } from '../base/json.js';
 import { DEFAULT_INIT_BYTES, DEFAULT_PROVISION_SECONDS } from './instance-rpc.js';
 
 /** The capabilities that an instance plugin promised when a revision was committed; see `InstanceCapabilities`. */
-export interface Capabilities {
+export interface PluginCapabilities {
   readonly token: boolean;
   readonly ends: boolean;
   readonly run: 'none' | 'acts' | 'all';
@@ -17,7 +17,7 @@ const MAX_PROVISION_SECONDS = 24 * 3600;
 const MAX_INIT_BYTES = 200_000;
 
 /** Parses the result of `Instance.Capabilities`. A value that is missing or malformed promises nothing. */
-export const capabilitiesOf = (said: JsonObject): Capabilities => ({
+export const parsePluginCapabilities = (said: JsonObject): PluginCapabilities => ({
   token: said.Token === true,
   ends: said.Ends === true,
   run: said.Run === 'acts' || said.Run === 'all' ? said.Run : 'none',

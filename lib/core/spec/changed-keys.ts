@@ -1,9 +1,9 @@
 import type { ConfigHash } from '../base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
 import { plural } from '../text/plural.js';
-import { valueAt } from '../text/schema-issues.js';
+import { valueAtPath } from '../text/schema-issues.js';
 import { clusterCommandsOf } from './cluster-commands.js';
-import { hashedParts, stableForm } from './config-hash.js';
+import { hashedConfigParts, stableJsonText } from './config-hash.js';
 
 /** A newer document's changes outside Allocation: dotted paths with old and new value, at most ten of each, then how many more. */
 export interface ChangedKeys {
@@ -12,7 +12,7 @@ export interface ChangedKeys {
   readonly quiet: readonly string[];
 }
 
-const MOST = 10;
+const MAX_LISTED_CHANGES = 10;
 
 export const changedKeys = (
   before: Json,
@@ -20,17 +20,17 @@ export const changedKeys = (
   hashes: { readonly from: ConfigHash; readonly to: ConfigHash },
 ): ChangedKeys => {
   if (!isJsonObject(before) || !isJsonObject(after)) return { rolling: [], quiet: [] };
-  const plugins = [before, after].map((document) => valueAt(document, ['Flavor', 'Plugin']));
+  const plugins = [before, after].map((document) => valueAtPath(document, ['Flavor', 'Plugin']));
   const commands = plugins.flatMap(clusterCommandsOf).map((key) => `Flavor.Properties.${key}`);
   const at = (path: Path): Difference => ({
     path,
-    before: valueAt(before, path),
-    after: valueAt(after, path),
+    before: valueAtPath(before, path),
+    after: valueAtPath(after, path),
     isCommand: commands.includes(path.join('.')),
   });
   // The causes of a roll come from the hash's own input, so that none can be missed.
   const rolling =
-    hashes.from === hashes.to ? [] : differingPaths(hashedParts(before), hashedParts(after), []);
+    hashes.from === hashes.to ? [] : differingPaths(hashedConfigParts(before), hashedConfigParts(after), []);
   const named = new Set(rolling.map((path) => JSON.stringify(path)));
   const quiet = differingPaths({ ...before, Allocation: null }, { ...after, Allocation: null }, [])
     .filter((path) => !named.has(JSON.stringify(path)))
@@ -41,8 +41,8 @@ export const changedKeys = (
 
 const listed = (all: readonly Difference[], text: (one: Difference) => string): readonly string[] => [
   // A plan has one line for each change, and a tag's key may have line breaks.
-  ...all.slice(0, MOST).map((one) => text(one).replace(/\r\n?|\n/g, '\\n')),
-  ...(all.length > MOST ? [plural(all.length - MOST, 'more key')] : []),
+  ...all.slice(0, MAX_LISTED_CHANGES).map((one) => text(one).replace(/\r\n?|\n/g, '\\n')),
+  ...(all.length > MAX_LISTED_CHANGES ? [plural(all.length - MAX_LISTED_CHANGES, 'more key')] : []),
 ];
 
 type Path = readonly string[];
@@ -61,10 +61,12 @@ const differingPaths = (before: Json | undefined, after: Json | undefined, path:
   if (old === undefined || now === undefined) return spelled(before) === spelled(after) ? [] : [path];
   const keys = [...new Set([...Object.keys(old), ...Object.keys(now)])].sort();
   if (keys.length === 0) return spelled(before) === spelled(after) ? [] : [path];
-  return keys.flatMap((key) => differingPaths(valueAt(old, [key]), valueAt(now, [key]), [...path, key]));
+  return keys.flatMap((key) =>
+    differingPaths(valueAtPath(old, [key]), valueAtPath(now, [key]), [...path, key]),
+  );
 };
 
-const spelled = (value: Json | undefined): string => (value === undefined ? '' : stableForm(value));
+const spelled = (value: Json | undefined): string => (value === undefined ? '' : stableJsonText(value));
 
 /** An unset value counts as an empty object, so that the other side's keys are listed. */
 const objectOf = (value: Json | undefined): JsonObject | undefined =>
@@ -102,7 +104,7 @@ const changeText = (old: string, now: string): string => {
 
 /** Plans are also published as events, so they omit scripts and any value that may hold a secret. */
 const REDACTED = /init|data|script|secret|token|password|key|args|env|command/i;
-const LONGEST = 60;
+const MAX_SHOWN_VALUE_LENGTH = 60;
 
 /** `undefined` when the value is not shown, empty when it is not set. */
 const valueText = (path: readonly string[], value: Json | undefined): string | undefined => {
@@ -111,16 +113,16 @@ const valueText = (path: readonly string[], value: Json | undefined): string | u
   if (keys.some((key) => REDACTED.test(key)) || path.includes('Tags')) return undefined;
   if (value === undefined || value === null) return '';
   const text = typeof value === 'object' ? '' : String(value);
-  return text === '' || text.length > LONGEST || text.includes('\n') ? undefined : text;
+  return text === '' || text.length > MAX_SHOWN_VALUE_LENGTH || text.includes('\n') ? undefined : text;
 };
 
 /** The value of a key, as a plan may show it; `undefined` if it may hold a secret, or is too long. */
-export const shownValue = (properties: Json, path: Path): string | undefined => {
-  const value = valueAt(properties, path);
+export const displayableValueAt = (properties: Json, path: Path): string | undefined => {
+  const value = valueAtPath(properties, path);
   if (value === undefined || value === null) return 'not set';
-  const commands = clusterCommandsOf(valueAt(properties, ['Flavor', 'Plugin']));
+  const commands = clusterCommandsOf(valueAtPath(properties, ['Flavor', 'Plugin']));
   if (path[0] === 'Flavor' && commands.some((key) => key === path[2])) return undefined;
   if (!Array.isArray(value)) return valueText(path, value);
   const items = value.map((item) => valueText(path, item));
-  return items.length > MOST || items.includes(undefined) ? undefined : `[${items.join(', ')}]`;
+  return items.length > MAX_LISTED_CHANGES || items.includes(undefined) ? undefined : `[${items.join(', ')}]`;
 };

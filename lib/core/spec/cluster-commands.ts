@@ -1,11 +1,11 @@
 import type { Json } from '../base/json.js';
 
 /** The properties of the flavor `cluster` that are sent to running members. */
-export const CLUSTER_COMMANDS = ['Members', 'Leave', 'Remove', 'Stop', 'Recover'] as const;
+export const CLUSTER_COMMAND_KEYS = ['Members', 'Leave', 'Remove', 'Stop', 'Recover'] as const;
 
 /** The properties of the flavor `cluster` that only the control plane reads. */
-export const CLUSTER_RULES = ['Quorum', 'Keep'] as const;
+export const CLUSTER_RULE_KEYS = ['Quorum', 'Keep'] as const;
 
 /** Returns `CLUSTER_COMMANDS` if the flavor is `cluster`. A flavor plugin may use the same names for anything. */
 export const clusterCommandsOf = (plugin: Json | undefined): readonly string[] =>
-  plugin === 'cluster' ? CLUSTER_COMMANDS : [];
+  plugin === 'cluster' ? CLUSTER_COMMAND_KEYS : [];

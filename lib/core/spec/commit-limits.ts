@@ -1,5 +1,5 @@
 import type { Json } from '../base/json.js';
-import { inFigures } from '../text/in-figures.js';
+import { withThousandsSeparators } from '../text/in-figures.js';
 
 /** The most groups in one document or commit. */
 export const MAX_GROUPS = 1_000;
@@ -12,7 +12,7 @@ export const MAX_GROUPS_BYTES = 5_000_000;
 export const MAX_SIGNED_FILES = 500;
 
 /** Sums up the files of one commit while they are read. The returned function adds a file's groups, and names the limit that is then exceeded. */
-export const commitBudget = (): ((
+export const commitLimitChecker = (): ((
   groups: readonly { readonly Properties: Json }[],
 ) => string | undefined) => {
   let [count, bytes] = [0, 0];
@@ -22,11 +22,11 @@ export const commitBudget = (): ((
     if (count <= MAX_GROUPS && bytes <= MAX_GROUPS_BYTES) return undefined;
     const limit =
       count > MAX_GROUPS
-        ? `${inFigures(MAX_GROUPS)} groups`
-        : `${inFigures(MAX_GROUPS_BYTES)} bytes of groups`;
+        ? `${withThousandsSeparators(MAX_GROUPS)} groups`
+        : `${withThousandsSeparators(MAX_GROUPS_BYTES)} bytes of groups`;
     return `the files declare more than the ${limit} that a commit can have: commit them in parts`;
   };
 };
 
 /** The most characters of a file's name that a group stores. */
-export const LONGEST_FILE_NAME = 200;
+export const MAX_FILE_NAME_LENGTH = 200;

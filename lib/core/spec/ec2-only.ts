@@ -1,9 +1,9 @@
 import { RefusedError } from '../base/errors.js';
 import type { Json } from '../base/json.js';
 import type { GroupSpec } from './group-spec.js';
-import { EC2_INSTANCE, instancePluginOf } from './instance-plugin.js';
+import { EC2_INSTANCE_PLUGIN, instancePluginOf } from './instance-plugin.js';
 
-export interface Ec2Only {
+export interface Ec2OnlyFeature {
   /** The feature that an instance plugin lacks, worded to follow "has no". */
   readonly lacks: string;
   /** The values of the key that need EC2; absent: all. */
@@ -13,7 +13,7 @@ export interface Ec2Only {
 const matching = (pattern: RegExp) => (value: Json) => typeof value === 'string' && pattern.test(value);
 
 /** Keys of a document that need EC2, by their names in `docs/reference/config.md`. */
-export const EC2_ONLY_KEYS: Readonly<Record<string, Ec2Only>> = {
+export const EC2_ONLY_KEYS: Readonly<Record<string, Ec2OnlyFeature>> = {
   Spot: { lacks: 'Spot market' },
   Warm: { lacks: 'method to stop and start instances' },
   Tags: { lacks: 'method to change tags' },
@@ -43,10 +43,10 @@ export const EC2_ONLY_COMMANDS = {
   'group detach': { lacks: 'method to remove tags' },
   'volume snapshot': { lacks: 'EBS volumes' },
   'flavor restore': { lacks: 'instance role that may read S3' },
-} as const satisfies Readonly<Record<string, Ec2Only>>;
+} as const satisfies Readonly<Record<string, Ec2OnlyFeature>>;
 
-export const needsEc2 = (plugin: string, { lacks }: Ec2Only): string =>
-  `needs ${EC2_INSTANCE}; ${plugin} has no ${lacks}`;
+export const needsEc2Text = (plugin: string, { lacks }: Ec2OnlyFeature): string =>
+  `needs ${EC2_INSTANCE_PLUGIN}; ${plugin} has no ${lacks}`;
 
 /** @throws {RefusedError} for the group of an instance plugin. */
 export const requireEc2 = (
@@ -55,5 +55,5 @@ export const requireEc2 = (
 ): void => {
   const plugin = instancePluginOf(spec);
   if (plugin !== undefined)
-    throw new RefusedError(`${command} ${needsEc2(plugin, EC2_ONLY_COMMANDS[command])}`);
+    throw new RefusedError(`${command} ${needsEc2Text(plugin, EC2_ONLY_COMMANDS[command])}`);
 };

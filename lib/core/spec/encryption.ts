@@ -7,25 +7,25 @@ import { isJsonObject, type Json } from '../base/json.js';
  */
 export const ENCRYPTION_STEPS = ['none', 'allowed', 'preferred', 'required'] as const;
 
-export type Encryption = (typeof ENCRYPTION_STEPS)[number];
+export type EncryptionStep = (typeof ENCRYPTION_STEPS)[number];
 
-export const encryptionOf = (word: unknown): Encryption | undefined =>
+export const parseEncryptionStep = (word: unknown): EncryptionStep | undefined =>
   ENCRYPTION_STEPS.find((step) => step === word);
 
 /** The next step towards `to`; `to` itself when the two are equal or adjacent. */
-export const stepTowards = (from: Encryption, to: Encryption): Encryption => {
+export const nextEncryptionStep = (from: EncryptionStep, to: EncryptionStep): EncryptionStep => {
   const at = ENCRYPTION_STEPS.indexOf(from);
   return ENCRYPTION_STEPS[at + Math.sign(ENCRYPTION_STEPS.indexOf(to) - at)] ?? to;
 };
 
 /** The encryption that a group's Properties declare; `undefined` when they leave it to the cluster. */
-export const declaredEncryption = (properties: Json): Encryption | undefined =>
-  encryptionOf(isJsonObject(properties) ? properties.Encryption : undefined);
+export const declaredEncryption = (properties: Json): EncryptionStep | undefined =>
+  parseEncryptionStep(isJsonObject(properties) ? properties.Encryption : undefined);
 
 /**
  * The Properties as stored. A plaintext cluster has no `Encryption` key.
  */
-export const withEncryption = (properties: Json, step: Encryption): Json => {
+export const withEncryption = (properties: Json, step: EncryptionStep): Json => {
   if (!isJsonObject(properties)) return properties;
   const { Encryption: said, ...others } = properties;
   if (step !== 'none') return said === step ? properties : { ...others, Encryption: step };

@@ -1,7 +1,7 @@
 import type { LogicalId } from '../base/ids.js';
 import { type Allocation, declaredSize } from './group-spec.js';
 
-export interface Change {
+export interface AllocationChange {
   readonly from: Allocation;
   readonly to: Allocation;
   /** Members that a rolling update replaces. */
@@ -19,20 +19,20 @@ export interface Change {
 }
 
 /** InfraKit's plan string for a group that was not managed before. */
-export const explainNew = (to: Allocation): string => `Managing ${declaredSize(to)} instances`;
+export const explainNewGroup = (to: Allocation): string => `Managing ${declaredSize(to)} instances`;
 
 /**
  * InfraKit's plan string for a change of a managed group, word for word unless that would be untrue. An exchange of logical IDs,
  * which the sizes hide and InfraKit refuses, gets a line of its own.
  */
-export const explainChange = (change: Change): string => {
+export const explainGroupChange = (change: AllocationChange): string => {
   const headline = headlineOf(change);
   const exchange = explainExchange(change);
   if (exchange === undefined) return headline;
   return headline === 'Noop' ? exchange : `${headline}\n${exchange}`;
 };
 
-const headlineOf = ({ from, to, outdated, upToDate, ends, adds, addsFirst }: Change): string => {
+const headlineOf = ({ from, to, outdated, upToDate, ends, adds, addsFirst }: AllocationChange): string => {
   const before = declaredSize(from);
   const after = declaredSize(to);
   const [fewer, more] = [ends ?? before - after, adds ?? after - before];
@@ -54,7 +54,7 @@ const headlineOf = ({ from, to, outdated, upToDate, ends, adds, addsFirst }: Cha
   return roll ? `P${roll}` : 'Noop';
 };
 
-const explainExchange = ({ from, to, present, addsFirst }: Change): string | undefined => {
+const explainExchange = ({ from, to, present, addsFirst }: AllocationChange): string | undefined => {
   if (from.kind !== 'logicalIds' || to.kind !== 'logicalIds') return undefined;
   const come = to.logicalIds.filter((id) => !from.logicalIds.includes(id));
   const go = from.logicalIds.filter((id) => !to.logicalIds.includes(id));

@@ -16,7 +16,7 @@ export const mapFlavorParts = (flavor: JsonObject, change: (part: JsonObject) =>
  * The flavor whose check judges the members. That is the first part of a combo whose other parts only add boot commands, as the
  * `userData` of a `StatefulGroup` does.
  */
-export const checkingFlavor = (flavor: PluginSpec): PluginSpec => {
+export const healthCheckingFlavor = (flavor: PluginSpec): PluginSpec => {
   const parts = isJsonObject(flavor.properties) ? flavor.properties.Flavors : flavor.properties;
   const [first, ...others] = Array.isArray(parts) ? parts : [];
   const onlyBoots = (part: Json) =>

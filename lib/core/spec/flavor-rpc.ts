@@ -2,7 +2,7 @@ import { contentHash } from '../base/content-hash.js';
 import { RefusedError, UnansweredError } from '../base/errors.js';
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
 import type { HealthReport } from '../member/instance.js';
-import { plainText } from '../text/plain-text.js';
+import { sanitizedLine } from '../text/plain-text.js';
 
 /** The methods of a flavor plugin: InfraKit's `Flavor/0.1` (`docs/plugin/flavor.md` of InfraKit), plus our own `HealthyMany`. */
 export type FlavorMethod =
@@ -13,7 +13,7 @@ export type FlavorMethod =
   | 'Flavor.Drain';
 
 /** JSON-RPC's code for a method that is not there. */
-export const NO_SUCH_METHOD = -32601;
+export const METHOD_NOT_FOUND_CODE = -32601;
 
 /** The plugin lacks the method, as when it can only check one instance per call. */
 export class NoSuchMethodError extends RefusedError {}
@@ -24,9 +24,9 @@ export const rpcResult = (plugin: string, answer: Json | undefined): JsonObject 
   const { error, result } = answer;
   if (isJsonObject(error)) {
     const { code, message } = error;
-    const words = plainText(typeof message === 'string' ? message : '') || 'it gives no reason';
+    const words = sanitizedLine(typeof message === 'string' ? message : '') || 'it gives no reason';
     // InfraKit's own server reports a missing method only in the message (gorilla/rpc).
-    const lacks = code === NO_SUCH_METHOD || /^rpc: can't find method/.test(words);
+    const lacks = code === METHOD_NOT_FOUND_CODE || /^rpc: can't find method/.test(words);
     throw lacks ? new NoSuchMethodError(words) : new RefusedError(words);
   }
   if (!isJsonObject(result)) throw invalidAnswer(plugin, 'no result');
@@ -51,13 +51,13 @@ export const parseHealthAnswer = (plugin: string, answer: Json | undefined): Hea
   const { Health, Reason } = isJsonObject(answer) ? answer : {};
   const health = typeof Health === 'number' ? HEALTH[Health] : undefined;
   if (health === undefined) return undefined;
-  const words = typeof Reason === 'string' ? plainText(Reason) : '';
+  const words = typeof Reason === 'string' ? sanitizedLine(Reason) : '';
   const reason = words === '' ? `${plugin} says ${health}` : words;
   return health === 'unknown' ? { health, reason, unanswered: true } : { health, reason };
 };
 
 /** The instance that a plugin is to prepare, in InfraKit's words. */
-export interface GivenSpec {
+export interface SpecToPrepare {
   readonly Properties: Json;
   readonly Tags: Readonly<Record<string, string>>;
   readonly Init: string;
@@ -69,10 +69,10 @@ export interface GivenSpec {
  * defines the launch.
  * @throws {RefusedError} when the plugin changes anything else.
  */
-export const specPrepared = (
+export const parsePreparedSpec = (
   plugin: string,
   { Spec: spec }: JsonObject,
-  given: GivenSpec,
+  given: SpecToPrepare,
 ): { readonly init: string; readonly tags: Readonly<Record<string, string>> } => {
   if (!isJsonObject(spec)) throw invalidAnswer(plugin, 'no Spec');
   const { Init = '', Tags = {}, Properties = null, LogicalID = null, Attachments = null } = spec;

@@ -8,14 +8,14 @@ import { NoSuchMethodError, rpcResult } from './flavor-rpc.js';
  * InfraKit's `Type`, which is empty unless `holdfast up` names one for a socket.
  */
 export interface InstanceRpc {
-  'Instance.Validate': { params: ValidateParams; result: Accepted };
+  'Instance.Validate': { params: ValidateParams; result: AcceptedResult };
   'Instance.Provision': { params: ProvisionParams; result: ProvisionResult };
-  'Instance.Destroy': { params: DestroyParams; result: Accepted };
+  'Instance.Destroy': { params: DestroyParams; result: AcceptedResult };
   'Instance.DescribeInstances': { params: DescribeParams; result: DescribeResult };
   /** Extension. A plugin without this method has no capabilities. */
   'Instance.Capabilities': { params: Record<never, never>; result: InstanceCapabilities };
   /** Extension; needs the capability `Run`. */
-  'Instance.Run': { params: RunParams; result: Accepted };
+  'Instance.Run': { params: RunParams; result: AcceptedResult };
   /** Extension; needs the capability `Run`. */
   'Instance.ReadRun': { params: ReadRunParams; result: ReadRunResult };
 }
@@ -23,7 +23,7 @@ export interface InstanceRpc {
 export type InstanceMethod = keyof InstanceRpc;
 
 /** How long the control plane waits for each call. A call that is late may still take effect. */
-export const INSTANCE_CALL_MS: Readonly<Record<InstanceMethod, number>> = {
+export const INSTANCE_CALL_TIMEOUT_MS: Readonly<Record<InstanceMethod, number>> = {
   'Instance.Validate': 5_000,
   'Instance.Provision': 20_000,
   'Instance.Destroy': 20_000,
@@ -36,7 +36,7 @@ export const INSTANCE_CALL_MS: Readonly<Record<InstanceMethod, number>> = {
 type Tags = Readonly<Record<string, string>>;
 
 /** The plugin has accepted the request. The work may still be in progress. */
-export type Accepted = { readonly OK: boolean };
+export type AcceptedResult = { readonly OK: boolean };
 
 export type ValidateParams = {
   /** `Instance.Properties` of the document, as written. */
@@ -160,10 +160,10 @@ export const DEFAULT_INIT_BYTES = 16_384;
  * `error.data.Kind` of a failed call. `refused`, `no-room` and `in-use` promise that nothing was created, by this call or by an earlier
  * one with its token. `throttled` promises that this call did nothing. After any other error the instance may exist.
  */
-export const ERROR_KINDS = ['refused', 'no-room', 'in-use', 'throttled'] as const;
+export const PLUGIN_ERROR_KINDS = ['refused', 'no-room', 'in-use', 'throttled'] as const;
 
 /** The result of a call. @throws {PluginError} with the plugin's message and kind; otherwise as `rpcResult`. */
-export const instanceResult = (plugin: string, answer: Json): JsonObject => {
+export const instanceRpcResult = (plugin: string, answer: Json): JsonObject => {
   try {
     return rpcResult(plugin, answer);
   } catch (error) {
@@ -174,7 +174,7 @@ export const instanceResult = (plugin: string, answer: Json): JsonObject => {
     );
     throw new PluginError(
       error.message,
-      ERROR_KINDS.find((kind) => kind === said),
+      PLUGIN_ERROR_KINDS.find((kind) => kind === said),
     );
   }
 };

@@ -1,16 +1,16 @@
 import { isJsonObject, type Json } from '../base/json.js';
-import { getAt } from '../base/json-path.js';
-import type { Pins } from './group-spec.js';
-import { imageFor } from './instance-types.js';
+import { getAtPath } from '../base/json-path.js';
+import type { PinnedValues } from './group-spec.js';
+import { imageForInstanceType } from './instance-types.js';
 
 /** The pins that apply where an instance's properties state no value. */
-export type DefaultPins = Pick<Pins, 'hopLimit' | 'rootDevices'>;
+export type PinnedLaunchDefaults = Pick<PinnedValues, 'hopLimit' | 'rootDevices'>;
 
 /** Which of these is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
 export const ROOT_DEVICE_NAMES: readonly string[] = ['/dev/xvda', '/dev/sda1'];
 
 const inRequest = (properties: Json, ...path: readonly string[]): Json | undefined =>
-  getAt(properties, ['RunInstancesInput', ...path]);
+  getAtPath(properties, ['RunInstancesInput', ...path]);
 
 /** A launch template gets no default, because a value in the request would override the template's. */
 export const hasLaunchTemplate = (properties: Json): boolean =>
@@ -20,30 +20,34 @@ const statedHopLimit = (properties: Json): Json | undefined =>
   inRequest(properties, 'MetadataOptions', 'HttpPutResponseHopLimit');
 
 /** The pinned hop limit, if a launch of these properties applies it. */
-export const defaultHopLimit = (properties: Json, { hopLimit }: DefaultPins): number | undefined =>
+export const defaultHopLimit = (properties: Json, { hopLimit }: PinnedLaunchDefaults): number | undefined =>
   hasLaunchTemplate(properties) || statedHopLimit(properties) !== undefined ? undefined : hopLimit;
 
 /** Whether a launch is known to have one hop. An image, an account or a launch template may set more. */
-export const hasOneHop = (properties: Json, pins: DefaultPins): boolean =>
+export const hasMetadataHopLimitOne = (properties: Json, pins: PinnedLaunchDefaults): boolean =>
   (statedHopLimit(properties) ?? defaultHopLimit(properties, pins)) === 1;
 
 /** The root device of an image, if a launch of these properties encrypts it by default. */
-export const rootToEncrypt = (properties: Json, pins: DefaultPins, image: string): string | undefined => {
+export const rootDeviceToEncrypt = (
+  properties: Json,
+  pins: PinnedLaunchDefaults,
+  image: string,
+): string | undefined => {
   const device = pins.rootDevices?.[image];
   const mappings = inRequest(properties, 'BlockDeviceMappings');
   const root = [mappings].flat().find((it) => isJsonObject(it) && it.DeviceName === device);
-  const isStated = getAt(root, ['Ebs', 'Encrypted']) !== undefined;
+  const isStated = getAtPath(root, ['Ebs', 'Encrypted']) !== undefined;
   return isStated || hasLaunchTemplate(properties) ? undefined : device;
 };
 
 /** The IDs of the images that an instance's properties name, for all pinned types. */
-export const launchedImageIds = (properties: Json, pins: Pins): readonly string[] => {
+export const launchedImageIds = (properties: Json, pins: PinnedValues): readonly string[] => {
   const named = (pins.types?.map(({ name }) => name) ?? [undefined]).flatMap(
-    (type) => imageFor(properties, pins, type) ?? inRequest(properties, 'ImageId') ?? [],
+    (type) => imageForInstanceType(properties, pins, type) ?? inRequest(properties, 'ImageId') ?? [],
   );
   return [...new Set(named.map(String).map((image) => pins.images[image] ?? image))];
 };
 
 /** Whether two revisions of one config launch with the same defaults. */
-export const hasSameDefaults = (a: DefaultPins, b: DefaultPins): boolean =>
+export const hasSameLaunchDefaults = (a: PinnedLaunchDefaults, b: PinnedLaunchDefaults): boolean =>
   a.hopLimit === b.hopLimit && (a.rootDevices === undefined) === (b.rootDevices === undefined);

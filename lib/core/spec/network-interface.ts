@@ -10,7 +10,7 @@ export interface NetworkInterface {
 }
 
 /** The network interfaces of a group's pets, by logical ID. */
-export type Interfaces = Readonly<Record<string, NetworkInterface>>;
+export type InterfacesByLogicalId = Readonly<Record<string, NetworkInterface>>;
 
 /** A network interface as EC2 describes it. */
 export interface InterfaceDescription extends NetworkInterface {

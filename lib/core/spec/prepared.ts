@@ -1,31 +1,31 @@
 import { contentHash } from '../base/content-hash.js';
 import type { LogicalId } from '../base/ids.js';
-import type { PluginSpec, PreparedPin, PreparedPins } from './group-spec.js';
+import type { PluginSpec, PreparedFlavorOutput, PreparedFlavorOutputs } from './group-spec.js';
 
-export interface PreparedPlace {
+export interface PrepareTarget {
   readonly flavor: PluginSpec;
   /** Absent for cattle, which are prepared once for all. */
   readonly slot?: LogicalId | undefined;
 }
 
-const keyOf = ({ flavor: { plugin, properties }, slot }: PreparedPlace): string =>
+const keyOf = ({ flavor: { plugin, properties }, slot }: PrepareTarget): string =>
   contentHash([plugin, properties, slot ?? null]).slice(0, 32);
 
 /** The boot script and tags prepared for a flavor and logical ID; `undefined` when there are none. */
-export const preparedFor = (
-  pins: PreparedPins | undefined,
-  place: PreparedPlace,
+export const preparedOutputFor = (
+  pins: PreparedFlavorOutputs | undefined,
+  place: PrepareTarget,
 ): { readonly init: string; readonly tags: Readonly<Record<string, string>> } | undefined => {
   const pin = pins?.by[keyOf(place)];
   return pin && { init: pins?.inits[pin.init] ?? '', tags: pin.tags };
 };
 
 /** Pins for exactly these places. */
-export const preparedPins = (
-  all: readonly (PreparedPlace & { readonly prepared: PreparedPin })[],
-): PreparedPins => {
+export const pinPreparedOutputs = (
+  all: readonly (PrepareTarget & { readonly prepared: PreparedFlavorOutput })[],
+): PreparedFlavorOutputs => {
   const inits: Record<string, string> = {};
-  const by: Record<string, PreparedPin> = {};
+  const by: Record<string, PreparedFlavorOutput> = {};
   for (const { prepared, ...place } of all) {
     const init = contentHash(prepared.init).slice(0, 32);
     inits[init] = prepared.init;

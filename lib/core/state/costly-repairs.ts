@@ -5,12 +5,12 @@ import type { ClusterView } from '../cluster/cluster.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { RepairedPet, StatusReport } from '../group/group-status.js';
 import { awaitsRepair } from '../member/awaits-repair.js';
-import { type Classified, classify } from '../member/classify.js';
-import { type InstanceRecord, isOff, isPresent } from '../member/instance.js';
+import { type ClassifiedMember, classifyMembers } from '../member/classify.js';
+import { type InstanceRecord, isLiveMember, isStoppingOrStopped } from '../member/instance.js';
 import { terminatingInstances } from '../order.js';
 import type { Problem } from '../problem/problem.js';
 import type { Revision } from '../spec/group-spec.js';
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 import { memberName } from './member-name.js';
 
 interface Facts {
@@ -23,23 +23,23 @@ interface Facts {
 export const MAX_REPAIRED_PETS = 5;
 const SHOWN_MS = 24 * 3_600_000;
 const ALARMING_MS = 3_600_000;
-const MOST_NAMED = 5;
+const MAX_NAMED_REPAIRS = 5;
 
 const iso = (at: Instant): string => new Date(at).toISOString();
 
 /** A quorum has copies of a running member's data. A stopped member may be in a user's hands. */
 const costsData = (
   { quorum, volumes, spec }: Revision,
-  { member, outdated, finished }: Classified,
+  { member, outdated, finished }: ClassifiedMember,
 ): boolean =>
   quorum === undefined
     ? !finished &&
       !spec.declinesSnapshots &&
       (volumes === undefined ||
         (outdated && (member.disks === undefined || member.disks.volumes?.length === 0)))
-    : isOff(member.state);
+    : isStoppingOrStopped(member.state);
 
-const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): readonly Classified[] => {
+const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): readonly ClassifiedMember[] => {
   if (
     group.watch !== 'watched' ||
     (revision.quorum === undefined && revision.spec.allocation.kind === 'size')
@@ -52,13 +52,13 @@ const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): read
       !untagged &&
       !group.destroying.some(({ instance }) => instance === id),
   );
-  return classify(failed, group, revision, now).filter(
+  return classifyMembers(failed, group, revision, now).filter(
     (entry) => awaitsRepair(revision, entry) && entry.standby === undefined && costsData(revision, entry),
   );
 };
 
 /** No repair is announced during a freeze without an end, or while the cluster has no member list. */
-export const repairPending = (facts: Facts, now: Instant): Problem | undefined => {
+export const repairPendingProblem = (facts: Facts, now: Instant): Problem | undefined => {
   const { group, revision, cluster } = facts;
   const thawsAt = Math.max(
     ...[group.freeze, group.fleetFreeze].map((it) => (it ? (it.until ?? Number.POSITIVE_INFINITY) : 0)),
@@ -68,17 +68,17 @@ export const repairPending = (facts: Facts, now: Instant): Problem | undefined =
   const entries = awaitingRepair(facts, now).toSorted((a, b) => a.graceEndsAt - b.graceEndsAt);
   const [first, second] = entries;
   if (first === undefined) return undefined;
-  const dueAt = ({ graceEndsAt }: Classified) => Math.max(graceEndsAt, thawsAt);
+  const dueAt = ({ graceEndsAt }: ClassifiedMember) => Math.max(graceEndsAt, thawsAt);
   const isHeld = group.breaker.openSince !== undefined && now >= (group.breakerOverrideUntil ?? 0);
   const times = entries.map(
     (it) => `${memberName(it.member)} ${now < dueAt(it) ? `at ${iso(dueAt(it))}` : 'as soon as it can'}`,
   );
   const stopped = entries
-    .flatMap(({ member }) => (isOff(member.state) ? member.id : []))
-    .slice(0, MOST_NAMED);
+    .flatMap(({ member }) => (isStoppingOrStopped(member.state) ? member.id : []))
+    .slice(0, MAX_NAMED_REPAIRS);
   return {
     name: 'repair pending',
-    why: `repair terminates ${firstOf(times, MOST_NAMED)}${isHeld ? ', but not while the breaker is open' : ''}; unless ${second ? 'they recover, their' : 'it recovers, its'} data outside Volumes ${revision.quorum === undefined && revision.spec.snapshots ? 'is left only in a snapshot' : 'is lost'}`,
+    why: `repair terminates ${truncatedListText(times, MAX_NAMED_REPAIRS)}${isHeld ? ', but not while the breaker is open' : ''}; unless ${second ? 'they recover, their' : 'it recovers, its'} data outside Volumes ${revision.quorum === undefined && revision.spec.snapshots ? 'is left only in a snapshot' : 'is lost'}`,
     ...(second === undefined && { instance: first.member.id }),
     cause: { kind: 'repair-pending', ...(stopped.length > 0 && { instances: stopped.join(' ') }) },
   };
@@ -110,14 +110,14 @@ export const repairedPetsAfter = (
 ): Pick<StatusReport, 'repairedPets'> => {
   const repairedPets = (group.status.repairedPets ?? []).flatMap((pet) => {
     if (pet.at !== undefined) return now < pet.at + SHOWN_MS ? pet : [];
-    if (!records.some((it) => it.id === pet.id && isPresent(it))) return { ...pet, at: now };
+    if (!records.some((it) => it.id === pet.id && isLiveMember(it))) return { ...pet, at: now };
     return terminatingInstances(group.orders).has(pet.id) ? pet : [];
   });
   return repairedPets.length === 0 || group.watch !== 'watched' ? {} : { repairedPets };
 };
 
 /** Until when `pet replaced` raises the alarm. A pet without snapshots raises none, because no key could silence it. */
-export const replacedAlarmEnd = (
+export const petReplacedAlarmEndsAt = (
   { repairedPets = [] }: Pick<StatusReport, 'repairedPets'>,
   now: Instant,
 ): Instant | undefined =>
@@ -126,7 +126,7 @@ export const replacedAlarmEnd = (
     .find((end) => now < end);
 
 /** Time alone ends this notice, so it needs no pass. */
-export const petsReplaced = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
+export const petReplacedNotices = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
   const shown = repairedPets.filter(({ at = now }) => now < at + SHOWN_MS);
   const [last, other] = shown;
   if (last === undefined) return [];
@@ -134,7 +134,7 @@ export const petsReplaced = ({ repairedPets = [] }: StatusReport, now: Instant):
     ({ name, at, snapshots }) =>
       `${at === undefined ? `is terminating ${name}` : `terminated ${name} at ${iso(at)}`}${snapshots ? ` (its disks are in ${snapshots})` : ''}`,
   );
-  const alarmEndsAt = replacedAlarmEnd({ repairedPets }, now);
+  const alarmEndsAt = petReplacedAlarmEndsAt({ repairedPets }, now);
   const more = shown.length === MAX_REPAIRED_PETS ? ' (the events have any earlier ones)' : '';
   return [
     {

@@ -4,13 +4,13 @@ import type { Instant } from '../base/ids.js';
 import type { FunctionName } from '../deployment.js';
 
 /** `refused`: any other error of a service. `error`: an error of Holdfast's own code or data. */
-export type FailureKind = 'denied' | 'throttled' | 'unanswered' | 'refused' | 'error';
+export type CallFailureKind = 'denied' | 'throttled' | 'unanswered' | 'refused' | 'error';
 
 /** A failure in one invocation. */
-export interface Failure {
+export interface ControlPlaneFailure {
   /** An IAM action, such as `ssm:SendCommand`; for an `error`, the step that failed. */
   readonly action: string;
-  readonly kind: FailureKind;
+  readonly kind: CallFailureKind;
   readonly message: string;
   /** It ended the pass or the invocation. */
   readonly isFatal?: boolean;
@@ -18,7 +18,7 @@ export interface Failure {
 }
 
 /** A series of failures of one action in one function. */
-export interface FailureRecord extends Omit<Failure, 'groups'> {
+export interface ControlPlaneFailureSeries extends Omit<ControlPlaneFailure, 'groups'> {
   readonly function: FunctionName;
   readonly since: Instant;
   readonly at: Instant;
@@ -31,43 +31,54 @@ export interface FailureRecord extends Omit<Failure, 'groups'> {
 }
 
 /** Longer than a pass's back-off, and than the wait for a rollout's next execution. */
-export const FAILURE_LAPSES_MS = 5 * 60_000;
+export const FAILURE_SERIES_TTL_MS = 5 * 60_000;
 const LASTING = { ms: 2 * 60_000, times: 3 };
 /** These two limits bound the writes and the item's size, however many groups fail. */
 const REFRESH_MS = 30_000;
-const MOST_GROUPS = 25;
+const MAX_AFFECTED_GROUPS = 25;
 
-export const isTableAction = (action: string): boolean => action.startsWith('dynamodb:');
+export const isDynamoDbAction = (action: string): boolean => action.startsWith('dynamodb:');
 
-export const isLasting = ({ since, at, until, times }: FailureRecord, now: Instant): boolean =>
-  now < until && at - since >= LASTING.ms && times >= LASTING.times;
+export const isLastingFailure = (
+  { since, at, until, times }: ControlPlaneFailureSeries,
+  now: Instant,
+): boolean => now < until && at - since >= LASTING.ms && times >= LASTING.times;
 
 /** The affected groups; `undefined` if none is known, or there are too many to store. */
-export const affectedGroups = ({ groups }: FailureRecord, now: Instant): readonly string[] | undefined => {
+export const affectedGroups = (
+  { groups }: ControlPlaneFailureSeries,
+  now: Instant,
+): readonly string[] | undefined => {
   const ids = groups.filter(({ until }) => now < until).map(({ id }) => id);
-  return ids.length === 0 || groups.length >= MOST_GROUPS ? undefined : ids.sort();
+  return ids.length === 0 || groups.length >= MAX_AFFECTED_GROUPS ? undefined : ids.sort();
 };
 
 /** Continues or begins a series. @returns `known` itself if the failure is not worth a write. */
-export const withFailure = (
-  known: FailureRecord | undefined,
-  { groups: ids = [], ...failure }: Failure & Pick<FailureRecord, 'function' | 'at' | 'until'>,
-): FailureRecord => {
+export const addFailureToSeries = (
+  known: ControlPlaneFailureSeries | undefined,
+  {
+    groups: ids = [],
+    ...failure
+  }: ControlPlaneFailure & Pick<ControlPlaneFailureSeries, 'function' | 'at' | 'until'>,
+): ControlPlaneFailureSeries => {
   const { at, until } = failure;
   const series = known !== undefined && at < known.until ? known : undefined;
   const listed = series?.groups.filter((group) => at < group.until) ?? [];
   const groups = [...ids.map((id) => ({ id, until })), ...listed.filter(({ id }) => !ids.includes(id))].slice(
     0,
-    MOST_GROUPS,
+    MAX_AFFECTED_GROUPS,
   );
   if (series === undefined || at - series.at >= REFRESH_MS)
     return { ...failure, since: series?.since ?? at, times: (series?.times ?? 0) + 1, groups };
   const isFresh = (id: string) => listed.some((group) => group.id === id && until - group.until < REFRESH_MS);
-  return listed.length >= MOST_GROUPS || ids.every(isFresh) ? series : { ...series, groups };
+  return listed.length >= MAX_AFFECTED_GROUPS || ids.every(isFresh) ? series : { ...series, groups };
 };
 
 /** The series after a success. A denial may concern only some groups, but a rate is shared by all. */
-export const withSuccess = (known: FailureRecord, group: string | undefined): FailureRecord | undefined => {
+export const failureSeriesAfterSuccess = (
+  known: ControlPlaneFailureSeries,
+  group: string | undefined,
+): ControlPlaneFailureSeries | undefined => {
   const groups = known.groups.filter(({ id }) => id !== group);
   if (group === undefined || known.kind === 'throttled' || groups.length === 0) return undefined;
   return groups.length === known.groups.length ? known : { ...known, groups };

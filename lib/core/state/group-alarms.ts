@@ -1,55 +1,55 @@
 /** Derives a group's alarms from the problems that `status` shows (docs/internals/protocol/health.md#alarms). */
 
 import type { Instant } from '../base/ids.js';
-import { isObserved } from '../group/freeze.js';
+import { isObserveOnly } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { type GroupStatus, troubledSince } from '../group/group-status.js';
-import { findingOf } from '../problem/lasting-problems.js';
-import { alarmOf, type ProblemAlarm, type ProblemName } from '../problem/problem.js';
-import { groupState, noticesOf, type StateFacts, storedFacts } from './group-state.js';
+import { divergenceAlarmSince, type GroupStatus } from '../group/group-status.js';
+import { findingByName } from '../problem/lasting-problems.js';
+import { alarmOfProblem, type ProblemAlarm, type ProblemName } from '../problem/problem.js';
+import { type GroupStateFacts, groupNoticesOf, groupState, storedStateFacts } from './group-state.js';
 
 /** The alarms of a group's problems. A plugin that cannot be read hides the earlier problems, but does not end them. */
-export const alarmsOf = (facts: StateFacts, now: Instant): readonly ProblemAlarm[] => {
+export const groupAlarmsOf = (facts: GroupStateFacts, now: Instant): readonly ProblemAlarm[] => {
   const { status } = facts;
-  const shown = [...groupState(facts, now).problems, ...noticesOf(facts, now)];
+  const shown = [...groupState(facts, now).problems, ...groupNoticesOf(facts, now)];
   const hidden =
-    status.unobserved && alarmsOf({ ...facts, status: { ...status, unobserved: undefined } }, now);
-  return [...shown.flatMap((it) => alarmOf(it) ?? []), ...(hidden ?? [])];
+    status.unobserved && groupAlarmsOf({ ...facts, status: { ...status, unobserved: undefined } }, now);
+  return [...shown.flatMap((it) => alarmOfProblem(it) ?? []), ...(hidden ?? [])];
 };
 
 /** Whether a stored problem raises an alarm, but has no clock yet. Only a pass starts the clock. */
-export const lacksAlarmClock = (facts: StateFacts, now: Instant): boolean =>
-  troubledSince(facts.status) === undefined &&
-  !isObserved(facts) &&
-  alarmsOf(facts, now).includes('GroupsDivergent');
+export const lacksAlarmClock = (facts: GroupStateFacts, now: Instant): boolean =>
+  divergenceAlarmSince(facts.status) === undefined &&
+  !isObserveOnly(facts) &&
+  groupAlarmsOf(facts, now).includes('GroupsDivergent');
 
 const TIMED: readonly ProblemName[] = ['shard unavailable', 'dead voter', 'volume stuck'];
 
 /** Adds `alarmingSince` to the group's next status. The clock keeps running when one problem follows another, or follows a divergence. */
 export const withAlarmClock = (group: GroupRecord, status: GroupStatus, now: Instant): GroupStatus => {
-  const facts = storedFacts({ ...group, status }, group.orders.length, undefined);
-  if (isObserved(group) || !alarmsOf(facts, now).includes('GroupsDivergent')) return status;
+  const facts = storedStateFacts({ ...group, status }, group.orders.length, undefined);
+  if (isObserveOnly(group) || !groupAlarmsOf(facts, now).includes('GroupsDivergent')) return status;
   // Counted from its report, flapping could raise the alarm long after its last failure.
-  const flapsSince = findingOf(status, 'flapping')?.cause?.since ?? now;
+  const flapsSince = findingByName(status, 'flapping')?.cause?.since ?? now;
   const alarmingSince = Math.min(
-    troubledSince(group.status) ?? now,
+    divergenceAlarmSince(group.status) ?? now,
     status.divergentSince ?? now,
     flapsSince,
     // These were timed before their report, and the alarm does not wait for them twice.
     ...(status.problems ?? []).flatMap(({ name, cause }) => (TIMED.includes(name) && cause?.since) || []),
   );
   // Time alone turns a divergence into a problem, and no pass needs to store that.
-  return alarmingSince === troubledSince(status) ? status : { ...status, alarmingSince };
+  return alarmingSince === divergenceAlarmSince(status) ? status : { ...status, alarmingSince };
 };
 
 const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean =>
-  rollout?.problem !== undefined && alarmOf(rollout.problem) === 'RolloutsStuck';
+  rollout?.problem !== undefined && alarmOfProblem(rollout.problem) === 'RolloutsStuck';
 
 /**
  * Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. A problem
  * that is stored without one gets no time, so that an upgrade sends no message.
  */
-export const withRolloutClock = <Part extends Pick<GroupStatus, 'rollout'>>(
+export const withRolloutAlarmClock = <Part extends Pick<GroupStatus, 'rollout'>>(
   before: Pick<GroupStatus, 'rollout'>,
   part: Part,
   now: Instant,

@@ -4,19 +4,19 @@
  */
 
 import type { GroupId, Instant } from '../base/ids.js';
-import { DIVERGED_AFTER_MS, troubledSince } from '../group/group-status.js';
-import { findingOf } from '../problem/lasting-problems.js';
-import { alarmOf, type Problem, type ProblemAlarm } from '../problem/problem.js';
-import { groupState, noticesOf, type StateFacts } from './group-state.js';
+import { DIVERGED_AFTER_MS, divergenceAlarmSince } from '../group/group-status.js';
+import { findingByName } from '../problem/lasting-problems.js';
+import { alarmOfProblem, type Problem, type ProblemAlarm } from '../problem/problem.js';
+import { type GroupStateFacts, groupNoticesOf, groupState } from './group-state.js';
 
 /** A watched group, and the result of `alarmsOf` for it. */
 export interface AlarmingGroup {
   readonly id: GroupId;
-  readonly facts: StateFacts;
+  readonly facts: GroupStateFacts;
   readonly alarms: readonly ProblemAlarm[];
 }
 
-export interface HiddenProblem {
+export interface ProblemBehindRaisedAlarm {
   readonly group: GroupId;
   readonly problem: Problem;
   readonly alarm: ProblemAlarm;
@@ -31,23 +31,26 @@ const CERTIFICATE_NOTICE_MS = 14 * 86_400_000;
 
 /** Since when a group that raises an alarm has done so. `SweepMissing` is about no single group. */
 const RAISED_SINCE: Readonly<
-  Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: StateFacts) => Instant | undefined>
+  Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: GroupStateFacts) => Instant | undefined>
 > = {
-  GroupsDivergent: ({ status }) => troubledSince(status),
+  GroupsDivergent: ({ status }) => divergenceAlarmSince(status),
   BreakersOpen: ({ breaker }) => breaker.openSince,
   RolloutsStuck: ({ status }) => status.rollout?.alarmingSince,
-  QuorumsLost: ({ status }) => status.noQuorumSince ?? findingOf(status, 'cluster down')?.cause?.since,
+  QuorumsLost: ({ status }) => status.noQuorumSince ?? findingByName(status, 'cluster down')?.cause?.since,
   BackupsLate: ({ status }) => status.backupLateAt,
   CertificatesEnding: ({ status }) => status.certificate && status.certificate.endsAt - CERTIFICATE_NOTICE_MS,
 };
 
 /** The problems whose alarm another group has raised earlier. A divergence is left out, because it has the event `group.diverged`. */
-export const hiddenProblems = (groups: readonly AlarmingGroup[], now: Instant): readonly HiddenProblem[] =>
+export const problemsBehindRaisedAlarms = (
+  groups: readonly AlarmingGroup[],
+  now: Instant,
+): readonly ProblemBehindRaisedAlarm[] =>
   (Object.keys(RAISED_SINCE) as readonly (keyof typeof RAISED_SINCE)[]).flatMap((alarm) => {
     const isDivergence = alarm === 'GroupsDivergent';
     const [first, ...others] = groups
       .filter(({ facts, alarms }) =>
-        isDivergence ? troubledSince(facts.status) !== undefined : alarms.includes(alarm),
+        isDivergence ? divergenceAlarmSince(facts.status) !== undefined : alarms.includes(alarm),
       )
       // A problem that is stored without a time counts as the first.
       .map((group) => ({ ...group, since: RAISED_SINCE[alarm](group.facts) ?? 0 }))
@@ -55,8 +58,8 @@ export const hiddenProblems = (groups: readonly AlarmingGroup[], now: Instant): 
     return others.flatMap(({ id, facts, since }) => {
       if (first === undefined || since === first.since || (isDivergence && facts.status.divergence > 0))
         return [];
-      const shown = [...groupState(facts, now).problems, ...noticesOf(facts, now)];
-      const problem = shown.find((it) => alarmOf(it) === alarm);
+      const shown = [...groupState(facts, now).problems, ...groupNoticesOf(facts, now)];
+      const problem = shown.find((it) => alarmOfProblem(it) === alarm);
       const dueAt = isDivergence ? since + DIVERGED_AFTER_MS : since;
       return problem === undefined ? [] : { group: id, problem, alarm, raisedBy: first.id, dueAt };
     });

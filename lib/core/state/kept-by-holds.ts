@@ -1,14 +1,14 @@
 import type { Instant } from '../base/ids.js';
 import { freezeInForce } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
-import type { KeptByHolds, StatusReport } from '../group/group-status.js';
+import type { BlockedTerminationTexts, StatusReport } from '../group/group-status.js';
 import { awaitsRepair } from '../member/awaits-repair.js';
-import { classify } from '../member/classify.js';
+import { classifyMembers } from '../member/classify.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { Plan } from '../plan.js';
-import { isHeld } from '../rollout.js';
+import { isRolloutSuspended } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 import type { WaitReason } from '../wait.js';
 import { memberName } from './member-name.js';
 
@@ -18,12 +18,12 @@ interface Facts {
   readonly records: readonly InstanceRecord[];
 }
 
-const MOST_NAMED = 7;
+const MAX_NAMED_BLOCKED = 7;
 /** These waits outlast a thaw. Any other can end once the group acts again. */
 const OUTLAST_THAW: readonly WaitReason[] = ['breaker', 'protection', 'repair-off', 'volume-full', 'tags'];
 
 /** Names the pets and quorum members that are terminated when a user ends the freeze, the breaker or the rollout's pause. */
-export const keptByHolds = (
+export const blockedTerminationTexts = (
   { group, revision, records }: Facts,
   { waits, breaker, rollout }: Plan,
   now: Instant,
@@ -31,10 +31,10 @@ export const keptByHolds = (
   const { quorum } = revision;
   const isFrozen = freezeInForce(group, now) !== undefined;
   const isOpen = breaker.openSince !== undefined && now >= (group.breakerOverrideUntil ?? 0);
-  const isPaused = isHeld(rollout);
+  const isPaused = isRolloutSuspended(rollout);
   if (!isFrozen && !isOpen && !isPaused) return {};
   const withData = records.filter(({ logicalId }) => quorum !== undefined || logicalId !== undefined);
-  const entries = classify(withData, group, revision, now);
+  const entries = classifyMembers(withData, group, revision, now);
   // A member within its grace has no wait yet, but is terminated before an override ends.
   const failing = entries
     .filter((entry) => awaitsRepair(revision, entry) && !entry.pastGrace)
@@ -45,18 +45,18 @@ export const keptByHolds = (
       ...more,
       ...removals.flatMap(({ reason, work }) => (ends(reason) && work.instances) || []),
     ]);
-    return firstOf(
+    return truncatedListText(
       entries.flatMap(({ member }) => (ids.has(member.id) ? memberName(member) : [])),
-      MOST_NAMED,
+      MAX_NAMED_BLOCKED,
     );
   };
   const endsWithThaw = (reason: WaitReason) =>
     !OUTLAST_THAW.includes(reason) && !(isPaused && reason === 'rollout');
-  const all: Record<keyof KeptByHolds, string | false> = {
+  const all: Record<keyof BlockedTerminationTexts, string | false> = {
     freeze: isFrozen && names(endsWithThaw, isOpen ? [] : failing),
     breaker: isOpen && names((reason) => reason === 'breaker', failing),
     pause: isPaused && names((reason) => reason === 'rollout', []),
   };
-  const kept = Object.entries(all).filter(([, members]) => members);
-  return kept.length === 0 ? {} : { kept: Object.fromEntries(kept) };
+  const blockedTexts = Object.entries(all).filter(([, members]) => members);
+  return blockedTexts.length === 0 ? {} : { kept: Object.fromEntries(blockedTexts) };
 };

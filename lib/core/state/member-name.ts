@@ -1,7 +1,7 @@
 import type { InstanceRecord } from '../member/instance.js';
-import { clipped } from '../text/issue-path.js';
+import { truncateText } from '../text/issue-path.js';
 
-const LONGEST_NAME = 40;
+const MAX_SHOWN_LOGICAL_ID = 40;
 
 export const memberName = ({ id, logicalId }: InstanceRecord): string =>
-  logicalId === undefined ? id : `${id} (${clipped(logicalId, LONGEST_NAME)})`;
+  logicalId === undefined ? id : `${id} (${truncateText(logicalId, MAX_SHOWN_LOGICAL_ID)})`;

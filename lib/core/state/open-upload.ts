@@ -1,5 +1,5 @@
 import type { Instant } from '../base/ids.js';
-import { FUNCTION_SHAPES } from '../deployment.js';
+import { FUNCTION_SETTINGS } from '../deployment.js';
 
 /** A version of an uploaded file that was refused, has failed, or is still being processed. */
 export interface OpenUpload {
@@ -15,7 +15,7 @@ export interface OpenUpload {
 }
 
 /** `config-uploaded` has timed out by then. */
-const UNFINISHED_MS = FUNCTION_SHAPES['config-uploaded'].timeoutSeconds * 1000;
+const UNFINISHED_MS = FUNCTION_SETTINGS['config-uploaded'].timeoutSeconds * 1000;
 
 /** Returns the error that `status` shows, or `undefined` while the first attempt may still run. */
 export const uploadError = ({ error, since }: OpenUpload, now: Instant): OpenUpload['error'] =>

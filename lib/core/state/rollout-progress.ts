@@ -1,19 +1,19 @@
 /** Decides whether a rollout is stuck (docs/internals/protocol/rollouts.md#stuck-rollouts). */
 
 import type { Instant } from '../base/ids.js';
-import { type InstanceRecord, isPresent } from '../member/instance.js';
-import { type InForce, isOutdated } from '../member/outdated.js';
-import type { Order } from '../order.js';
+import { type InstanceRecord, isLiveMember } from '../member/instance.js';
+import { type DeclaredConfig, isOutdated } from '../member/outdated.js';
+import type { LedgerOrder } from '../order.js';
 import type { CommonCauseFacts } from '../problem/cause.js';
 import type { StuckObstacle } from '../problem/cause-facts/stuck-facts.js';
 import type { Rollout } from '../rollout.js';
 import type { GroupSpec } from '../spec/group-spec.js';
 
 /** A rollout is stuck after no progress for this many times the drain and health timeouts of one instance. */
-const PATIENCE = 2;
+const STUCK_TIMEOUT_MULTIPLE = 2;
 
 /** The obstacle of a rollout, for the advice. `why` is set if the rollout's own wait may not name it. */
-export type Obstacle = StuckObstacle & Pick<CommonCauseFacts, 'calls'> & { readonly why?: string };
+export type RolloutObstacle = StuckObstacle & Pick<CommonCauseFacts, 'calls'> & { readonly why?: string };
 
 /** The furthest point that a running rollout has reached. Its own counts fall and rise again with each retry. */
 export interface RolloutProgress {
@@ -25,23 +25,23 @@ export interface RolloutProgress {
   /** The patience runs from this time. */
   readonly at: Instant;
   readonly stuckSince?: Instant;
-  readonly obstacle?: Obstacle;
+  readonly obstacle?: RolloutObstacle;
 }
 
 const stageOf = ({ number, status, phase, checkpoints }: Rollout): string =>
   `${number} ${status} ${phase} ${checkpoints}`;
 
 /** The stored progress, unless the rollout has advanced since. */
-export const unchangedProgress = (
+export const progressIfUnchanged = (
   stored: RolloutProgress | undefined,
   rollout: Rollout,
 ): RolloutProgress | undefined =>
   stored?.stage === stageOf(rollout) && rollout.replaced <= stored.replaced ? stored : undefined;
 
 /** `isMoving`: an outdated member of a sharded store has just refused to leave, as it does until its shards have moved. */
-export const rolloutProgress = (
-  group: InForce & {
-    readonly orders: readonly Order[];
+export const nextRolloutProgress = (
+  group: DeclaredConfig & {
+    readonly orders: readonly LedgerOrder[];
     readonly status: { readonly rolloutProgress?: RolloutProgress };
   },
   rollout: Rollout,
@@ -50,16 +50,17 @@ export const rolloutProgress = (
   now: Instant,
   isMoving = false,
 ): RolloutProgress => {
-  const before = unchangedProgress(group.status.rolloutProgress, rollout);
+  const before = progressIfUnchanged(group.status.rolloutProgress, rollout);
   if (before?.stuckSince !== undefined) return before;
-  const members = records.filter((it) => isPresent(it) && it.warm === undefined);
+  const members = records.filter((it) => isLiveMember(it) && it.warm === undefined);
   const terminated = new Set(group.orders.flatMap((it) => (it.kind === 'destroy' ? it.instance : [])));
   const left = members.filter((it) => isOutdated(it, group) && !terminated.has(it.id)).length;
   const { replaced = rollout.replaced, outdated = left, at: earlier = rollout.progressedAt } = before ?? {};
   // A copy or a move that takes too long is a problem of its own.
   const at = left < outdated || isMoving || members.some(({ copy }) => copy !== undefined) ? now : earlier;
   const { waitUntil = 0, heldUntil = 0, heldSince, resumedAt, until = 0 } = rollout;
-  const patience = PATIENCE * (updating.drainTimeoutSeconds + updating.healthTimeoutSeconds) * 1000;
+  const patience =
+    STUCK_TIMEOUT_MULTIPLE * (updating.drainTimeoutSeconds + updating.healthTimeoutSeconds) * 1000;
   const dueAt = Math.max(at, waitUntil, heldUntil, resumedAt) + patience;
   // A drain or a boot that began in time may run until its own deadline, which a hook extends.
   const isAtWork =

@@ -3,24 +3,24 @@ import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { Cause } from '../problem/cause.js';
 import type { Problem } from '../problem/problem.js';
-import { causeOf } from '../problem/problem.js';
-import { isWithdrawn } from '../revision/revision-standing.js';
-import { currentRollback, rollbackTarget, withdrawnFallback } from '../revision/rollback-target.js';
+import { causeOfProblem } from '../problem/problem.js';
+import { isRevisionWithdrawn } from '../revision/revision-standing.js';
+import { currentRollback, rollbackTarget, withdrawnFallbackNumber } from '../revision/rollback-target.js';
 import {
-  blameText,
-  type FailureCause,
-  failureOf,
-  isHeld,
   isPausedForCapacity,
-  isRolling,
+  isRolloutRunning,
+  isRolloutSuspended,
   type Rollout,
+  type RolloutFailureCause,
+  rolloutFailureOf,
+  rolloutFaultText,
   waitsForApproval,
 } from '../rollout.js';
-import { repeats } from '../text/repeats.js';
-import { type RolloutProgress, unchangedProgress } from './rollout-progress.js';
+import { containsMessage } from '../text/repeats.js';
+import { progressIfUnchanged, type RolloutProgress } from './rollout-progress.js';
 
 /** The part of a group's status that describes its rollout. It is empty after a success, a later commit or an acknowledgement. */
-export const rolloutState = (
+export const rolloutStatusFields = (
   group: GroupRecord,
   rollout: Rollout | undefined,
   progress: RolloutProgress | undefined,
@@ -31,27 +31,29 @@ export const rolloutState = (
   const { status, endedAt = now } = rollout;
   if (status === 'rolled-back' && group.acknowledged === rollout.number) return {};
   if (status === 'rolled-back')
-    return { rolledBack: { at: endedAt, details: withKeptSize(group, failureDetails(rollout)) } };
-  if (!isRolling(rollout) && !isHeld(rollout)) return {};
-  const found = isRolling(rollout) ? stuckProblem(rollout, progress) : heldProblem(rollout);
+    return { rolledBack: { at: endedAt, details: withUnrestoredSize(group, failureDetails(rollout)) } };
+  if (!isRolloutRunning(rollout) && !isRolloutSuspended(rollout)) return {};
+  const found = isRolloutRunning(rollout)
+    ? stuckProblem(rollout, progress)
+    : suspendedRolloutProblem(rollout);
   if (found === undefined) return { rollout: { status, stuck: false, why: progressText(rollout) } };
   const stuck = status !== 'stopped' && found.name !== 'awaiting approval';
   const back = 'why' in rollbackTarget(group) ? {} : { canRollBack: true as const };
   // The withdrawn release had replaced every member, so the verified ones are new.
-  const given = causeOf(found);
+  const given = causeOfProblem(found);
   const targetWorks =
     given.kind === 'rollout-failed' &&
     rollout.isRollback &&
     rollout.replaced > 0 &&
-    isWithdrawn(group, rollout.from);
+    isRevisionWithdrawn(group, rollout.from);
   const cause = targetWorks && { cause: { ...given, targetWorks } };
-  const why = isHeld(rollout) ? withFallback(group, found.why) : found.why;
+  const why = isRolloutSuspended(rollout) ? withFallback(group, found.why) : found.why;
   return { rollout: { status, stuck, problem: { ...found, why, ...back, ...cause } } };
 };
 
 /** A user who has rolled a release back does not expect new instances of it. */
 const withFallback = (group: GroupRecord, why: string): string => {
-  const number = currentRollback(group) ? undefined : withdrawnFallback(group);
+  const number = currentRollback(group) ? undefined : withdrawnFallbackNumber(group);
   return number === undefined
     ? why
     : `${why}; revision ${number} was withdrawn by a rollback, but still fills empty places`;
@@ -65,12 +67,15 @@ interface Culprit extends Pick<Problem, 'instance'> {
 }
 
 const failureDetails = (rollout: Rollout): Culprit & Pick<Problem, 'why'> => {
-  const failure = failureOf(rollout) ?? { revision: rollout.to, why: rollout.reason };
-  return { why: `${blameText(failure)}: ${failure.why}`, ...culprit(rollout, failure) };
+  const failure = rolloutFailureOf(rollout) ?? { revision: rollout.to, why: rollout.reason };
+  return { why: `${rolloutFaultText(failure)}: ${failure.why}`, ...failedInstanceDetails(rollout, failure) };
 };
 
 /** The release may have caused the size, as with a wrong scaling target, and nothing lowers it again. */
-const withKeptSize = ({ history, declared }: GroupRecord, details: ReturnType<typeof failureDetails>) => {
+const withUnrestoredSize = (
+  { history, declared }: GroupRecord,
+  details: ReturnType<typeof failureDetails>,
+) => {
   const count = history[0]?.targetSize;
   if (count === undefined) return details;
   return {
@@ -80,7 +85,10 @@ const withKeptSize = ({ history, declared }: GroupRecord, details: ReturnType<ty
   };
 };
 
-const culprit = ({ status }: Rollout, { instance, agent, drain }: FailureCause): Culprit => ({
+const failedInstanceDetails = (
+  { status }: Rollout,
+  { instance, agent, drain }: RolloutFailureCause,
+): Culprit => ({
   ...(instance && { instance }),
   ...((agent || drain) && {
     cause: {
@@ -91,19 +99,19 @@ const culprit = ({ status }: Rollout, { instance, agent, drain }: FailureCause):
 });
 
 const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): Problem | undefined => {
-  const { stuckSince: since, obstacle } = unchangedProgress(progress, rollout) ?? {};
+  const { stuckSince: since, obstacle } = progressIfUnchanged(progress, rollout) ?? {};
   if (since === undefined) return undefined;
   // Without an obstacle, a rollout lacks only the execution that these calls start.
   const { why, ...facts } = obstacle ?? { why: undefined, calls: 'events:PutEvents states:StartExecution' };
   const waits = rollout.waitsFor || rollout.reason;
   return {
     name: 'rollout stuck',
-    why: `${progressText(rollout)}; ${waits}${why === undefined || repeats(waits, why) ? '' : `; last attempt: ${why}`}`,
+    why: `${progressText(rollout)}; ${waits}${why === undefined || containsMessage(waits, why) ? '' : `; last attempt: ${why}`}`,
     cause: { kind: 'rollout-stuck', ...facts, since },
   };
 };
 
-const heldProblem = (rollout: Rollout): Problem => {
+const suspendedRolloutProblem = (rollout: Rollout): Problem => {
   const { status, reason, failures } = rollout;
   // A rollback and a resume reset the count, so an older cause is not this failure's.
   const lastFailure = failures > 0 ? rollout.lastFailure : undefined;
@@ -112,10 +120,10 @@ const heldProblem = (rollout: Rollout): Problem => {
   if (rollout.failedRevision !== undefined && status !== 'stopped')
     return {
       name: 'rollout failed',
-      ...(lastFailure && culprit(rollout, lastFailure)),
+      ...(lastFailure && failedInstanceDetails(rollout, lastFailure)),
       why: [reason, ...(lastFailure ? [lastFailure.why] : [])].join('; '),
     };
-  if (failureOf(rollout) !== undefined) return { name: 'rollout failed', ...failureDetails(rollout) };
+  if (rolloutFailureOf(rollout) !== undefined) return { name: 'rollout failed', ...failureDetails(rollout) };
   return {
     name: 'rollout stopped',
     why: `${progress}; ${reason}`,

@@ -1,9 +1,9 @@
 import type { Instant } from '../base/ids.js';
-import { quorumOutage } from '../cluster/quorum-outage.js';
+import { quorumOutageReason } from '../cluster/quorum-outage.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { MemberCounts } from '../member/member-counts.js';
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 
 interface Facts extends Pick<GroupRecord, 'watch' | 'status'> {
   readonly declared: number;
@@ -12,21 +12,21 @@ interface Facts extends Pick<GroupRecord, 'watch' | 'status'> {
 }
 
 /** The loss of service for a group's clients. It changes no condition and no alarm, because those wait for a loss that lasts. */
-export const serviceLoss = (facts: Facts): { readonly isDown: boolean; readonly lacksQuorum: boolean } => {
+export const serviceLossOf = (facts: Facts): { readonly isDown: boolean; readonly lacksQuorum: boolean } => {
   const { watch, status, counts, declared } = facts;
   const isKnown = watch === 'watched' && (facts.unobservedSince ?? status.unobserved) === undefined;
   if (!isKnown || declared === 0) return { isDown: false, lacksQuorum: false };
   const isFirstBoot = status.outage !== undefined && !status.outage.hasServed;
   return {
     isDown: counts.healthy === 0 && status.outage?.hasServed === true,
-    lacksQuorum: !isFirstBoot && !status.leaderless && quorumOutage(facts) !== undefined,
+    lacksQuorum: !isFirstBoot && !status.leaderless && quorumOutageReason(facts) !== undefined,
   };
 };
 
 /** Why the quorum is lost. The cluster's own reason is a survivor's, so the members that have failed come first. */
 export const quorumLossText = ({ quorumLost, quorumCause: cause }: GroupStatus): string | undefined => {
   if (quorumLost === undefined) return undefined;
-  const named = (instances: string) => firstOf(instances.split(' '), 5);
+  const named = (instances: string) => truncatedListText(instances.split(' '), 5);
   return [
     cause?.kind === 'quorum-lost' && cause.instances && `no server answers on ${named(cause.instances)}`,
     cause?.kind === 'quorum-lost' && cause.unreached && `no answer from ${cause.unreached}`,

@@ -1,5 +1,5 @@
 /** The subject of a status line. Code reads this, and never the line's text. */
-export interface LineTag {
+export interface StatusLineTag {
   /** `skipped`: an action that the plan did not take. `other`: no view treats the line specially. */
   readonly kind: 'booting' | 'waiting' | 'evacuation' | 'rollout' | 'breaker' | 'skipped' | 'other';
   /** The members that a `booting` or `waiting` line counts. */
@@ -11,6 +11,6 @@ export interface LineTag {
 }
 
 /** One difference between a group and its spec. */
-export interface StatusLine extends LineTag {
+export interface StatusLine extends StatusLineTag {
   readonly text: string;
 }

@@ -1,13 +1,13 @@
 import type { InstanceId, Instant } from '../base/ids.js';
-import type { Wait, WaitReason, Work } from '../wait.js';
+import type { PendingWork, WaitingWork, WaitReason } from '../wait.js';
 
 export const MAX_STORED_WAITS = 10;
-export const MAX_NAMED = 3;
+export const MAX_NAMED_IN_WAIT = 3;
 /** A launch names its pets only up to this length. */
-const LONGEST_WHAT = 80;
+const MAX_WAIT_TEXT_LENGTH = 80;
 
 /** The waits of one cause and reason, as the status keeps them. */
-export interface StoredWait extends Pick<Work, 'kind' | 'cause' | 'count'> {
+export interface StoredWait extends Pick<PendingWork, 'kind' | 'cause' | 'count'> {
   readonly reason: WaitReason;
   /** The first of the members. */
   readonly instances?: readonly InstanceId[];
@@ -24,9 +24,9 @@ export interface StoredWait extends Pick<Work, 'kind' | 'cause' | 'count'> {
 }
 
 /** Groups a plan's waits by cause and reason. Those that need an operator come first, and quiet ones last. */
-export const storedWaits = (waits: readonly Wait[]): readonly StoredWait[] => {
-  const rank = ({ kind, quiet }: Wait) => (kind === 'blocked' ? 0 : quiet ? 2 : 1);
-  const groups = new Map<string, [Wait, ...Wait[]]>();
+export const summarizeWaits = (waits: readonly WaitingWork[]): readonly StoredWait[] => {
+  const rank = ({ kind, quiet }: WaitingWork) => (kind === 'blocked' ? 0 : quiet ? 2 : 1);
+  const groups = new Map<string, [WaitingWork, ...WaitingWork[]]>();
   for (const wait of waits.toSorted((a, b) => rank(a) - rank(b))) {
     const key = `${wait.work.kind} ${wait.work.cause} ${wait.reason}`;
     const known = groups.get(key);
@@ -36,11 +36,11 @@ export const storedWaits = (waits: readonly Wait[]): readonly StoredWait[] => {
   return [...groups.values()].slice(0, MAX_STORED_WAITS).map(summaryOf);
 };
 
-const summaryOf = (all: readonly [Wait, ...Wait[]]): StoredWait => {
+const summaryOf = (all: readonly [WaitingWork, ...WaitingWork[]]): StoredWait => {
   const [{ work, what, reason, why, kind, quiet }] = all;
-  const instances = all.flatMap((it) => it.work.instances ?? []).slice(0, MAX_NAMED);
+  const instances = all.flatMap((it) => it.work.instances ?? []).slice(0, MAX_NAMED_IN_WAIT);
   const until = all.reduce((first, { ends }) => Math.min(first, ends.at ?? first), Number.POSITIVE_INFINITY);
-  const isShort = instances.length === 0 && all.length === 1 && what.length <= LONGEST_WHAT;
+  const isShort = instances.length === 0 && all.length === 1 && what.length <= MAX_WAIT_TEXT_LENGTH;
   return {
     kind: work.kind,
     cause: work.cause,

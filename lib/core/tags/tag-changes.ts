@@ -1,26 +1,26 @@
-import { EC2_MAX_TAGS, isAwsKey, type Tags } from './tag-limits.js';
+import { EC2_MAX_TAGS, isAwsTagKey, type ResourceTags } from './tag-limits.js';
 
 /** An instance or a volume. */
 export interface TaggedResource {
   readonly id: string;
   /** Its tags in the last read, which may be stale. */
-  readonly shown: Tags;
+  readonly shown: ResourceTags;
   /** This pass has created it, so `shown` is not stale. */
   readonly isCreated?: boolean;
   /** The tags that `Instance` and `Flavor` give it. */
-  readonly base: Tags;
+  readonly base: ResourceTags;
 }
 
 export interface WantedTags {
-  readonly declared: Tags;
+  readonly declared: ResourceTags;
   /** The sets that resources may still have. */
-  readonly earlier: readonly { readonly tags: Tags; readonly wasAccepted: boolean }[];
+  readonly earlier: readonly { readonly tags: ResourceTags; readonly wasAccepted: boolean }[];
   /** The declared set is new. Reads may predate the last change, so they justify no omission. */
   readonly isNew: boolean;
 }
 
 export type TagChange =
-  | { readonly kind: 'set'; readonly tags: Tags }
+  | { readonly kind: 'set'; readonly tags: ResourceTags }
   | { readonly kind: 'remove'; readonly keys: readonly string[] };
 
 /** One change of many resources. */
@@ -29,7 +29,7 @@ export interface TagBatch {
   readonly resources: readonly string[];
 }
 
-export interface TagChanges {
+export interface PlannedTagChanges {
   /** Removals come first: they make room under EC2's limit, and a refused addition must not keep an access tag in place. */
   readonly batches: readonly TagBatch[];
   /** The resources whose read shows other tags than they should have. */
@@ -39,7 +39,10 @@ export interface TagChanges {
 }
 
 /** The calls that give resources the declared `Tags`, and that undo the keys which have left it. */
-export const tagChanges = (resources: readonly TaggedResource[], wanted: WantedTags): TagChanges => {
+export const planTagChanges = (
+  resources: readonly TaggedResource[],
+  wanted: WantedTags,
+): PlannedTagChanges => {
   const batches = new Map<string, { change: TagChange; resources: string[] }>();
   const add = (id: string, change: TagChange) => {
     const key = JSON.stringify(change);
@@ -54,12 +57,14 @@ export const tagChanges = (resources: readonly TaggedResource[], wanted: WantedT
     const left = keysThatLeft(shown, { ...wanted, isNew });
     const keys = left.filter((key) => !Object.hasOwn(base, key));
     const restored = Object.entries(base).filter(([key]) => left.includes(key));
-    const tags: Tags = { ...Object.fromEntries(restored), ...wanted.declared };
+    const tags: ResourceTags = { ...Object.fromEntries(restored), ...wanted.declared };
     const lacksTag = Object.entries(tags).some(([key, value]) => shown[key] !== value);
     if (lacksTag || keys.some((key) => Object.hasOwn(shown, key))) differing.add(id);
     if (keys.length > 0) add(id, { kind: 'remove', keys });
     if (!lacksTag && !(isNew && Object.keys(tags).length > 0)) continue;
-    const count = Object.keys({ ...shown, ...tags }).filter((key) => !isAwsKey(key) && !keys.includes(key));
+    const count = Object.keys({ ...shown, ...tags }).filter(
+      (key) => !isAwsTagKey(key) && !keys.includes(key),
+    );
     if (count.length > EC2_MAX_TAGS) full.push(id);
     else add(id, { kind: 'set', tags });
   }
@@ -68,7 +73,7 @@ export const tagChanges = (resources: readonly TaggedResource[], wanted: WantedT
 };
 
 /** Except at the change itself, a key counts only with the value that Holdfast wrote: with another, it is somebody else's tag by now. */
-const keysThatLeft = (shown: Tags, { declared, earlier, isNew }: WantedTags): readonly string[] => {
+const keysThatLeft = (shown: ResourceTags, { declared, earlier, isNew }: WantedTags): readonly string[] => {
   const keys = earlier.flatMap(({ tags, wasAccepted }) =>
     Object.keys(tags).filter((key) => (isNew && wasAccepted) || shown[key] === tags[key]),
   );

@@ -1,19 +1,19 @@
 import { isJsonObject, type Json } from '../base/json.js';
-import { OWN_TAGS } from '../member/tags.js';
+import { RESERVED_TAGS } from '../member/tags.js';
 
-export type Tags = Readonly<Record<string, string>>;
+export type ResourceTags = Readonly<Record<string, string>>;
 
 /** EC2 User Guide, "Tag restrictions". AWS's own tags do not count. */
 export const EC2_MAX_TAGS = 50;
 
-export const isAwsKey = (key: string): boolean => key.toLowerCase().startsWith('aws:');
+export const isAwsTagKey = (key: string): boolean => key.toLowerCase().startsWith('aws:');
 
 /** How many tags a document may declare in all. A warm instance and a pet's volume each have one more of Holdfast's own. */
 export const maxDeclaredTags = (hasWarmOrVolumes: boolean): number =>
-  EC2_MAX_TAGS - OWN_TAGS.length - Number(hasWarmOrVolumes);
+  EC2_MAX_TAGS - RESERVED_TAGS.length - Number(hasWarmOrVolumes);
 
 /** EC2 User Guide, "View tags for your EC2 instances using instance metadata". */
-export const isMetadataKey = (key: string): boolean =>
+export const isMetadataSafeTagKey = (key: string): boolean =>
   /^[\w+=.,:@-]+$/.test(key) && !['.', '..', '_index'].includes(key);
 
 const below = (value: Json | undefined, key: string): Json | undefined =>
@@ -24,7 +24,7 @@ export const hasMetadataTags = (properties: Json | undefined): boolean =>
   ['RunInstancesInput', 'MetadataOptions', 'InstanceMetadataTags'].reduce(below, properties) === 'enabled';
 
 /** The key `Tags` of a group's Properties, or of its instance plugin's. */
-export const tagsIn = (properties: Json | undefined): Tags => {
+export const tagsInProperties = (properties: Json | undefined): ResourceTags => {
   const tags = below(properties, 'Tags');
   return Object.fromEntries(
     Object.entries(isJsonObject(tags) ? tags : {}).map(([key, value]) => [

@@ -1,7 +1,7 @@
 import { contentHash } from '../base/content-hash.js';
 import type { Instant, SpecHash } from '../base/ids.js';
 import type { Revision } from '../spec/group-spec.js';
-import type { Tags } from './tag-limits.js';
+import type { ResourceTags } from './tag-limits.js';
 
 /** One value of the key `Tags`. A set can have 17 KB, so the group's item only names a spec that holds it. */
 export interface TagSet {
@@ -16,7 +16,7 @@ export interface TagSet {
 }
 
 /** The state of a group's `Tags` (docs/internals/protocol/members.md#tags). */
-export interface Tagging {
+export interface TaggingState {
   /** The declared set, then earlier ones that resources may still have or launches may need, newest first. */
   readonly sets: readonly TagSet[];
   /** When the declared set was sent to all resources. */
@@ -37,12 +37,12 @@ export interface Tagging {
   };
 }
 
-export const tagSetId = (tags: Tags = {}): string => contentHash(tags).slice(0, 12);
+export const tagSetId = (tags: ResourceTags = {}): string => contentHash(tags).slice(0, 12);
 
-export const NO_TAGS: TagSet = { id: tagSetId() };
+export const EMPTY_TAG_SET: TagSet = { id: tagSetId() };
 
 export const tagSetOf = ({ spec: { tags }, number, specHash }: Revision): TagSet =>
-  tags === undefined ? NO_TAGS : { id: tagSetId(tags), source: { revision: number, specHash } };
+  tags === undefined ? EMPTY_TAG_SET : { id: tagSetId(tags), source: { revision: number, specHash } };
 
 export const MAX_TAG_SETS = 10;
 
@@ -50,7 +50,7 @@ export const MAX_TAG_SETS = 10;
 const LAUNCH_REFUSAL_MS = 15 * 60_000;
 
 interface Tagged {
-  readonly tagging?: Tagging;
+  readonly tagging?: TaggingState;
   readonly createdAgain?: { readonly revision: number };
 }
 
@@ -59,11 +59,15 @@ const isInheritedTag = ({ createdAgain }: Tagged, { source }: TagSet): boolean =
   source !== undefined && source.revision < (createdAgain?.revision ?? 0);
 
 /** The group's tagging under a declared revision. It is the stored object if nothing changes, and absent if the group never had `Tags`. */
-export const taggingFor = (group: Tagged, declared: Revision, now: Instant): Tagging | undefined => {
+export const taggingStateFor = (
+  group: Tagged,
+  declared: Revision,
+  now: Instant,
+): TaggingState | undefined => {
   const { tagging } = group;
   if (tagging === undefined && declared.spec.tags === undefined) return undefined;
   const set = tagSetOf(declared);
-  const [first = NO_TAGS] = tagging?.sets ?? [];
+  const [first = EMPTY_TAG_SET] = tagging?.sets ?? [];
   if (tagging !== undefined && first.id === set.id && !isInheritedTag(group, first)) {
     const { launchRefusal, ...rest } = tagging;
     return launchRefusal === undefined || now < launchRefusal.until ? tagging : rest;
@@ -76,9 +80,9 @@ export const taggingFor = (group: Tagged, declared: Revision, now: Instant): Tag
 };
 
 /** The declared set, the last accepted one, and the last one that a launch has proved. The list ends with the first proved set. */
-const launchable = ([declared = NO_TAGS, ...earlier]: readonly TagSet[]): readonly TagSet[] => {
+const launchable = ([declared = EMPTY_TAG_SET, ...earlier]: readonly TagSet[]): readonly TagSet[] => {
   if (declared.accepted === 'launch') return [declared];
-  const proved = earlier.find(({ accepted }) => accepted === 'launch') ?? NO_TAGS;
+  const proved = earlier.find(({ accepted }) => accepted === 'launch') ?? EMPTY_TAG_SET;
   const sets = [declared, earlier.find(({ accepted }) => accepted !== undefined) ?? proved, proved];
   return sets.filter(({ id }, index) => sets.findIndex((other) => other.id === id) === index);
 };
@@ -87,26 +91,26 @@ const launchable = ([declared = NO_TAGS, ...earlier]: readonly TagSet[]): readon
 const bounded = (sets: readonly TagSet[]): readonly TagSet[] => {
   const needed = launchable(sets);
   const others = sets.filter((set) => !needed.includes(set) && !set.removed && set.source !== undefined);
-  const kept = new Set([...needed, ...others.slice(0, MAX_TAG_SETS - needed.length)]);
-  return sets.filter((set) => kept.has(set));
+  const remaining = new Set([...needed, ...others.slice(0, MAX_TAG_SETS - needed.length)]);
+  return sets.filter((set) => remaining.has(set));
 };
 
 /** The sets that a launch may use, best first. A declared set that EC2 has refused in place is the last choice. */
-export const launchSets = (group: Tagged, { sets, refusal }: Tagging): readonly TagSet[] => {
-  const [declared = NO_TAGS, ...others] = launchable(sets.filter((set) => !isInheritedTag(group, set)));
+export const tagSetsForLaunch = (group: Tagged, { sets, refusal }: TaggingState): readonly TagSet[] => {
+  const [declared = EMPTY_TAG_SET, ...others] = launchable(sets.filter((set) => !isInheritedTag(group, set)));
   return refusal?.ofAll && declared.accepted === undefined ? [...others, declared] : [declared, ...others];
 };
 
-export const isRefusedAtLaunch = ({ launchRefusal }: Tagging, { id }: TagSet): boolean =>
+export const isTagSetRefusedAtLaunch = ({ launchRefusal }: TaggingState, { id }: TagSet): boolean =>
   launchRefusal?.sets.includes(id) === true;
 
-const withSets = (tagging: Tagging, change: (set: TagSet, index: number) => TagSet): Tagging => ({
+const withSets = (tagging: TaggingState, change: (set: TagSet, index: number) => TagSet): TaggingState => ({
   ...tagging,
   sets: bounded(tagging.sets.map(change)),
 });
 
 /** An order is about to use this set, so its keys will have to be removed unless it is the declared one. */
-export const beforeLaunch = (tagging: Tagging, set: TagSet): Tagging => {
+export const taggingBeforeLaunch = (tagging: TaggingState, set: TagSet): TaggingState => {
   if (set.source === undefined) return tagging;
   const known = tagging.sets.find(({ id }) => id === set.id);
   if (known !== undefined && !known.removed) return tagging;
@@ -117,7 +121,11 @@ export const beforeLaunch = (tagging: Tagging, set: TagSet): Tagging => {
 };
 
 /** EC2 has created an instance, or only a volume, with this set. */
-export const afterLaunch = (tagging: Tagging, id: string, created: 'instance' | 'volume'): Tagging => {
+export const taggingAfterLaunch = (
+  tagging: TaggingState,
+  id: string,
+  created: 'instance' | 'volume',
+): TaggingState => {
   const { launchRefusal } = tagging;
   const proved = withSets(tagging, (set) =>
     set.id === id && created === 'instance' ? { ...set, accepted: 'launch' } : set,
@@ -131,11 +139,11 @@ export const afterLaunch = (tagging: Tagging, id: string, created: 'instance' | 
  * EC2 has refused a launch with the set `id`, without naming a reason that rules the tags out. The tags are `blamed` while another of
  * the `usable` sets can be tried. When all are refused, the refusal has another cause.
  */
-export const afterLaunchRefusal = (
-  tagging: Tagging,
+export const taggingAfterLaunchRefusal = (
+  tagging: TaggingState,
   usable: readonly TagSet[],
   { id, why, now }: { readonly id: string; readonly why: string; readonly now: Instant },
-): { readonly tagging: Tagging; readonly blamed: boolean } => {
+): { readonly tagging: TaggingState; readonly blamed: boolean } => {
   if (!usable.some((set) => set.id === id)) return { tagging, blamed: true };
   const { launchRefusal: before, ...rest } = tagging;
   const sets = [...new Set([...(before?.sets ?? []), id])].slice(-MAX_TAG_SETS);
@@ -147,7 +155,7 @@ export const afterLaunchRefusal = (
 };
 
 /** The result of changing tags in place. */
-export interface Update {
+export interface TagUpdateResult {
   /** Every resource that EC2 showed was tried. */
   readonly isSent: boolean;
   /** EC2 has put the declared set on a resource. */
@@ -158,13 +166,17 @@ export interface Update {
 }
 
 const FIRST_RETRY_MS = 60_000;
-const LONGEST_RETRY_MS = 600_000;
+const MAX_TAG_RETRY_MS = 600_000;
 
 /** The tagging after an update in place; absent when nothing is left to remember. */
-export const afterUpdate = (before: Tagging, update: Update, now: Instant): Tagging | undefined => {
+export const taggingAfterUpdate = (
+  before: TaggingState,
+  update: TagUpdateResult,
+  now: Instant,
+): TaggingState | undefined => {
   const { refusal: earlier, ...rest } = before;
   const since = earlier?.since ?? now;
-  const retryAt = now + Math.min(LONGEST_RETRY_MS, Math.max(FIRST_RETRY_MS, now - since));
+  const retryAt = now + Math.min(MAX_TAG_RETRY_MS, Math.max(FIRST_RETRY_MS, now - since));
   const refusal = update.refusal
     ? { ...update.refusal, since, retryAt }
     : update.isSent
@@ -186,7 +198,7 @@ export const tagRefusalOf = ({
   sets,
   refusal,
   launchRefusal,
-}: Tagging): { readonly why: string; readonly retryAt: Instant } | undefined => {
+}: TaggingState): { readonly why: string; readonly retryAt: Instant } | undefined => {
   if (refusal !== undefined) return refusal;
   if (!launchRefusal?.confirmed || !launchRefusal.sets.includes(sets[0]?.id ?? '')) return undefined;
   const why = `new instances get the last accepted tags, because EC2 refuses to launch with the declared ones: ${launchRefusal.why}`;

@@ -1,5 +1,5 @@
 /** Half of what Slack takes as one text (Block Kit, "Section block": 3,000 characters). */
-const MOST_CHARACTERS = 1_500;
+const MAX_CHAT_CHARACTERS = 1_500;
 
 /**
  * Slack reads these three as markup wherever they stand, and wants them so as text (Slack, "Formatting message text", "Escaping
@@ -8,11 +8,11 @@ const MOST_CHARACTERS = 1_500;
 const AS_TEXT: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': "'" };
 
 /** Untrusted text, escaped and shortened so that it can stand between backticks in a chat's Markdown. */
-export const chatText = (text: string): string => {
+export const escapeForChat = (text: string): string => {
   let said = '';
   for (const character of text) {
     const next = AS_TEXT[character] ?? character;
-    if (said.length + next.length >= MOST_CHARACTERS) return `${said}…`;
+    if (said.length + next.length >= MAX_CHAT_CHARACTERS) return `${said}…`;
     said += next;
   }
   return said;

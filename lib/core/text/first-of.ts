@@ -1,5 +1,5 @@
 /** Lists the first `most` items and counts the rest: `a, b and 3 more`. */
-export const firstOf = (items: readonly string[], most: number): string => {
+export const truncatedListText = (items: readonly string[], most: number): string => {
   const more = items.length - most;
   return `${items.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 };

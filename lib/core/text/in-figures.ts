@@ -1,2 +1,2 @@
 /** As people write it: 1,000. */
-export const inFigures = (number: number): string => number.toLocaleString('en-US');
+export const withThousandsSeparators = (number: number): string => number.toLocaleString('en-US');

@@ -4,11 +4,11 @@ const PREFIX = 'holdfast: ';
 export const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 
 /** The last line of a script's error output, without its prefix, and short enough for a status. */
-export const lastMessage = (stderr: string): string => {
+export const lastStderrMessage = (stderr: string): string => {
   const line = lastLine(stderr);
   return (line.startsWith(PREFIX) ? line.slice(PREFIX.length) : line).slice(0, 200);
 };
 
 /** Like `lastMessage`, but empty unless Holdfast's own script wrote the line. A user's command may print secrets. */
-export const ownLastMessage = (stderr: string): string =>
-  lastLine(stderr).startsWith(PREFIX) ? lastMessage(stderr) : '';
+export const lastHoldfastMessage = (stderr: string): string =>
+  lastLine(stderr).startsWith(PREFIX) ? lastStderrMessage(stderr) : '';

@@ -2,9 +2,9 @@
  * The candidate that was most likely meant: equal but for case, else within a third of the word's length in
  * Damerau-Levenshtein edits (insert, delete, replace, swap neighbours), at most three. `undefined` when none is near.
  */
-export const nearest = (word: string, candidates: readonly string[]): string | undefined => {
+export const nearestSpelling = (word: string, candidates: readonly string[]): string | undefined => {
   const wanted = word.toLowerCase();
-  if (wanted.length > LONGEST) return undefined;
+  if (wanted.length > MAX_MISSPELLED_LENGTH) return undefined;
   const limit = Math.min(3, Math.max(1, Math.floor(wanted.length / 3)));
   let best: { readonly candidate: string; readonly edits: number } | undefined;
   for (const candidate of candidates) {
@@ -16,7 +16,7 @@ export const nearest = (word: string, candidates: readonly string[]): string | u
 };
 
 /** Longer words are no misspelling of a key, and the comparison is quadratic. */
-const LONGEST = 100;
+const MAX_MISSPELLED_LENGTH = 100;
 
 const editsBetween = (a: string, b: string): number => {
   let beforeLast: number[] = [];

@@ -1,14 +1,14 @@
-import { clipped } from './issue-path.js';
+import { truncateText } from './issue-path.js';
 
 /** The most characters of third-party text that are shown. */
-const MOST_CHARACTERS = 200;
+const MAX_PLAIN_TEXT_LENGTH = 200;
 
 /** Third-party output as one line of text, without characters that move the cursor, hide text or change its direction. */
-export const plainText = (text: string): string =>
-  clipped(
+export const sanitizedLine = (text: string): string =>
+  truncateText(
     text
-      .slice(0, 4 * MOST_CHARACTERS)
+      .slice(0, 4 * MAX_PLAIN_TEXT_LENGTH)
       .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, ' ')
       .trim(),
-    MOST_CHARACTERS,
+    MAX_PLAIN_TEXT_LENGTH,
   );

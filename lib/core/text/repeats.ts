@@ -1,5 +1,5 @@
 /** Whether a message already contains another one, so that showing both would repeat it. No wording is assumed. */
-export const repeats = (whole: string, part: string): boolean => whole.includes(part);
+export const containsMessage = (whole: string, part: string): boolean => whole.includes(part);
 
 /** A message without its leading label, for a view that shows the label beside it. */
 export const withoutLabel = (whole: string, label: string): string =>

@@ -1,11 +1,11 @@
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
-import { inFigures } from './in-figures.js';
-import { clipped, type Path } from './issue-path.js';
-import { nearest } from './nearest.js';
+import { withThousandsSeparators } from './in-figures.js';
+import { type DocumentPath, truncateText } from './issue-path.js';
+import { nearestSpelling } from './nearest.js';
 
 /** A mistake with its place as a path. */
-export interface Mistake {
-  readonly path: Path;
+export interface DocumentMistake {
+  readonly path: DocumentPath;
   readonly message: string;
   /** For an unknown key: the known key beside it that was probably meant. */
   readonly meant?: string;
@@ -37,22 +37,22 @@ export const schemaMistakes = (
   findings: readonly SchemaFinding[],
   value: Json,
   jsonSchema: () => Json,
-): readonly Mistake[] =>
-  findings.flatMap((finding): readonly Mistake[] => {
+): readonly DocumentMistake[] =>
+  findings.flatMap((finding): readonly DocumentMistake[] => {
     const path = finding.path.map((part) => (typeof part === 'number' ? part : String(part)));
     if (finding.code === 'unrecognized_keys') {
       const known = knownKeys(jsonSchema(), path);
-      return (finding.keys ?? []).map((key) => unknownKey([...path, key], key, known));
+      return (finding.keys ?? []).map((key) => unknownKeyMistake([...path, key], key, known));
     }
     if (finding.code === 'invalid_key') {
       const ofKey = schemaMistakes(finding.issues ?? [], String(path.at(-1)), jsonSchema);
       return ofKey.map(({ message }) => ({ path, message: `the key ${message}` }));
     }
-    const wrong = valueAt(value, path);
+    const wrong = valueAtPath(value, path);
     const rule = /^[a-z]/.test(finding.message) ? finding.message : ruleOf(finding);
     if (wrong === undefined) return [{ path, message: `is missing; it ${rule}` }];
     const right = rule === finding.message ? undefined : rightSpelling(finding.expected, wrong);
-    if (right !== undefined) return [{ path, message: `${rule}; write ${right}, not ${quoted(wrong)}` }];
+    if (right !== undefined) return [{ path, message: `${rule}; write ${right}, not ${quotedValue(wrong)}` }];
     return [{ path, message: rule.startsWith('must ') ? `${rule}, not ${given(finding, wrong)}` : rule }];
   });
 
@@ -60,53 +60,64 @@ export const schemaMistakes = (
 const given = ({ code, message }: SchemaFinding, wrong: Json): string => {
   const counted = (code === 'too_big' || code === 'too_small') && !/^[a-z]/.test(message);
   const length = Array.isArray(wrong) || typeof wrong === 'string' ? wrong.length : undefined;
-  return counted && length !== undefined ? inFigures(length) : quoted(wrong);
+  return counted && length !== undefined ? withThousandsSeparators(length) : quotedValue(wrong);
 };
 
 /** `unknown key "Alocation"; did you mean "Allocation"?` */
-export const unknownKey = (path: Path, key: string, known: readonly string[]): Mistake => {
-  const meant = nearest(key, known);
-  const hint = meant === undefined ? `known: ${listed(known)}` : `did you mean ${quoted(meant)}?`;
-  return { path, message: `unknown key ${quoted(key)}; ${hint}`, ...(meant === undefined ? {} : { meant }) };
+export const unknownKeyMistake = (
+  path: DocumentPath,
+  key: string,
+  known: readonly string[],
+): DocumentMistake => {
+  const meant = nearestSpelling(key, known);
+  const hint = meant === undefined ? `known: ${commaListText(known)}` : `did you mean ${quotedValue(meant)}?`;
+  return {
+    path,
+    message: `unknown key ${quotedValue(key)}; ${hint}`,
+    ...(meant === undefined ? {} : { meant }),
+  };
 };
 
 /** Drops the mistakes that only follow from a misspelled key: that the intended key is missing. */
-export const withoutConsequences = (mistakes: readonly Mistake[], value: Json): readonly Mistake[] => {
+export const withoutFollowOnMistakes = (
+  mistakes: readonly DocumentMistake[],
+  value: Json,
+): readonly DocumentMistake[] => {
   const absent: PathTree = { below: new Map() };
   for (const { path, meant } of mistakes) {
     const key = meant === undefined ? undefined : [...path.slice(0, -1), meant];
-    if (key !== undefined && valueAt(value, key) === undefined) key.reduce(branch, absent).marked = true;
+    if (key !== undefined && valueAtPath(value, key) === undefined) key.reduce(branch, absent).marked = true;
   }
   return mistakes.filter(({ path }) => !isBelowMark(absent, path));
 };
 
 /** A set of paths in which a look-up takes one step for each part of a path, however many paths it holds. */
 interface PathTree {
-  readonly below: Map<Path[number], PathTree>;
+  readonly below: Map<DocumentPath[number], PathTree>;
   marked?: true;
 }
 
-const branch = ({ below }: PathTree, part: Path[number]): PathTree => {
+const branch = ({ below }: PathTree, part: DocumentPath[number]): PathTree => {
   const next = below.get(part) ?? { below: new Map() };
   below.set(part, next);
   return next;
 };
 
-const isBelowMark = (tree: PathTree | undefined, [part, ...rest]: Path): boolean =>
+const isBelowMark = (tree: PathTree | undefined, [part, ...rest]: DocumentPath): boolean =>
   tree !== undefined && (tree.marked ?? (part !== undefined && isBelowMark(tree.below.get(part), rest)));
 
 /** A wrong value as people recognise it, never longer than a line. */
-export const quoted = (value: Json | undefined): string => {
-  if (typeof value === 'string') return clipped(JSON.stringify(clipped(value, 60)), 80);
+export const quotedValue = (value: Json | undefined): string => {
+  if (typeof value === 'string') return truncateText(JSON.stringify(truncateText(value, 60)), 80);
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (value === undefined) return 'nothing';
   return isJsonObject(value) ? 'an object' : String(value);
 };
 
 /** Names with commas between, cut where a line would get too long. */
-export const listed = (names: readonly string[]): string => clipped(names.join(', '), 300);
+export const commaListText = (names: readonly string[]): string => truncateText(names.join(', '), 300);
 
-export const valueAt = (value: Json | undefined, path: Path): Json | undefined => {
+export const valueAtPath = (value: Json | undefined, path: DocumentPath): Json | undefined => {
   let at = value;
   for (const part of path) {
     if (Array.isArray(at)) at = typeof part === 'number' ? at[part] : undefined;
@@ -143,9 +154,9 @@ const ruleOf = (finding: SchemaFinding): string => {
     case 'invalid_value':
       return `must be ${alternatives(finding.values ?? [])}`;
     case 'too_small':
-      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'more than' : 'at least'} ${inFigures(Number(finding.minimum))}`)}`;
+      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'more than' : 'at least'} ${withThousandsSeparators(Number(finding.minimum))}`)}`;
     case 'too_big':
-      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'less than' : 'at most'} ${inFigures(Number(finding.maximum))}`)}`;
+      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'less than' : 'at most'} ${withThousandsSeparators(Number(finding.maximum))}`)}`;
     default:
       return 'must have another form';
   }
@@ -163,7 +174,7 @@ const alternatives = (values: readonly unknown[]): string => {
 };
 
 /** Keys that a JSON Schema declares at a path, whichever branch of it applies. */
-const knownKeys = (schema: Json, path: Path): readonly string[] => {
+const knownKeys = (schema: Json, path: DocumentPath): readonly string[] => {
   let branches = expanded(schema);
   for (const part of path) {
     branches = branches.flatMap((branch) => {

@@ -1,4 +1,4 @@
-export interface Shortening {
+export interface ShorteningRules {
   /** Keys whose values are for people: a text, or a list that may lose items. Nothing else is changed. */
   readonly texts: ReadonlySet<string>;
   readonly sizeOf: (value: unknown) => number;
@@ -10,7 +10,7 @@ const STEPS = [4096, 1024, 512, 256, 128, 64, 24, 12];
 const BYTES_PER_ITEM = 32;
 
 /** Cuts the longest texts in a value, step by step, until it fits or the steps run out. A value that fits is returned as it is. */
-export const shortened = <Value>(value: Value, bytes: number, how: Shortening): Value => {
+export const shortenToFit = <Value>(value: Value, bytes: number, how: ShorteningRules): Value => {
   let result = value;
   for (const longest of STEPS) {
     if (how.sizeOf(result) <= bytes) break;
@@ -19,7 +19,7 @@ export const shortened = <Value>(value: Value, bytes: number, how: Shortening): 
   return result;
 };
 
-const cut = (value: unknown, longest: number, isText: boolean, how: Shortening): unknown => {
+const cut = (value: unknown, longest: number, isText: boolean, how: ShorteningRules): unknown => {
   if (typeof value === 'string') return isText ? cutText(value, longest) : value;
   if (typeof value !== 'object' || value === null) return value;
   if (!Array.isArray(value))

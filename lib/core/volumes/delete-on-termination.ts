@@ -2,15 +2,15 @@ import type { InstanceId, VolumeId } from '../base/ids.js';
 import type { DiskMapping, InstanceDescription } from '../member/instance.js';
 
 /** The mappings of these volumes that EC2 would delete when the instance is terminated. */
-export const mappingsAtRisk = (
+export const mappingsDeletedOnTermination = (
   instance: Pick<InstanceDescription, 'deletedOnTermination'> | undefined,
   volumes: readonly { readonly id: VolumeId }[],
 ): readonly DiskMapping[] =>
   (instance?.deletedOnTermination ?? []).filter(({ volume }) => volumes.some(({ id }) => id === volume));
 
-export const atRiskText = (instance: InstanceId, { volume }: DiskMapping): string =>
+export const deletedOnTerminationText = (instance: InstanceId, { volume }: DiskMapping): string =>
   `EC2 would delete ${volume} with ${instance}, because its attachment has DeleteOnTermination`;
 
 /** The arguments of `aws ec2` that clear the flag (EC2 User Guide, "Preserve data when an instance is terminated"). */
-export const preserveArguments = (instance: string, device: string): string =>
+export const preserveVolumeArguments = (instance: string, device: string): string =>
   `modify-instance-attribute --instance-id ${instance} --block-device-mappings 'DeviceName=${device},Ebs={DeleteOnTermination=false}'`;

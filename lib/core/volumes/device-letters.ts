@@ -8,7 +8,7 @@ const LETTERS = 'ponmlkjihgf';
  * was assigned longest ago comes first, because a recent name is the most likely to be declared again.
  * @param recorded the pet's volumes on record, declared or not, oldest first.
  */
-export const freeLetters = (
+export const freeDeviceLetters = (
   recorded: readonly Pick<VolumeRecord, 'name' | 'letter'>[],
   declared: readonly { readonly name: string }[],
 ): readonly string[] => {
@@ -23,7 +23,7 @@ export const freeLetters = (
  * The device letter of a volume among all volumes of one instance, oldest first. An old name can be declared again beside the volume that
  * has reused its letter. The newer one then gets a letter that the instance does not use.
  */
-export const letterAmong = (volume: VolumeRecord, all: readonly VolumeRecord[]): string => {
+export const deviceLetterAmong = (volume: VolumeRecord, all: readonly VolumeRecord[]): string => {
   const moved = all.filter(({ letter }, at) => all.findIndex((it) => it.letter === letter) < at);
   const unused = [...LETTERS].filter((letter) => !all.some((it) => it.letter === letter));
   return unused[moved.findIndex(({ id }) => id === volume.id)] ?? volume.letter;

@@ -12,7 +12,7 @@ interface PetFacts {
 /** A new pet is judged this long before the end of its grace, so that the hold is on record when its repair is due. */
 const BEFORE_REPAIR_MS = 60_000;
 /** The hold ends this long after the grace, because the pet may have failed for another reason, which a repair would end. */
-const LONGEST_HOLD_MS = 3_600_000;
+const MAX_FULL_VOLUME_HOLD_MS = 3_600_000;
 
 /**
  * Raises a pet's report of a full volume to `full`, which holds its repair, once a successor would fail in the same way. Some volumes are
@@ -29,7 +29,7 @@ export const petDiskFault = (
   if (!fault?.isPetVolumeFull || health === 'healthy') return fault;
   const isSettled = configHash === spec.configHash && (steady?.configHash ?? configHash) === configHash;
   const graceEndsAt = launchedAt + spec.repair.graceSeconds * 1000;
-  if (now >= graceEndsAt + LONGEST_HOLD_MS) return fault;
+  if (now >= graceEndsAt + MAX_FULL_VOLUME_HOLD_MS) return fault;
   const isEarly = everHealthy ? healthSince < graceEndsAt : now >= graceEndsAt - BEFORE_REPAIR_MS;
   const hasFailedEarly = isFullVolume(before) || (health === 'unhealthy' && isEarly);
   return isSettled && proving === undefined && hasFailedEarly ? { ...fault, state: 'full' } : fault;

@@ -1,18 +1,18 @@
 import type { InstanceId } from '../base/ids.js';
 import type { Problem } from '../problem/problem.js';
-import { firstOf } from '../text/first-of.js';
+import { truncatedListText } from '../text/first-of.js';
 
 export const MAX_IMPAIRED_VOLUMES = 20;
 
 /** The members with an impaired volume, as a pass stores them and the sweep compares them. */
-export const storedImpaired = (ids: readonly InstanceId[]): readonly InstanceId[] =>
+export const storedImpairedVolumeMembers = (ids: readonly InstanceId[]): readonly InstanceId[] =>
   [...ids].sort().slice(0, MAX_IMPAIRED_VOLUMES);
 
 /** No repair follows, because a successor would need the same volume. */
-export const volumeImpaired = (ids: readonly InstanceId[] = []): Problem | undefined =>
+export const volumeImpairedProblem = (ids: readonly InstanceId[] = []): Problem | undefined =>
   ids[0] && {
     name: 'volume impaired',
-    why: `a volume of ${firstOf(ids, 3)} completes no I/O: EC2's attached EBS status check fails`,
+    why: `a volume of ${truncatedListText(ids, 3)} completes no I/O: EC2's attached EBS status check fails`,
     instance: ids[0],
     cause: { kind: 'volume-impaired', instances: ids.join(' ') },
   };

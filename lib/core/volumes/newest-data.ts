@@ -15,29 +15,29 @@ const withDeclaredName = ({ volumes = [] }: Owner, revision: Declared): readonly
   volumes.filter((record) => revision.volumes?.some(({ name }) => name === record.name));
 
 /** The volumes with the newest data that declared members have on record. */
-export const newestVolumes = (group: Owner, revision: Declared): readonly VolumeRecord[] =>
+export const volumesWithNewestData = (group: Owner, revision: Declared): readonly VolumeRecord[] =>
   revision.quorum?.leader === undefined
     ? []
     : withDeclaredName(group, revision).filter((record) => record.newest && hasSlot(revision, record));
 
 /** Whether another declared member has newer data on record than this one. */
-export const isStalePlace = (group: Owner, revision: Declared, slot: LogicalId | undefined): boolean => {
-  const newest = newestVolumes(group, revision);
+export const hasStaleData = (group: Owner, revision: Declared, slot: LogicalId | undefined): boolean => {
+  const newest = volumesWithNewestData(group, revision);
   return newest.length > 0 && !newest.some((record) => record.slot === slot);
 };
 
 /** Higher is newer; 0 if unknown. */
-export const recencyOf = ({ newest, staleSince = 0 }: VolumeRecord): number =>
+export const dataRecencyOf = ({ newest, staleSince = 0 }: VolumeRecord): number =>
   newest ? Number.MAX_SAFE_INTEGER : staleSince;
 
-export const recencyAt = (volumes: readonly VolumeRecord[], slot: LogicalId | undefined): number =>
-  Math.max(0, ...volumes.filter((record) => record.slot === slot).map(recencyOf));
+export const dataRecencyOfPet = (volumes: readonly VolumeRecord[], slot: LogicalId | undefined): number =>
+  Math.max(0, ...volumes.filter((record) => record.slot === slot).map(dataRecencyOf));
 
 /** The volume with the most recent data among those of logical IDs that are no longer declared. */
-export const removedCopy = (group: Owner, revision: Declared): VolumeRecord | undefined =>
+export const newestUndeclaredVolume = (group: Owner, revision: Declared): VolumeRecord | undefined =>
   withDeclaredName(group, revision)
-    .filter((record) => !hasSlot(revision, record) && (record.current || recencyOf(record) > 0))
-    .sort((one, other) => recencyOf(other) - recencyOf(one))[0];
+    .filter((record) => !hasSlot(revision, record) && (record.current || dataRecencyOf(record) > 0))
+    .sort((one, other) => dataRecencyOf(other) - dataRecencyOf(one))[0];
 
 /** The declared volume that holds a folder. */
 export const volumeNameOf = ({ volumes = [] }: Declared, folder: string): string | undefined =>
@@ -49,7 +49,7 @@ export const withoutRecency = ({ newest: _, staleSince: __, ...record }: VolumeR
   record;
 
 /** The records with exactly these volumes as the newest; `undefined` if nothing changes. No volumes leave the order as it is. */
-export const withNewest = (
+export const withNewestVolumes = (
   records: readonly VolumeRecord[],
   ids: readonly VolumeId[],
   now: Instant,

@@ -13,7 +13,7 @@ interface Facts {
  * The volumes that a member is expected to have: those that its boot script mounts. Any other volume of its logical ID is for another
  * instance. `config`: the volumes of the member's config, if that is known.
  */
-export const ownVolumes = (
+export const expectedVolumesOf = (
   { records, declared, seen, isRemembered }: Facts,
   member: InstanceRecord,
   config: readonly DeclaredVolume[] | undefined,

@@ -3,16 +3,21 @@
 import { RefusedError } from '../base/errors.js';
 import { type Instant, type LogicalId, logicalId } from '../base/ids.js';
 import { isIpv4 } from '../base/ip-range.js';
-import { type InstanceRecord, OLDEST_READ_MS } from '../member/instance.js';
-import { LOGICAL_ID_TAG, RESTORED_TAG, VOLUME_TAG } from '../member/tags.js';
+import { type InstanceRecord, MAX_READ_LAG_MS } from '../member/instance.js';
+import { LOGICAL_ID_TAG, RESTORED_VOLUME_TAG, VOLUME_TAG } from '../member/tags.js';
 import type { Revision } from '../spec/group-spec.js';
-import { poolsForSlot } from '../spec/pools.js';
-import { EC2_MAX_TAGS, isAwsKey } from '../tags/tag-limits.js';
-import { highestClaims, isPendingVolume, unfinishedRestore } from './pet-restore.js';
+import { poolsForLogicalId } from '../spec/pools.js';
+import { EC2_MAX_TAGS, isAwsTagKey } from '../tags/tag-limits.js';
+import { highestRankedVolumes, isPendingVolume, unfinishedRestore } from './pet-restore.js';
 import { type SnapshotDescription, type SnapshotSet, snapshotSets } from './snapshots.js';
-import { claimsOf, type DeclaredVolume, type VolumeDescription, type VolumeRecord } from './volume.js';
+import {
+  type DeclaredVolume,
+  type VolumeDescription,
+  type VolumeRecord,
+  volumesTaggedFor,
+} from './volume.js';
 
-export interface RestoreWish {
+export interface RestoreRequest {
   readonly from: readonly string[];
   /** A snapshot does not bring its set, and volumes without a source stay. */
   readonly only?: boolean | undefined;
@@ -23,7 +28,7 @@ export interface RestoreWish {
 interface RestoreFacts {
   readonly revision: Revision;
   readonly recorded: readonly VolumeRecord[];
-  readonly kept: readonly VolumeDescription[];
+  readonly groupVolumes: readonly VolumeDescription[];
   readonly snapshots: readonly SnapshotDescription[];
   readonly members: readonly InstanceRecord[];
   readonly now: Instant;
@@ -57,7 +62,7 @@ const refuse = (why: string): never => {
 };
 
 /** @throws {RefusedError} with what to change. */
-export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRestore => {
+export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): ChosenRestore => {
   const named = namedSources(wish, facts);
   const [owner = '', other] = new Set(named.map((it) => it.owner));
   if (other !== undefined) refuse(`the sources are of ${owner} and of ${other}: restore one pet at a time`);
@@ -66,21 +71,26 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
   );
   const own = volumesOfPet(slot, facts);
   // Where the tags cannot choose, the user's naming of a volume puts it on record.
-  const isUnfinished = unfinishedRestore({ volumes: facts.recorded }, facts.revision, facts.kept, slot);
+  const isUnfinished = unfinishedRestore(
+    { volumes: facts.recorded },
+    facts.revision,
+    facts.groupVolumes,
+    slot,
+  );
   const settled = own.filter(({ id }) => !isUnfinished || facts.recorded.some((it) => it.id === id));
   const sources = named.filter(({ id }) => !settled.some((it) => it.id === id));
   const isNamed = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
   const leaving = own.filter((it) => isNamed(it) && !sources.some(({ id }) => id === it.id));
   // A stale read omits a new volume.
   const isLost = ({ id, name }: PetVolume) =>
-    !claimsOf(facts.kept, slot, name).some((it) => it.id === id) &&
-    !facts.recorded.some((it) => it.id === id && facts.now < it.at + OLDEST_READ_MS);
+    !volumesTaggedFor(facts.groupVolumes, slot, name).some((it) => it.id === id) &&
+    !facts.recorded.some((it) => it.id === id && facts.now < it.at + MAX_READ_LAG_MS);
   const unchanged = own.filter((it) => !isNamed(it));
   const zone =
     wish.zone ??
     named.flatMap((it) => ('volume' in it ? it.volume.zone : []))[0] ??
     own[0]?.zone ??
-    poolsForSlot(slot, facts.revision)[0]?.zone ??
+    poolsForLogicalId(slot, facts.revision)[0]?.zone ??
     refuse(`nothing shows the zone of ${slot}: give --zone`);
   for (const source of named) if ('volume' in source) requireUsable(source.volume, slot, zone, facts, own);
   const apart = unchanged.find((it) => it.zone !== zone);
@@ -95,39 +105,43 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
     refuse(
       `no source is named for the volume "${unnamed[0]}": name one, or give --only to leave it as it is`,
     );
-  const [home] = isIpv4(slot) ? poolsForSlot(slot, facts.revision) : [];
+  const [home] = isIpv4(slot) ? poolsForLogicalId(slot, facts.revision) : [];
   if (home?.cidr !== undefined && home.zone !== undefined && home.zone !== zone)
     refuse(`the address ${slot} is in ${home.zone}: give --pet with an address in ${zone}`);
   return {
     slot,
     zone,
-    sources: sources.map((it) => ('volume' in it ? it : grown(it, own, facts))),
+    sources: sources.map((it) => ('volume' in it ? it : withRestoredSize(it, own, facts))),
     replaced: leaving.filter((it) => !isLost(it)),
     lost: leaving.filter(isLost),
     unchanged,
     lacking: unnamed.filter(
-      (name) => !own.some((it) => it.name === name) && claimsOf(facts.kept, slot, name).length === 0,
+      (name) =>
+        !own.some((it) => it.name === name) && volumesTaggedFor(facts.groupVolumes, slot, name).length === 0,
     ),
   };
 };
 
 /** The volumes that the pet's next instance would get. Without a record, their ranks decide. */
-const volumesOfPet = (slot: LogicalId, { revision, recorded, kept }: RestoreFacts): readonly PetVolume[] =>
+const volumesOfPet = (
+  slot: LogicalId,
+  { revision, recorded, groupVolumes }: RestoreFacts,
+): readonly PetVolume[] =>
   (revision.volumes ?? []).flatMap(({ name }) => {
-    const [only, tie] = highestClaims(claimsOf(kept, slot, name));
+    const [only, tie] = highestRankedVolumes(volumesTaggedFor(groupVolumes, slot, name));
     const adopted = only && !tie && !isPendingVolume(only) ? { id: only.id, name, zone: only.zone } : [];
     return recorded.find((it) => it.slot === slot && it.name === name) ?? adopted;
   });
 
 /** The named volumes and snapshots, and the rest of each snapshot's set where nothing else is named. */
-const namedSources = ({ from, only }: RestoreWish, facts: RestoreFacts): readonly RestoreSource[] => {
-  const { revision, kept, recorded } = facts;
+const namedSources = ({ from, only }: RestoreRequest, facts: RestoreFacts): readonly RestoreSource[] => {
+  const { revision, groupVolumes, recorded } = facts;
   const group = revision.spec.id;
   const sets = snapshotSets(facts.snapshots);
   const nameOf = ({ tags, volume }: SnapshotDescription) =>
     tags[VOLUME_TAG] ??
     recorded.find(({ id }) => id === volume)?.name ??
-    kept.find(({ id }) => id === volume)?.tags[VOLUME_TAG];
+    groupVolumes.find(({ id }) => id === volume)?.tags[VOLUME_TAG];
   const declaredAs = (name: string | undefined) => revision.volumes?.find((it) => it.name === name);
   const undeclared = (id: string, name: string | undefined) =>
     refuse(
@@ -148,7 +162,7 @@ const namedSources = ({ from, only }: RestoreWish, facts: RestoreFacts): readonl
   };
   const brought: RestoreSource[] = [];
   const named = [...new Set(from)].flatMap((id): readonly RestoreSource[] => {
-    const volume = kept.find((it) => it.id === id);
+    const volume = groupVolumes.find((it) => it.id === id);
     const name = volume?.tags[VOLUME_TAG];
     if (volume !== undefined)
       return [
@@ -195,27 +209,30 @@ const requireUsable = (
   if (holder !== undefined) refuse(`${id} is attached to ${holder.instance}: detach it first`);
   if (state !== 'available' && state !== 'in-use')
     refuse(`${id} is in the state ${state}: name an available volume`);
-  requireRoomForRank(id, tags);
+  requireSpaceForRankTag(id, tags);
 };
 
 /** A pet is not launched until its restored volumes have their rank. @throws {RefusedError} */
-export const requireRoomForRank = (
+export const requireSpaceForRankTag = (
   what: string,
   tags: Readonly<Record<string, string>>,
   ownTags = 0,
 ): void => {
-  const count = Object.keys(tags).filter((key) => key !== RESTORED_TAG && !isAwsKey(key)).length + ownTags;
+  const count =
+    Object.keys(tags).filter((key) => key !== RESTORED_VOLUME_TAG && !isAwsTagKey(key)).length + ownTags;
   if (count >= EC2_MAX_TAGS)
-    refuse(`${what} has ${count} tags, so EC2 would refuse the tag ${RESTORED_TAG}: remove one tag first`);
+    refuse(
+      `${what} has ${count} tags, so EC2 would refuse the tag ${RESTORED_VOLUME_TAG}: remove one tag first`,
+    );
 };
 
 /** A restored volume is no smaller than its snapshot, the declared size, or the volume that it replaces. */
-const grown = (
+const withRestoredSize = (
   source: Extract<RestoreSource, { at: Instant }>,
   own: readonly PetVolume[],
-  { kept }: RestoreFacts,
+  { groupVolumes }: RestoreFacts,
 ): RestoreSource => {
   const { declared, sizeGib } = source;
-  const present = kept.find(({ id }) => own.some((it) => it.id === id && it.name === declared.name));
+  const present = groupVolumes.find(({ id }) => own.some((it) => it.id === id && it.name === declared.name));
   return { ...source, sizeGib: Math.max(sizeGib, declared.sizeGib ?? 0, present?.sizeGib ?? 0) };
 };

@@ -12,7 +12,7 @@ export const seedSnapshots = ({ quorum, volumes = [] }: Declared): readonly stri
   quorum?.leader === undefined ? [] : volumes.flatMap(({ snapshot }) => snapshot ?? []);
 
 /** Whether a volume with this name and source is a seed of the revision's cluster. */
-export const isSeed = (
+export const isSeedVolume = (
   { quorum, volumes = [] }: Declared,
   name: string,
   snapshot: string | undefined,
@@ -22,7 +22,7 @@ export const isSeed = (
   volumes.some((volume) => volume.name === name && volume.snapshot === snapshot);
 
 /** The one logical ID that founds the cluster from snapshots; `undefined` if no restore is due (docs/internals/protocol/clusters.md#restores-from-snapshots). */
-export const seedSlot = (group: Owner, revision: Declared): LogicalId | undefined => {
+export const seedLogicalId = (group: Owner, revision: Declared): LogicalId | undefined => {
   const { allocation } = revision.spec;
   if (group.seeded || revision.quorum?.leader === undefined || allocation.kind === 'size') return undefined;
   const ordered = (group.volumeOrders ?? []).map(
@@ -40,14 +40,16 @@ export const seedSlot = (group: Owner, revision: Declared): LogicalId | undefine
 };
 
 /** The volume to create for a logical ID: in a cluster with a leader, only the seed gets the snapshot. */
-export const volumeFor = (
+export const volumeToCreateFor = (
   group: Owner,
   revision: Declared,
   slot: LogicalId,
   volume: DeclaredVolume,
 ): DeclaredVolume => {
   const { snapshot, ...empty } = volume;
-  return isSeed(revision, volume.name, snapshot) && seedSlot(group, revision) !== slot ? empty : volume;
+  return isSeedVolume(revision, volume.name, snapshot) && seedLogicalId(group, revision) !== slot
+    ? empty
+    : volume;
 };
 
 /** The snapshot from which the successor of a forgotten volume is created; `undefined` if it starts empty. */
@@ -58,11 +60,11 @@ export const snapshotAfterForget = (
 ): string | undefined => {
   const declared = revision.volumes?.find((it) => it.name === name);
   const volumes = (group.volumes ?? []).filter((it) => it.slot !== slot || it.name !== name);
-  return declared && volumeFor({ ...group, volumes }, revision, slot, declared).snapshot;
+  return declared && volumeToCreateFor({ ...group, volumes }, revision, slot, declared).snapshot;
 };
 
 /** The volume that holds a member's data folder, if it is a seed. */
-export const restoredUnder = (
+export const seedVolumeOfFolder = (
   folder: string | undefined,
   { volumes = [] }: Declared,
   slot: LogicalId | undefined,

@@ -4,15 +4,15 @@ import type { Instant, LogicalId, VolumeId } from '../base/ids.js';
 import {
   type InstanceDescription,
   type InstanceRecord,
-  isPresent,
-  OLDEST_READ_MS,
-  wasHealthy,
+  isLiveMember,
+  MAX_READ_LAG_MS,
+  wasEverHealthy,
 } from '../member/instance.js';
-import type { MemberSnapshots, SetReason, TakenSet } from '../member/member-snapshots.js';
-import { type SnapshotDescription, type SnapshotPolicy, stateOfSet } from './snapshots.js';
+import type { MemberSnapshots, SnapshotSetReason, TakenSnapshotSet } from '../member/member-snapshots.js';
+import { type SnapshotDescription, type SnapshotPolicy, snapshotSetState } from './snapshots.js';
 
 /** A user's request for a manual set of one pet, or of each. */
-export interface SetRequest {
+export interface SnapshotSetRequest {
   readonly set: string;
   /** Unique in its group. */
   readonly at: Instant;
@@ -25,24 +25,24 @@ const RETRY_MS = 5 * MINUTE_MS;
 /** AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go, pull request 1284). */
 const SET_GAP_MS = 16_000;
 /** A completed set allows a removal for this long. */
-export const SET_READY_MS = 15 * MINUTE_MS;
+export const SNAPSHOT_FRESH_MS = 15 * MINUTE_MS;
 /** A request that no pass has served within this time lapses. */
-export const SET_REQUEST_MS = HOUR_MS;
+export const SNAPSHOT_REQUEST_TTL_MS = HOUR_MS;
 
 /** The control plane may snapshot only instances with its tags. */
 export const canSnapshot = (member: InstanceRecord): boolean =>
-  isPresent(member) && member.logicalId !== undefined && !member.untagged;
+  isLiveMember(member) && member.logicalId !== undefined && !member.untagged;
 
 /** From when a member may have data. A failing release launches many instances that never have any. */
-export const firstSetAt = (member: InstanceRecord): Instant =>
-  wasHealthy(member) ? 0 : member.launchedAt + HOUR_MS;
+export const firstSnapshotDueAt = (member: InstanceRecord): Instant =>
+  wasEverHealthy(member) ? 0 : member.launchedAt + HOUR_MS;
 
 /** EC2's launch time is that of the last start, so it says nothing about the disks of an adopted instance. */
 export const hasYoungDisks = ({ adoptedUnder, launchedAt }: InstanceRecord, now: Instant): boolean =>
   adoptedUnder === undefined && now - launchedAt < HOUR_MS;
 
 /** Which of an instance's disks make a set. */
-export interface SetDisks {
+export interface SnapshotSetDisks {
   /** It has volumes of `Volumes`, so its root disk is left out. */
   readonly hasVolumes: boolean;
   /** Attached volumes that belong to somebody else, and outlive the instance. */
@@ -53,11 +53,11 @@ export interface SetDisks {
 }
 
 /** @param kept the group's volumes, by record or by tags. After the loss of the table, only the tags show them at first. */
-export const disksOfSet = (
+export const disksToSnapshot = (
   { disks }: InstanceRecord,
   { volumes = [], deletedOnTermination = [] }: Pick<InstanceDescription, 'volumes' | 'deletedOnTermination'>,
   kept: ReadonlySet<VolumeId>,
-): SetDisks => {
+): SnapshotSetDisks => {
   const deleted = deletedOnTermination.map(({ volume }) => volume);
   const isAttached = [...volumes, ...deleted].some((id) => kept.has(id));
   const hasVolumes = isAttached || Boolean(disks?.volumes?.length);
@@ -71,24 +71,24 @@ export const disksOfSet = (
 };
 
 /** The next set of a member. */
-export interface DueSet {
-  readonly reason: SetReason;
+export interface DueSnapshotSet {
+  readonly reason: SnapshotSetReason;
   readonly at: Instant;
-  readonly request?: SetRequest;
+  readonly request?: SnapshotSetRequest;
 }
 
 interface SetFacts {
   readonly policy: SnapshotPolicy | undefined;
-  readonly requests: readonly SetRequest[];
+  readonly requests: readonly SnapshotSetRequest[];
   /** A removal waits for a set of the member. */
   readonly isAwaited: boolean;
 }
 
 /** A manual set waits for no other. A pending set holds every other one back, because EC2 allows only a few at once. */
-export const nextSet = (
+export const nextSnapshotSet = (
   { snapshots = {}, logicalId, launchedAt }: InstanceRecord,
   { policy, requests, isAwaited }: SetFacts,
-): DueSet | undefined => {
+): DueSnapshotSet | undefined => {
   const { since, triedAt = 0, pending = [], scheduledAt, failure, manual, lastAt = 0 } = snapshots;
   const afterGap = Math.max(triedAt, lastAt) + SET_GAP_MS;
   const request = requests.find(
@@ -105,15 +105,15 @@ export const nextSet = (
 };
 
 /** The state after one listing. A snapshot that no listing shows in time was deleted. */
-export const afterListing = (
+export const snapshotsAfterListing = (
   before: MemberSnapshots,
   listed: readonly SnapshotDescription[],
   now: Instant,
 ): MemberSnapshots => {
   let after = before;
   for (const set of before.pending ?? []) {
-    const unlisted = now - set.at > OLDEST_READ_MS ? 'error' : 'pending';
-    const state = stateOfSet(set.ids.map((id) => listed.find((it) => it.id === id)?.state ?? unlisted));
+    const unlisted = now - set.at > MAX_READ_LAG_MS ? 'error' : 'pending';
+    const state = snapshotSetState(set.ids.map((id) => listed.find((it) => it.id === id)?.state ?? unlisted));
     if (state === 'pending') continue;
     const pending = after.pending?.filter((it) => it !== set);
     const failure = `${set.ids.join(', ')} ended in the state error, or was deleted`;
@@ -126,9 +126,9 @@ export const afterListing = (
   return after;
 };
 
-const withCompleted = ({ good }: MemberSnapshots, set: TakenSet, now: Instant): MemberSnapshots => {
+const withCompleted = ({ good }: MemberSnapshots, set: TakenSnapshotSet, now: Instant): MemberSnapshots => {
   // A disk's first snapshot can take hours, and lacks their writes. The next one holds only changes.
-  const isOutOfDate = good === undefined && now - set.at > SET_READY_MS;
+  const isOutOfDate = good === undefined && now - set.at > SNAPSHOT_FRESH_MS;
   return {
     failure: undefined,
     good: good !== undefined && good.at > set.at ? good : set,
@@ -138,7 +138,7 @@ const withCompleted = ({ good }: MemberSnapshots, set: TakenSet, now: Instant): 
 };
 
 /** When to list a member's pending sets again. Only a removal makes that urgent, and a first set can be pending for hours. */
-export const listingAt = ({ at }: TakenSet, isAwaited: boolean, now: Instant): Instant =>
+export const nextSnapshotListingAt = ({ at }: TakenSnapshotSet, isAwaited: boolean, now: Instant): Instant =>
   now +
   Math.min(isAwaited ? MINUTE_MS : 15 * MINUTE_MS, Math.max(isAwaited ? 15_000 : MINUTE_MS, (now - at) / 4));
 

@@ -1,14 +1,14 @@
-import type { ClusterMember } from '../../core/cluster/cluster.js';
-import { STUCK_REASONS, type StuckReason } from '../../core/cluster/stuck-replica.js';
+import type { ListedClusterMember } from '../../core/cluster/cluster.js';
+import { STUCK_REPLICA_REASONS, type StuckReplicaReason } from '../../core/cluster/stuck-replica.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
-import { LIMIT_SECONDS } from './documents.js';
-import { leaderList, type MemberList, memberList } from './member-list.js';
+import { COMMAND_TIMEOUT_SECONDS } from './documents.js';
+import { type ParsedMemberList, parseLeaderMemberList, parseMajorityMemberList } from './member-list.js';
 import type { QuorumMode } from './quorum.js';
 
 const STAGES = ['booting', 'held', 'waiting', 'starting', 'failed', 'started'] as const;
 
 /** One member and its answer to `look.sh`. */
-export interface Answer {
+export interface ClusterMemberAnswer {
   readonly member: FlavorMember;
   readonly address: string;
   /** `held`: it waits for a member with newer data. `silent`: no readable answer. `abandoned`: a recovery on another member has left it out. */
@@ -28,19 +28,19 @@ export interface Answer {
   /** The user's commands that are not valid bash, with bash's messages. */
   readonly syntaxErrors?: string;
   /** The rest is set when it has `started`. */
-  readonly list?: MemberList;
+  readonly list?: ParsedMemberList;
   /** Its own log shows that it can never catch up. Only the `Members` of `postgres` says so. */
-  readonly stuck?: StuckReason | undefined;
+  readonly stuck?: StuckReplicaReason | undefined;
   readonly exitCode?: number;
   readonly output?: string;
   readonly printed?: string;
 }
 
-export function answersOf(
+export function parseMemberAnswers(
   members: readonly FlavorMember[],
   answer: ProbeAnswer,
   mode: QuorumMode = 'majority',
-): readonly Answer[] {
+): readonly ClusterMemberAnswer[] {
   const outputs = answer.kind === 'output' ? answer.byInstance : undefined;
   const all = members.map((member) => ({ member, fields: fieldsOf(outputs?.get(member.id)) }));
   const abandoned = new Set(all.flatMap(({ fields }) => abandonedIn(fields)));
@@ -51,18 +51,24 @@ export function answersOf(
       : [],
   );
   // Members that have returned with their volumes can restore a quorum without any member that has been healthy.
-  const majorityList = (output: string, address: string): MemberList => {
+  const majorityList = (output: string, address: string): ParsedMemberList => {
     const among = (some: readonly FlavorMember[]) =>
-      memberList(output, address, some.map(addressOf), members.map(addressOf), mode === 'shards');
+      parseMajorityMemberList(
+        output,
+        address,
+        some.map(flavorMemberAddress),
+        members.map(flavorMemberAddress),
+        mode === 'shards',
+      );
     const list = among(established);
     const wider = list.kind === 'unusable' && withData.length > established.length ? among(withData) : list;
     return wider.kind === 'usable' ? wider : list;
   };
-  return all.map(({ member, fields }): Answer => {
+  return all.map(({ member, fields }): ClusterMemberAnswer => {
     const [word, detail] = firstWord(fields.get('stage') ?? '');
     const isRestoring = word === 'restoring';
     const stage = isRestoring ? 'starting' : (STAGES.find((it) => it === word) ?? 'silent');
-    const address = addressOf(member);
+    const address = flavorMemberAddress(member);
     const known = {
       member,
       address,
@@ -78,11 +84,12 @@ export function answersOf(
     if (stage !== 'started') return { ...known, stage };
     const exitCode = Number(fields.get('exit'));
     const [output = '', error = ''] = [fields.get('output'), fields.get('error')];
-    const parsed = () => (mode === 'leader' ? leaderList(output, address) : majorityList(output, address));
+    const parsed = () =>
+      mode === 'leader' ? parseLeaderMemberList(output, address) : majorityList(output, address);
     return {
       ...known,
       stage,
-      stuck: STUCK_REASONS.find((it) => error.endsWith(`holdfast: stuck ${it}`)),
+      stuck: STUCK_REPLICA_REASONS.find((it) => error.endsWith(`holdfast: stuck ${it}`)),
       exitCode,
       list: exitCode === 0 ? parsed() : failure(exitCode, error),
       output,
@@ -93,15 +100,17 @@ export function answersOf(
 
 const abandonedIn = (fields: ReadonlyMap<string, string>) => fields.get('abandoned')?.split(' ') ?? [];
 
-export const usableLists = (answers: readonly Answer[]): readonly (readonly ClusterMember[])[] =>
+export const usableMemberLists = (
+  answers: readonly ClusterMemberAnswer[],
+): readonly (readonly ListedClusterMember[])[] =>
   answers.flatMap(({ list }) => (list?.kind === 'usable' ? [list.members] : []));
 
 /** An entry that says `Copying` can be about this instance, and not about its predecessor. `Init` itself may run the copy. */
-export const mayCopy = ({ stage, member, stuck }: Answer): boolean =>
+export const mayBeCopyingData = ({ stage, member, stuck }: ClusterMemberAnswer): boolean =>
   !member.isDown && !stuck && (stage === 'starting' || stage === 'started' || stage === 'silent');
 
 /** The member's own state, as a phrase. */
-export function stateOf({ stage, detail, list, hasOldData }: Answer): string {
+export function memberStateText({ stage, detail, list, hasOldData }: ClusterMemberAnswer): string {
   switch (stage) {
     case 'silent':
       return 'it did not answer';
@@ -122,7 +131,8 @@ export function stateOf({ stage, detail, list, hasOldData }: Answer): string {
   }
 }
 
-export const addressOf = ({ logicalId, privateIp }: FlavorMember): string => logicalId ?? privateIp ?? '';
+export const flavorMemberAddress = ({ logicalId, privateIp }: FlavorMember): string =>
+  logicalId ?? privateIp ?? '';
 
 /** `timeout` exits with 124, or with 137 when it has to kill (GNU coreutils, "timeout invocation"). */
 const isTimeout = (exitCode: number): boolean => exitCode === 124 || exitCode === 137;
@@ -130,10 +140,10 @@ const isTimeout = (exitCode: number): boolean => exitCode === 124 || exitCode ==
 /** The `Members` of `postgres` is not the user's, so it says in words why it has failed. */
 const OWN_REASON = /^holdfast: (Patroni [a-z ]{1,40})$/;
 
-const failure = (exitCode: number, error: string): MemberList => ({
+const failure = (exitCode: number, error: string): ParsedMemberList => ({
   kind: 'unusable',
   why: isTimeout(exitCode)
-    ? `Members timed out; its limit is ${LIMIT_SECONDS.Members} s`
+    ? `Members timed out; its limit is ${COMMAND_TIMEOUT_SECONDS.Members} s`
     : (OWN_REASON.exec(error)?.[1] ?? `Members exited with ${exitCode}`),
 });
 

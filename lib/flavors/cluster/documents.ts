@@ -1,13 +1,18 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { PATH_PATTERN } from '../node/boot-script.js';
-import { BASE64, defineDocument } from '../node/documents.js';
+import { CLUSTER_PATH_PATTERN } from '../node/boot-script.js';
+import { BASE64_PARAMETER_PATTERN, defineDocument } from '../node/documents.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
-export const boot = compactScript(import.meta.url, '../node/node.sh', './keep-init.sh', './boot.sh');
+export const clusterBootScript = compactScript(
+  import.meta.url,
+  '../node/node.sh',
+  './keep-init.sh',
+  './boot.sh',
+);
 
 /** For a member whose volume comes from the group's snapshot. */
-export const bootRestored = compactScript(
+export const restoredClusterBootScript = compactScript(
   import.meta.url,
   '../node/node.sh',
   './keep-init.sh',
@@ -16,15 +21,25 @@ export const bootRestored = compactScript(
 );
 
 /** When each command is killed. A pass waits 10 s for a health check, 15 s for a removal, and `DrainTimeout` for a drain. */
-export const LIMIT_SECONDS = { Members: 7, Admit: 10, Remove: 10, Leave: 3_600, Stop: 3_600, Recover: 600 };
+export const COMMAND_TIMEOUT_SECONDS = {
+  Members: 7,
+  Admit: 10,
+  Remove: 10,
+  Leave: 3_600,
+  Stop: 3_600,
+  Recover: 600,
+};
 
 const COMMON = {
   Peers: { description: 'The declared addresses, separated by spaces', pattern: '^[0-9. ]*$' },
-  Members: { description: 'The command that prints the member list, in base64', pattern: BASE64 },
+  Members: {
+    description: 'The command that prints the member list, in base64',
+    pattern: BASE64_PARAMETER_PATTERN,
+  },
   Timeout: { description: 'Seconds after which the command is killed', pattern: '^[0-9]{1,5}$' },
 };
 
-export const look: NodeDocument = defineDocument({
+export const clusterCheckDocument: NodeDocument = defineDocument({
   name: 'cluster-look',
   kind: 'look',
   description: "Runs the user's command that prints a cluster's member list",
@@ -36,15 +51,15 @@ export const look: NodeDocument = defineDocument({
   script: documentScript(import.meta.url, './look.sh'),
 });
 
-export const act: NodeDocument = defineDocument({
+export const clusterActionDocument: NodeDocument = defineDocument({
   name: 'cluster-act',
   kind: 'act',
   description: "Admits a new member, or runs a user's command that changes a cluster",
   parameters: {
-    Path: { description: "Path of the cluster's parameters", pattern: PATH_PATTERN },
+    Path: { description: "Path of the cluster's parameters", pattern: CLUSTER_PATH_PATTERN },
     ...COMMON,
     Action: { description: 'The operation', pattern: '^(?:Admit|Leave|Stop|Remove|Recover)$' },
-    Text: { description: 'Its command, in base64', pattern: BASE64 },
+    Text: { description: 'Its command, in base64', pattern: BASE64_PARAMETER_PATTERN },
     Names: { description: 'Names of the members to remove', pattern: '^[A-Za-z0-9_.:@ -]*$' },
     Subjects: {
       description: 'Addresses of the members to remove, or the instances that a recovery leaves out',

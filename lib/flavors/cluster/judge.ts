@@ -1,19 +1,19 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import type { ClusterMember } from '../../core/cluster/cluster.js';
-import { stuckText } from '../../core/cluster/stuck-replica.js';
+import type { ListedClusterMember } from '../../core/cluster/cluster.js';
+import { stuckReplicaText } from '../../core/cluster/stuck-replica.js';
 import type { HealthReport } from '../../core/member/instance.js';
-import { type Answer, mayCopy, stateOf, usableLists } from './answers.js';
-import type { Leadership } from './leader.js';
+import { type ClusterMemberAnswer, mayBeCopyingData, memberStateText, usableMemberLists } from './answers.js';
+import type { ClusterLeadership } from './leader.js';
 
 /**
  * A member is healthy if its own list is usable and all usable lists show a healthy voter. It is unhealthy if none of them does.
  * With `Quorum: leader`, the lists count only when they confirm a leader, and a replica need not vote.
  */
-export function judgeMembers(
-  answers: readonly Answer[],
-  leadership?: Leadership,
+export function judgeClusterMembers(
+  answers: readonly ClusterMemberAnswer[],
+  leadership?: ClusterLeadership,
 ): ReadonlyMap<InstanceId, HealthReport> {
-  const lists = leadership === undefined || leadership.kind === 'confirmed' ? usableLists(answers) : [];
+  const lists = leadership === undefined || leadership.kind === 'confirmed' ? usableMemberLists(answers) : [];
   return new Map(
     answers.map((answer) => {
       const entries = lists.map((list) => list.find(({ address }) => address === answer.address));
@@ -31,12 +31,12 @@ const inconclusive = (reason: string): HealthReport => ({ health: 'unknown', rea
 
 /** `entries` has the member's entry in each usable list. */
 function reportOf(
-  answer: Answer,
-  entries: readonly (ClusterMember | undefined)[],
-  leadership: Leadership | undefined,
+  answer: ClusterMemberAnswer,
+  entries: readonly (ListedClusterMember | undefined)[],
+  leadership: ClusterLeadership | undefined,
 ): HealthReport {
   const { stage, list, hasGrace, member } = answer;
-  const state = stateOf(answer);
+  const state = memberStateText(answer);
   // A member that has waited past its grace must not count as a failed launch while Init runs.
   if (stage === 'held' || (stage === 'starting' && hasGrace && entries.length === 0))
     return inconclusive(state);
@@ -47,8 +47,8 @@ function reportOf(
     return stage === 'started' ? inconclusive(state) : { health: 'unknown', reason: state };
   if (stage === 'abandoned' || stage === 'failed') return { health: 'unhealthy', reason: state };
   // A successor would get the same data.
-  if (answer.stuck) return inconclusive(stuckText(answer.stuck));
-  if (mayCopy(answer) && entries.some((entry) => entry?.copying))
+  if (answer.stuck) return inconclusive(stuckReplicaText(answer.stuck));
+  if (mayBeCopyingData(answer) && entries.some((entry) => entry?.copying))
     return inconclusive('copying data, or catching up');
   const good = entries.filter((entry) => entry?.reachable && (entry.votes || leadership !== undefined));
   if (good.length === 0) {
@@ -63,12 +63,12 @@ function reportOf(
     : { health: 'healthy', reason: leadership === undefined ? 'voter' : 'replica' };
 }
 
-const conditionOf = (entries: readonly (ClusterMember | undefined)[]): string => {
+const conditionOf = (entries: readonly (ListedClusterMember | undefined)[]): string => {
   if (entries.length === 0) return ' once a usable list shows a quorum';
   return entries.some((entry) => entry !== undefined) ? ' once Remove has removed its predecessor' : '';
 };
 
-const listedAs = ([entry]: readonly (ClusterMember | undefined)[]): string => {
+const listedAs = ([entry]: readonly (ListedClusterMember | undefined)[]): string => {
   if (entry === undefined) return 'not in the member list';
   return entry.reachable ? 'listed, but not as a voter' : 'listed as not healthy';
 };

@@ -1,18 +1,29 @@
 import type { ClusterView } from '../../core/cluster/cluster.js';
-import { type CurrentMembers, nextCurrent } from '../../core/cluster/current-members.js';
-import { type Answer, stateOf } from './answers.js';
-import { currentTest, entryOf, leadershipOf, survivorIn, withoutLeader } from './leader.js';
-import { type HasRoom, onlyOldData, readView, unreadable } from './view.js';
+import { type MembersWithCurrentData, nextCurrentMembers } from '../../core/cluster/current-members.js';
+import { type ClusterMemberAnswer, memberStateText } from './answers.js';
+import {
+  clusterLeadershipOf,
+  findRecoverySurvivor,
+  hasCurrentDataPredicate,
+  memberListEntryOf,
+  membersWithoutLeader,
+} from './leader.js';
+import {
+  type CanAdmitMember,
+  unreadableClusterView,
+  viewFromUsableLists,
+  whyOnlyOldDataRemains,
+} from './view.js';
 
 /** The state of a cluster with `Quorum: leader`. Only a confirmed leader makes its member list readable. */
-export function leaderViewOf(
-  answers: readonly Answer[],
+export function leaderClusterView(
+  answers: readonly ClusterMemberAnswer[],
   declared: readonly string[],
-  stored: CurrentMembers | undefined,
+  stored: MembersWithCurrentData | undefined,
 ): ClusterView {
-  const leadership = leadershipOf(answers, stored);
+  const leadership = clusterLeadershipOf(answers, stored);
   const isClaimed = answers.some(({ list }) => list?.kind === 'usable' || list?.claimsQuorum);
-  const electors = withoutLeader(answers, stored);
+  const electors = membersWithoutLeader(answers, stored);
   const lost = (reason: string): ClusterView => ({
     kind: 'lost',
     reason,
@@ -23,7 +34,7 @@ export function leaderViewOf(
   switch (leadership.kind) {
     case 'confirmed':
       return {
-        ...readView(answers, declared, hasRoom),
+        ...viewFromUsableLists(answers, declared, canAdmitReplica),
         current: currentAfter(answers, leadership.leader, stored),
         ...stuckIn(answers),
       };
@@ -43,14 +54,14 @@ export function leaderViewOf(
       const isFounding =
         stored === undefined &&
         !answers.some(({ member, detail }) => member.isEstablished || detail === 'returned');
-      const reason = onlyOldData(answers) ?? (isFounding ? undefined : whyLost(answers, declared));
-      return reason === undefined ? unreadable(answers, isFounding) : lost(reason);
+      const reason = whyOnlyOldDataRemains(answers) ?? (isFounding ? undefined : whyLost(answers, declared));
+      return reason === undefined ? unreadableClusterView(answers, isFounding) : lost(reason);
     }
   }
 }
 
 /** One member copies at a time. An empty member cannot outvote the leader, so a silent, failed or stuck one holds no other back. */
-const hasRoom: HasRoom = (answers, members) =>
+const canAdmitReplica: CanAdmitMember = (answers, members) =>
   !answers.some(
     ({ member, address, stage, stuck }) =>
       !member.isEstablished &&
@@ -60,7 +71,7 @@ const hasRoom: HasRoom = (answers, members) =>
   );
 
 /** One stuck replica is reported at a time, because each copy loads the leader. */
-function stuckIn(answers: readonly Answer[]) {
+function stuckIn(answers: readonly ClusterMemberAnswer[]) {
   const [first] = answers
     .flatMap(({ member, address, stuck }) => (stuck ? { instance: member.id, address, reason: stuck } : []))
     .sort((a, b) => (a.address < b.address ? -1 : 1));
@@ -69,23 +80,24 @@ function stuckIn(answers: readonly Answer[]) {
 
 /** The members that the leader lists as healthy. For an instance that has not shown its data, the entry may be its predecessor's. */
 function currentAfter(
-  answers: readonly Answer[],
-  leader: Answer,
-  stored: CurrentMembers | undefined,
-): CurrentMembers {
-  const wasCurrent = currentTest(answers, stored);
+  answers: readonly ClusterMemberAnswer[],
+  leader: ClusterMemberAnswer,
+  stored: MembersWithCurrentData | undefined,
+): MembersWithCurrentData {
+  const wasCurrent = hasCurrentDataPredicate(answers, stored);
   const current = answers.filter(
-    (answer) => entryOf(leader, answer)?.reachable && (answer.stage === 'started' || wasCurrent(answer)),
+    (answer) =>
+      memberListEntryOf(leader, answer)?.reachable && (answer.stage === 'started' || wasCurrent(answer)),
   );
   const members = Object.fromEntries(current.map(({ address, member }) => [address, member.id]));
   return {
-    ...nextCurrent(stored, members, survivorIn(answers, stored) !== undefined),
+    ...nextCurrentMembers(stored, members, findRecoverySurvivor(answers, stored) !== undefined),
     leader: leader.address,
   };
 }
 
 /** A failing `Members` may only be a wrong command. It counts as a loss when members with data are missing too. */
-function whyLost(answers: readonly Answer[], declared: readonly string[]): string | undefined {
+function whyLost(answers: readonly ClusterMemberAnswer[], declared: readonly string[]): string | undefined {
   if (answers.some(({ list }) => list?.kind === 'unusable' && list.claimsQuorum)) return undefined;
   const witness = answers.find(({ list }) => list?.kind === 'no quorum');
   if (witness !== undefined) return `${witness.member.id} reports no leader`;
@@ -95,5 +107,5 @@ function whyLost(answers: readonly Answer[], declared: readonly string[]): strin
   );
   return failing === undefined || !isReplaced
     ? undefined
-    : `no member names a leader, and on ${failing.member.id} ${stateOf(failing)}`;
+    : `no member names a leader, and on ${failing.member.id} ${memberStateText(failing)}`;
 }

@@ -1,11 +1,11 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import type { ClusterMember } from '../../core/cluster/cluster.js';
-import type { CurrentMembers } from '../../core/cluster/current-members.js';
-import { type Answer, stateOf } from './answers.js';
+import type { ListedClusterMember } from '../../core/cluster/cluster.js';
+import type { MembersWithCurrentData } from '../../core/cluster/current-members.js';
+import { type ClusterMemberAnswer, memberStateText } from './answers.js';
 
 /** The cluster's leadership, as derived from the members' answers (docs/internals/protocol/clusters.md#clusters-with-a-leader). */
-export type Leadership =
-  | { readonly kind: 'confirmed'; readonly leader: Answer }
+export type ClusterLeadership =
+  | { readonly kind: 'confirmed'; readonly leader: ClusterMemberAnswer }
   /** No member prints a usable list. */
   | { readonly kind: 'unnamed' }
   /** The lists name a leader that accepts no writes, or that may lack the cluster's data. */
@@ -14,18 +14,21 @@ export type Leadership =
   | { readonly kind: 'several'; readonly reason: string; readonly leaders: readonly InstanceId[] };
 
 /** The word by which a recovery overrules this set of current members, and no later one. */
-export const recoveryMark = (stored: CurrentMembers | undefined): string => `current-${stored?.version ?? 0}`;
+export const recoveryMark = (stored: MembersWithCurrentData | undefined): string =>
+  `current-${stored?.version ?? 0}`;
 
 /** The survivor of a recovery that the stored set does not reflect yet. */
-export const survivorIn = (answers: readonly Answer[], stored: CurrentMembers | undefined) =>
-  answers.find(({ stage, abandons }) => stage === 'started' && abandons.includes(recoveryMark(stored)));
+export const findRecoverySurvivor = (
+  answers: readonly ClusterMemberAnswer[],
+  stored: MembersWithCurrentData | undefined,
+) => answers.find(({ stage, abandons }) => stage === 'started' && abandons.includes(recoveryMark(stored)));
 
 /** Returns the test for a current member. A successor inherits that only with the data. */
-export function currentTest(
-  answers: readonly Answer[],
-  stored: CurrentMembers | undefined,
-): (answer: Answer) => boolean {
-  const survivor = survivorIn(answers, stored);
+export function hasCurrentDataPredicate(
+  answers: readonly ClusterMemberAnswer[],
+  stored: MembersWithCurrentData | undefined,
+): (answer: ClusterMemberAnswer) => boolean {
+  const survivor = findRecoverySurvivor(answers, stored);
   // An address takes part in a founding only once, so a second founder there belongs to a new cluster, which only a user can start.
   const isFoundedAgain = answers.some(
     ({ member, address, stage, detail }) =>
@@ -43,7 +46,10 @@ export function currentTest(
   };
 }
 
-export function leadershipOf(answers: readonly Answer[], stored: CurrentMembers | undefined): Leadership {
+export function clusterLeadershipOf(
+  answers: readonly ClusterMemberAnswer[],
+  stored: MembersWithCurrentData | undefined,
+): ClusterLeadership {
   const running = answers.filter(({ member }) => !member.isDown);
   const at = (address: string) => running.find((answer) => answer.address === address);
   const named = [...new Set(answers.flatMap(leadersNamedBy))].sort();
@@ -56,10 +62,10 @@ export function leadershipOf(answers: readonly Answer[], stored: CurrentMembers 
   const { id } = leader.member;
   if (leader.list?.kind !== 'usable') {
     const isDenied = leader.list?.kind === 'no quorum' || cannotLead(leader);
-    const reason = `the lists name ${id} as the leader, but ${stateOf(leader)}`;
+    const reason = `the lists name ${id} as the leader, but ${memberStateText(leader)}`;
     return { kind: isDenied ? 'lost' : 'unconfirmed', reason };
   }
-  const isCurrent = currentTest(answers, stored);
+  const isCurrent = hasCurrentDataPredicate(answers, stored);
   const namers = answers.filter(({ list }) => list?.kind === 'usable');
   // A silent successor may have returned with the data.
   const silent = running.filter(
@@ -73,30 +79,34 @@ export function leadershipOf(answers: readonly Answer[], stored: CurrentMembers 
     return { kind: 'unconfirmed', reason, outnumberedBy: ids };
   }
   // A current member that cannot follow the leader may hold the only copy of the newest data.
-  if (!namers.some((answer) => isCurrent(answer) && entryOf(leader, answer)?.reachable))
+  if (!namers.some((answer) => isCurrent(answer) && memberListEntryOf(leader, answer)?.reachable))
     return { kind: 'lost', reason: `${id} leads, but was not among the members with the newest data` };
   return { kind: 'confirmed', leader };
 }
 
 /** The entry of a member in another member's usable list. */
-export const entryOf = ({ list }: Answer, { address }: Answer): ClusterMember | undefined =>
+export const memberListEntryOf = (
+  { list }: ClusterMemberAnswer,
+  { address }: ClusterMemberAnswer,
+): ListedClusterMember | undefined =>
   list?.kind === 'usable' ? list.members.find((entry) => entry.address === address) : undefined;
 
-const cannotLead = ({ stage }: Answer): boolean => ['held', 'waiting', 'abandoned'].includes(stage);
+const cannotLead = ({ stage }: ClusterMemberAnswer): boolean =>
+  ['held', 'waiting', 'abandoned'].includes(stage);
 
 /** The current members that have started, and that name no leader or one that is held. */
-export function withoutLeader(
-  answers: readonly Answer[],
-  stored: CurrentMembers | undefined,
+export function membersWithoutLeader(
+  answers: readonly ClusterMemberAnswer[],
+  stored: MembersWithCurrentData | undefined,
 ): readonly InstanceId[] {
   const held = answers.filter(({ stage }) => stage === 'held').map(({ address }) => address);
   return answers
-    .filter(currentTest(answers, stored))
+    .filter(hasCurrentDataPredicate(answers, stored))
     .filter((it) => it.list?.kind === 'no quorum' || leadersNamedBy(it).some((at) => held.includes(at)))
     .map(({ member }) => member.id);
 }
 
-const leadersNamedBy = ({ list }: Answer): readonly string[] => {
+const leadersNamedBy = ({ list }: ClusterMemberAnswer): readonly string[] => {
   if (list?.kind === 'unusable') return list.leaders ?? [];
   return list?.kind === 'usable'
     ? list.members.filter(({ leader }) => leader).flatMap(({ address }) => address ?? [])
@@ -104,8 +114,11 @@ const leadersNamedBy = ({ list }: Answer): readonly string[] => {
 };
 
 /** A list may still name a leader that is terminated or has stepped down. That is no second leader. */
-function disagreement(named: readonly string[], at: (address: string) => Answer | undefined): Leadership {
-  const mayLead = (answer: Answer) =>
+function disagreement(
+  named: readonly string[],
+  at: (address: string) => ClusterMemberAnswer | undefined,
+): ClusterLeadership {
+  const mayLead = (answer: ClusterMemberAnswer) =>
     answer.stage === 'silent' || leadersNamedBy(answer).includes(answer.address);
   const leaders = named.flatMap((address) => at(address) ?? []).filter(mayLead);
   if (leaders.length < 2)

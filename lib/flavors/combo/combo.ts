@@ -1,32 +1,35 @@
 import { RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import { parsePath, pathText } from '../../core/text/issue-path.js';
-import { nearest } from '../../core/text/nearest.js';
-import { listed, quoted } from '../../core/text/schema-issues.js';
+import { nearestSpelling } from '../../core/text/nearest.js';
+import { commaListText, quotedValue } from '../../core/text/schema-issues.js';
 import { drainStepsOf } from '../../ports/drain-steps.js';
 import type { Flavor, FlavorRegistry, ProbeAnswer } from '../../ports/flavor.js';
-import { recoveryOf } from '../../ports/flavor.js';
-import { propertyIssues } from '../property-issues.js';
-import { merged, partScripts } from './merge.js';
-import { type Part, partsOf } from './parts.js';
-import { togetherIssues } from './rules.js';
-import { listOf, partsSchema } from './schema.js';
+import { recoveryMethodOf } from '../../ports/flavor.js';
+import { flavorPropertyValidator } from '../property-issues.js';
+import { mergePreparedParts, userScriptsOfParts } from './merge.js';
+import { type ComboPart, comboPartsOf } from './parts.js';
+import { partConflictIssues } from './rules.js';
+import { comboFlavorListOf, comboPartsSchema } from './schema.js';
 
-const shapeIssues = propertyIssues(partsSchema);
+const shapeIssues = flavorPropertyValidator(comboPartsSchema);
 
 /**
  * InfraKit's flavor that composes others. An instance is healthy when all parts report it healthy, and only one part
  * may form a cluster. The part with a quorum drains first, because it may refuse; the others follow in order.
  */
-export const combo = (known: FlavorRegistry): Flavor => {
-  const parts = (properties: Json) => partsOf(properties, known);
+export const comboFlavor = (known: FlavorRegistry): Flavor => {
+  const parts = (properties: Json) => comboPartsOf(properties, known);
 
   /** The first defined result among the parts. */
-  const first = <T>(properties: Json, ask: (part: Part, index: number) => T | undefined): T | undefined => {
+  const first = <T>(
+    properties: Json,
+    ask: (part: ComboPart, index: number) => T | undefined,
+  ): T | undefined => {
     for (const [index, part] of parts(properties).entries()) {
       const said = ask(part, index);
       if (said !== undefined) return said;
@@ -34,10 +37,10 @@ export const combo = (known: FlavorRegistry): Flavor => {
     return undefined;
   };
 
-  const listIssues = (list: Json, allocation: Allocation): readonly Issue[] => {
+  const listIssues = (list: Json, allocation: Allocation): readonly InputIssue[] => {
     const shape = shapeIssues(list ?? []);
     if (shape.length > 0) return shape;
-    const own = partsSchema.parse(list).flatMap(({ Plugin, Properties = null }, index) => {
+    const own = comboPartsSchema.parse(list).flatMap(({ Plugin, Properties = null }, index) => {
       const flavor = known.find(Plugin);
       if (flavor === undefined) return [notHere(Plugin, index, known)];
       return flavor.validate(Properties, allocation).map(({ path, message }) => ({
@@ -45,28 +48,28 @@ export const combo = (known: FlavorRegistry): Flavor => {
         message,
       }));
     });
-    return own.length > 0 ? own : togetherIssues(parts(list), allocation);
+    return own.length > 0 ? own : partConflictIssues(parts(list), allocation);
   };
 
   return {
     name: 'combo',
 
-    documents: documentsOf(known),
+    documents: documentsOfFlavors(known),
 
     validate(properties, allocation) {
-      const { list, path } = listOf(properties);
+      const { list, path } = comboFlavorListOf(properties);
       return listIssues(list, allocation).map((issue) => ({
         ...issue,
         path: pathText([...path, ...parsePath(issue.path)]),
       }));
     },
 
-    prepare: (properties, context, slot) => merged(parts(properties), context, slot),
+    prepare: (properties, context, slot) => mergePreparedParts(parts(properties), context, slot),
 
     scripts: (properties, context) =>
-      partScripts(parts(properties), context).map((script) => ({
+      userScriptsOfParts(parts(properties), context).map((script) => ({
         ...script,
-        path: [...listOf(properties).path, ...script.path],
+        path: [...comboFlavorListOf(properties).path, ...script.path],
       })),
 
     probe: (properties, context, members) => ({
@@ -102,7 +105,8 @@ export const combo = (known: FlavorRegistry): Flavor => {
       first(properties, (part) => part.flavor.drain(part.properties, context, member, ending)),
 
     drainSteps: (properties, context, member, leaving) => {
-      const mayRefuse = (part: Part) => part.flavor.quorum(part.properties, context.allocation) !== undefined;
+      const mayRefuse = (part: ComboPart) =>
+        part.flavor.quorum(part.properties, context.allocation) !== undefined;
       const all = parts(properties);
       return [...all.filter(mayRefuse), ...all.filter((part) => !mayRefuse(part))].flatMap((part) =>
         drainStepsOf(part.flavor, part.properties, context, member, leaving),
@@ -114,8 +118,8 @@ export const combo = (known: FlavorRegistry): Flavor => {
 
     bind: (properties, context) => first(properties, (part) => part.flavor.bind?.(part.properties, context)),
 
-    tidy: (properties, context, ghosts) =>
-      first(properties, (part) => part.flavor.tidy?.(part.properties, context, ghosts)),
+    tidy: (properties, context, terminatedMembers) =>
+      first(properties, (part) => part.flavor.tidy?.(part.properties, context, terminatedMembers)),
 
     recover(properties, context, survivor, members) {
       const task = first(properties, (part) =>
@@ -125,7 +129,7 @@ export const combo = (known: FlavorRegistry): Flavor => {
     },
 
     recovery: (properties) =>
-      first(properties, (part) => part.flavor.recover && recoveryOf(part.flavor, part.properties)) ??
+      first(properties, (part) => part.flavor.recover && recoveryMethodOf(part.flavor, part.properties)) ??
       'manual',
 
     rotate(properties, context) {
@@ -155,7 +159,7 @@ export const combo = (known: FlavorRegistry): Flavor => {
       parts(properties).flatMap((part, index) =>
         (part.flavor.plugins?.(part.properties) ?? []).map((plugin) => ({
           ...plugin,
-          path: pathText(['Properties', ...listOf(properties).path, index]),
+          path: pathText(['Properties', ...comboFlavorListOf(properties).path, index]),
         })),
       ),
 
@@ -185,18 +189,21 @@ export const combo = (known: FlavorRegistry): Flavor => {
 };
 
 /** All documents of these flavors, each once. */
-export const documentsOf = (flavors: FlavorRegistry): Flavor['documents'] => {
+export const documentsOfFlavors = (flavors: FlavorRegistry): Flavor['documents'] => {
   const all = flavors.known.flatMap((name) => flavors.find(name)?.documents ?? []);
   return [...new Map(all.map((document) => [document.name, document])).values()];
 };
 
-const notHere = (plugin: string, index: number, known: FlavorRegistry): Issue => {
+const notHere = (plugin: string, index: number, known: FlavorRegistry): InputIssue => {
   const path = `[${index}].Plugin`;
   if (/^(?:flavor-|infrakit\/)?combo(?:\/combo)?$/.test(plugin))
     return { path, message: 'a combo cannot hold another: list its flavors in this one' };
-  const meant = nearest(plugin, known.known);
-  const hint = meant === undefined ? '' : `did you mean ${quoted(meant)}? `;
-  return { path, message: `no flavor plugin ${quoted(plugin)}; ${hint}known: ${listed(known.known)}` };
+  const meant = nearestSpelling(plugin, known.known);
+  const hint = meant === undefined ? '' : `did you mean ${quotedValue(meant)}? `;
+  return {
+    path,
+    message: `no flavor plugin ${quotedValue(plugin)}; ${hint}known: ${commaListText(known.known)}`,
+  };
 };
 
 /** The answer for one part. An answer of another kind counts as missing. */

@@ -1,14 +1,14 @@
 import { groupId } from '../../core/base/ids.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import type { FlavorContext } from '../../ports/flavor.js';
-import { inits } from './merge.js';
-import type { Part } from './parts.js';
+import { partBootScripts } from './merge.js';
+import type { ComboPart } from './parts.js';
 
 /** A feature that only one part of a combo may have, because a group's record stores it once. */
 interface Single {
   readonly what: string;
-  has(part: Part, context: FlavorContext): boolean;
+  has(part: ComboPart, context: FlavorContext): boolean;
 }
 
 const SINGLES: readonly Single[] = [
@@ -21,7 +21,10 @@ const SINGLES: readonly Single[] = [
 ];
 
 /** The conflicts between flavors that are each valid. */
-export const togetherIssues = (parts: readonly Part[], allocation: Allocation): readonly Issue[] => {
+export const partConflictIssues = (
+  parts: readonly ComboPart[],
+  allocation: Allocation,
+): readonly InputIssue[] => {
   const context = { stack: 'stack', group: groupId('group'), allocation };
   const slot = allocation.kind === 'logicalIds' ? allocation.logicalIds[0] : undefined;
   return [
@@ -32,7 +35,7 @@ export const togetherIssues = (parts: readonly Part[], allocation: Allocation): 
       const message = `only one flavor of a combo can ${what}: "${first[1].flavor.name}" before it does, and "${flavor.name}" as well; put them into two groups`;
       return [{ path: `[${index}]`, message }];
     }),
-    ...shellIssues(inits(parts, context, slot)),
+    ...shellIssues(partBootScripts(parts, context, slot)),
   ];
 };
 

@@ -1,14 +1,14 @@
 import * as z from 'zod';
 import { isJsonObject, type Json } from '../../core/base/json.js';
-import type { Path } from '../../core/text/issue-path.js';
+import type { DocumentPath } from '../../core/text/issue-path.js';
 
 /** The shape of a combo's properties. Each part validates its own. */
-export const partsSchema = z
+export const comboPartsSchema = z
   .array(z.strictObject({ Plugin: z.string(), Properties: z.json().optional() }))
   .min(1, 'must name a flavor');
 
 /** The list of flavors, also in the older form of InfraKit's combo: `{"Flavors": […]}`. */
-export const listOf = (properties: Json): { readonly list: Json; readonly path: Path } =>
+export const comboFlavorListOf = (properties: Json): { readonly list: Json; readonly path: DocumentPath } =>
   isJsonObject(properties) && Object.keys(properties).join() === 'Flavors'
     ? { list: properties.Flavors ?? null, path: ['Flavors'] }
     : { list: properties, path: [] };

@@ -1,17 +1,17 @@
 import type { Flavor, NodeDocument, ProbeAnswer } from '../../ports/flavor.js';
-import { bootScript } from '../node/boot-script.js';
+import { buildBootScript } from '../node/boot-script.js';
 import { defineDocument } from '../node/documents.js';
-import { propertyIssues } from '../property-issues.js';
+import { flavorPropertyValidator } from '../property-issues.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
-import { judgeLook } from './judge.js';
+import { judgeContainerdCheck } from './judge.js';
 import { type ContainerdProperties, containerdSchema } from './schema.js';
 
 export { containerdSchema } from './schema.js';
 
 const boot = compactScript(import.meta.url, './boot.sh');
 
-const look: NodeDocument = defineDocument({
+const containerdCheckDocument: NodeDocument = defineDocument({
   name: 'containerd-look',
   kind: 'look',
   description: "Reports the state of the node's containerd task, and probes it",
@@ -25,25 +25,25 @@ const look: NodeDocument = defineDocument({
  * passes its probe; an instance whose task has exited is replaced, not restarted. Members are independent: nothing to
  * drain, no quorum.
  */
-export const containerd: Flavor = {
+export const containerdFlavor: Flavor = {
   name: 'containerd',
 
-  documents: [look],
+  documents: [containerdCheckDocument],
 
-  validate: propertyIssues(containerdSchema),
+  validate: flavorPropertyValidator(containerdSchema),
 
   prepare: (properties) => ({
-    init: bootScript('containerd', settingsOf(containerdSchema.parse(properties)), boot()),
+    init: buildBootScript('containerd', settingsOf(containerdSchema.parse(properties)), boot()),
     tags: {},
   }),
 
   probe: () => ({
     kind: 'each',
-    command: { document: look.name, parameters: {}, timeoutSeconds: 60 },
+    command: { document: containerdCheckDocument.name, parameters: {}, timeoutSeconds: 60 },
   }),
 
   judge: (_properties, _context, members, answer) =>
-    new Map(members.map(({ id }) => [id, judgeLook(outputs(answer).get(id))])),
+    new Map(members.map(({ id }) => [id, judgeContainerdCheck(outputs(answer).get(id))])),
 
   members: () => undefined,
 

@@ -1,15 +1,16 @@
 import type { HealthReport } from '../../core/member/instance.js';
-import { lastLine, ownLastMessage } from '../../core/text/last-line.js';
+import { lastHoldfastMessage, lastLine } from '../../core/text/last-line.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 
-const LOOK = /^task (RUNNING|STOPPED|PAUSED|none)\nprobe (ok|failed|none)(?: ([^\n]*))?\nend 2\n?$/;
+const CONTAINERD_CHECK_OUTPUT =
+  /^task (RUNNING|STOPPED|PAUSED|none)\nprobe (ok|failed|none)(?: ([^\n]*))?\nend 2\n?$/;
 
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 const unhealthy = (reason: string): HealthReport => ({ health: 'unhealthy', reason });
 
 /** The reason why the boot script waits, or has ended. The notes on disks come before it, and are no such reason. */
 const bootNoteOf = ({ stderr }: NodeOutput): string => {
-  const note = ownLastMessage(stderr);
+  const note = lastHoldfastMessage(stderr);
   return /^(?:$|disk |old-data )/.test(note) ? '' : `; ${note}`;
 };
 
@@ -17,10 +18,10 @@ const bootNoteOf = ({ stderr }: NodeOutput): string => {
  * Judges by the node's own report, the only source for its task. Nothing restarts a task that has exited, so its
  * instance must be replaced; a paused task is left for the operator to resume.
  */
-export const judgeLook = (output: NodeOutput | undefined): HealthReport => {
+export const judgeContainerdCheck = (output: NodeOutput | undefined): HealthReport => {
   if (output === undefined) return unknown('did not answer');
   if (output.exitCode !== 0) return unknown(lastLine(output.stderr) || `exit code ${output.exitCode}`);
-  const [, task, probe, reason = 'it failed'] = LOOK.exec(output.stdout) ?? [];
+  const [, task, probe, reason = 'it failed'] = CONTAINERD_CHECK_OUTPUT.exec(output.stdout) ?? [];
   if (task === undefined) return unknown('its answer cannot be read');
   if (task === 'PAUSED') return unknown('its task is paused');
   if (task === 'none') return unhealthy(`containerd runs no task here${bootNoteOf(output)}`);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { httpCheck, tcpCheck } from '../node/port-checks.js';
+import { httpCheckSchema, tcpCheckSchema } from '../node/port-checks.js';
 
 /** `<account>.dkr.ecr.<region>.<domain of a partition>/<repository>:<tag>`, or with a digest. */
 const ECR = /^\d{12}\.dkr\.ecr(?:-fips)?\.[a-z0-9-]+\.amazonaws\.(?:com(?:\.cn)?|eu)\/./;
@@ -19,8 +19,8 @@ const SHA256 = z
 
 const probe = z
   .strictObject({
-    HTTP: httpCheck('image').optional(),
-    TCP: tcpCheck('image').optional(),
+    HTTP: httpCheckSchema('image').optional(),
+    TCP: tcpCheckSchema('image').optional(),
   })
   .refine(({ HTTP, TCP }) => (HTTP === undefined) !== (TCP === undefined), 'must have either HTTP or TCP')
   .meta({

@@ -1,4 +1,4 @@
-import type { Look } from './member-status.js';
+import type { EtcdMemberReport } from './member-status.js';
 
 const EFFECTS: Readonly<Record<string, string>> = {
   NOSPACE:
@@ -7,7 +7,7 @@ const EFFECTS: Readonly<Record<string, string>> = {
 };
 
 /** Describes the active alarms for an operator; `undefined` when there are none. */
-export const alarmText = ({ alarms }: Look): string | undefined =>
+export const etcdAlarmText = ({ alarms }: EtcdMemberReport): string | undefined =>
   alarms
     .map((name) => `etcd has the alarm ${name}${name in EFFECTS ? `: ${EFFECTS[name]}` : ''}`)
     .join('; ') || undefined;

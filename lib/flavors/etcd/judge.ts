@@ -1,28 +1,35 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import type { FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
-import type { Answer, Listed } from './member-status.js';
-import { type Answers, answersOf, isUp, leads, type Witness, witnessesOf } from './witnesses.js';
+import type { EtcdCheckAnswer, ListedEtcdMember } from './member-status.js';
+import {
+  type EtcdAnswersByNode,
+  type EtcdQuorumWitness,
+  isEtcdLeader,
+  isEtcdMemberUp,
+  parseEtcdAnswers,
+  quorumWitnessesOf,
+} from './witnesses.js';
 
 /**
  * A voter is healthy if it has just read through a quorum and another such voter lists it; or if it is the only voter
  * beside the `old` members of a joined cluster, which are not checked.
  * A member is unhealthy only if all other such voters report it as not listed, a learner, or unable to read.
  */
-export const judgeMembers = (
+export const judgeEtcdMembers = (
   members: readonly FlavorMember[],
   answer: ProbeAnswer,
   old: readonly string[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {
-  const answers = answersOf(answer);
-  const witnesses = witnessesOf(answers);
+  const answers = parseEtcdAnswers(answer);
+  const witnesses = quorumWitnessesOf(answers);
   return new Map(members.map((member) => [member.id, reportOf(member, answers, witnesses, old)]));
 };
 
 const reportOf = (
   member: FlavorMember,
-  answers: Answers,
-  witnesses: readonly Witness[],
+  answers: EtcdAnswersByNode,
+  witnesses: readonly EtcdQuorumWitness[],
   old: readonly string[],
 ): HealthReport => {
   const own = answers.get(member.id);
@@ -38,10 +45,14 @@ const reportOf = (
   return byOthers(entries, own, witness.id);
 };
 
-const reader = ({ look }: Witness, others: readonly Witness[], old: readonly string[]): HealthReport => {
+const reader = (
+  { look }: EtcdQuorumWitness,
+  others: readonly EtcdQuorumWitness[],
+  old: readonly string[],
+): HealthReport => {
   const voters = look.members.filter(({ votes, address = '' }) => votes && !old.includes(address)).length;
   if (others.length === 0 && voters > 1) return UNCONFIRMED;
-  const leader = leads(look, look.self);
+  const leader = isEtcdLeader(look, look.self);
   const alarms = look.alarms.map((name) => `; alarm ${name}`).join('');
   return {
     health: 'healthy',
@@ -52,8 +63,8 @@ const reader = ({ look }: Witness, others: readonly Witness[], old: readonly str
 
 /** Judges a member that cannot read, or did not answer, by the reports of the others. */
 const byOthers = (
-  entries: readonly (Listed | undefined)[],
-  own: Answer | undefined,
+  entries: readonly (ListedEtcdMember | undefined)[],
+  own: EtcdCheckAnswer | undefined,
   witness: InstanceId,
 ): HealthReport => {
   const listed = entries.filter((entry) => entry !== undefined);
@@ -62,7 +73,7 @@ const byOthers = (
   if (listed.every(({ state }) => state === 'unstarted'))
     return unhealthy(`listed, but never started, according to ${witness}`, own);
   if (listed.every(({ votes }) => !votes)) return unhealthy(`still a learner, according to ${witness}`, own);
-  if (listed.every((entry) => !isUp(entry)))
+  if (listed.every((entry) => !isEtcdMemberUp(entry)))
     return unhealthy(`listed, but ${witness} gets no answer from it`, own);
   return own === undefined ? UNHEARD : unknown(`${unanswered(own)}, though others reach it`);
 };
@@ -79,12 +90,12 @@ const UNCONFIRMED: HealthReport = {
 
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 
-const unhealthy = (reason: string, own: Answer | undefined): HealthReport => ({
+const unhealthy = (reason: string, own: EtcdCheckAnswer | undefined): HealthReport => ({
   health: 'unhealthy',
   reason: own === undefined || own.kind === 'look' ? reason : `${reason}; ${own.reason}`,
 });
 
-const unanswered = (own: Answer | undefined): string => {
+const unanswered = (own: EtcdCheckAnswer | undefined): string => {
   if (own === undefined) return 'it did not answer';
   return own.kind === 'look'
     ? `it cannot read through a quorum: ${own.look.reason || 'no reason given'}`

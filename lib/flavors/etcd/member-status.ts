@@ -1,11 +1,11 @@
-import { lastMessage } from '../../core/text/last-line.js';
+import { lastStderrMessage } from '../../core/text/last-line.js';
 import type { NodeOutput } from '../../ports/flavor.js';
-import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
+import { NOT_IN_CLUSTER_EXIT_CODE, QUORUM_LOST_EXIT_CODE } from '../node/boot-script.js';
 
 const STATES = ['leader', 'follower', 'unstarted', 'unreachable'] as const;
 
 /** A line of a member's list. Ids are hexadecimal text: 64 bits do not fit a JavaScript number. */
-export interface Listed {
+export interface ListedEtcdMember {
   readonly id: string;
   readonly address: string | undefined;
   readonly votes: boolean;
@@ -13,45 +13,48 @@ export interface Listed {
 }
 
 /** A member's report on itself and the others; see `look.sh`. */
-export interface Look {
+export interface EtcdMemberReport {
   readonly self: string;
   /** Whether the member has just read through a quorum. */
   readonly reads: boolean;
   /** The reason for a failed read. */
   readonly reason: string;
-  readonly members: readonly Listed[];
+  readonly members: readonly ListedEtcdMember[];
   /** The cluster's active alarms, such as `NOSPACE`. */
   readonly alarms: readonly string[];
 }
 
 /** One node's answer. */
-export type Answer =
-  | { readonly kind: 'look'; readonly look: Look }
+export type EtcdCheckAnswer =
+  | { readonly kind: 'look'; readonly look: EtcdMemberReport }
   /** The member runs, and sees no quorum. */
-  | { readonly kind: 'lost'; readonly look: Look | undefined; readonly reason: string }
+  | { readonly kind: 'lost'; readonly look: EtcdMemberReport | undefined; readonly reason: string }
   /** No cluster was founded yet. */
   | { readonly kind: 'unfounded'; readonly reason: string }
   | { readonly kind: 'cannot-say'; readonly reason: string };
 
 /** @returns `undefined` for output that is truncated or malformed. */
-export const answerOf = ({ exitCode, stdout, stderr }: NodeOutput): Answer | undefined => {
+export const parseEtcdAnswer = ({ exitCode, stdout, stderr }: NodeOutput): EtcdCheckAnswer | undefined => {
   const lines = completeLines(stdout);
-  if (exitCode === CANNOT_SAY)
+  if (exitCode === NOT_IN_CLUSTER_EXIT_CODE)
     return { kind: lines?.[0] === 'unfounded' ? 'unfounded' : 'cannot-say', reason: lastWords(stderr) };
-  const look = lines === undefined ? undefined : lookOf(lines, stderr);
-  if (exitCode === QUORUM_LOST)
+  const look = lines === undefined ? undefined : parseEtcdReport(lines, stderr);
+  if (exitCode === QUORUM_LOST_EXIT_CODE)
     return look?.reads ? undefined : { kind: 'lost', look, reason: lastWords(stderr) };
   return exitCode === 0 && look !== undefined ? { kind: 'look', look } : undefined;
 };
 
-const lastWords = (stderr: string): string => lastMessage(stderr) || 'its state is unknown';
+const lastWords = (stderr: string): string => lastStderrMessage(stderr) || 'its state is unknown';
 
 const completeLines = (stdout: string): readonly string[] | undefined => {
   const lines = stdout.trimEnd().split('\n');
   return lines.pop() === `end ${lines.length}` ? lines : undefined;
 };
 
-const lookOf = ([first = '', second = '', ...rest]: readonly string[], stderr: string): Look | undefined => {
+const parseEtcdReport = (
+  [first = '', second = '', ...rest]: readonly string[],
+  stderr: string,
+): EtcdMemberReport | undefined => {
   const self = /^self ([0-9a-f]{1,16})$/.exec(first)?.[1];
   const [, health, reason = ''] = /^health (true|false)(?: (.*))?$/.exec(second) ?? [];
   const members = rest.flatMap((line) => listedOf(line) ?? []);
@@ -60,7 +63,7 @@ const lookOf = ([first = '', second = '', ...rest]: readonly string[], stderr: s
   return { self, reads: health === 'true', reason, members, alarms };
 };
 
-const listedOf = (line: string): Listed | undefined => {
+const listedOf = (line: string): ListedEtcdMember | undefined => {
   const [, id, address, role, word] =
     /^member ([0-9a-f]{1,16}) ([0-9.]{7,15}|-) (voter|learner) ([a-z]+)$/.exec(line) ?? [];
   const state = STATES.find((known) => known === word);

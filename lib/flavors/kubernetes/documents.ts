@@ -1,28 +1,28 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { INSTANCE_PATTERN, PATH_PATTERN } from '../node/boot-script.js';
+import { CLUSTER_PATH_PATTERN, INSTANCE_ID_PARAMETER_PATTERN } from '../node/boot-script.js';
 import { defineDocuments } from '../node/documents.js';
-import { DRAIN_TIME } from '../node/drain-time.js';
+import { DRAIN_TIME_PARAMETERS } from '../node/drain-time.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
-export const boot = compactScript(import.meta.url, './boot.sh');
+export const kubernetesBootScript = compactScript(import.meta.url, './boot.sh');
 
-export const LOOK = 'kubernetes-look';
-export const DRAIN = 'kubernetes-drain';
-export const PLANNED_DRAIN = 'kubernetes-drain-planned';
-export const TIDY = 'kubernetes-tidy';
-export const ROTATE = 'kubernetes-rotate';
+export const KUBERNETES_CHECK_DOCUMENT = 'kubernetes-look';
+export const KUBERNETES_DRAIN_DOCUMENT = 'kubernetes-drain';
+export const K8S_PLANNED_DRAIN_DOCUMENT = 'kubernetes-drain-planned';
+export const KUBERNETES_TIDY_DOCUMENT = 'kubernetes-tidy';
+export const KUBERNETES_ROTATE_DOCUMENT = 'kubernetes-rotate';
 
-const Path = { description: "Path of the cluster's parameters", pattern: PATH_PATTERN };
-const Instance = { description: 'Instance id of the node', pattern: INSTANCE_PATTERN };
+const Path = { description: "Path of the cluster's parameters", pattern: CLUSTER_PATH_PATTERN };
+const Instance = { description: 'Instance id of the node', pattern: INSTANCE_ID_PARAMETER_PATTERN };
 const NAME = '[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?';
 
 /** The format of one entry of `Nodes`. */
-export const NODE_NAME = new RegExp(`^${NAME}$`);
+export const NODE_NAME_PATTERN = new RegExp(`^${NAME}$`);
 
-export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
+export const KUBERNETES_DOCUMENTS: readonly NodeDocument[] = defineDocuments([
   {
-    name: LOOK,
+    name: KUBERNETES_CHECK_DOCUMENT,
     kind: 'look',
     description: 'Lists the nodes and etcd members of a Kubernetes cluster',
     parameters: { Path },
@@ -30,7 +30,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './look.sh'),
   },
   {
-    name: DRAIN,
+    name: KUBERNETES_DRAIN_DOCUMENT,
     kind: 'act',
     description: 'Drains a Kubernetes node and removes it from the cluster',
     parameters: { Path, Instance },
@@ -38,15 +38,15 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './drain.sh'),
   },
   {
-    name: PLANNED_DRAIN,
+    name: K8S_PLANNED_DRAIN_DOCUMENT,
     kind: 'act',
     description: 'Waits for the pods of a Kubernetes worker to move, and removes it from the cluster',
-    parameters: { Path, Instance, ...DRAIN_TIME },
+    parameters: { Path, Instance, ...DRAIN_TIME_PARAMETERS },
     timeoutSeconds: 280,
     script: documentScript(import.meta.url, './drain-planned.sh'),
   },
   {
-    name: TIDY,
+    name: KUBERNETES_TIDY_DOCUMENT,
     kind: 'act',
     description: 'Removes Kubernetes nodes whose instances are terminated',
     parameters: {
@@ -57,7 +57,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './tidy.sh'),
   },
   {
-    name: ROTATE,
+    name: KUBERNETES_ROTATE_DOCUMENT,
     kind: 'act',
     description: 'Rotates the join tokens of a Kubernetes cluster',
     parameters: { Path },

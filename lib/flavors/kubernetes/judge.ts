@@ -1,26 +1,31 @@
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
-import type { ClusterMember, ClusterView } from '../../core/cluster/cluster.js';
+import type { ClusterView, ListedClusterMember } from '../../core/cluster/cluster.js';
 import type { HealthReport } from '../../core/member/instance.js';
-import { ownLastMessage } from '../../core/text/last-line.js';
+import { lastHoldfastMessage } from '../../core/text/last-line.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
 import { withBootNote } from '../node/boot-note.js';
-import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
-import { type EtcdMember, type KubernetesLook, type KubernetesNode, readLook } from './look.js';
+import { NOT_IN_CLUSTER_EXIT_CODE, QUORUM_LOST_EXIT_CODE } from '../node/boot-script.js';
+import {
+  type EtcdMember,
+  type KubernetesClusterReport,
+  type KubernetesNode,
+  parseKubernetesReport,
+} from './look.js';
 
 const outputsOf = (answer: ProbeAnswer): readonly NodeOutput[] =>
   answer.kind === 'output' ? [...answer.byInstance.values()] : [];
 
 /** Every API server reads through the quorum, so the first complete answer is as good as any other. */
-const lookOf = (answer: ProbeAnswer): KubernetesLook | undefined =>
-  outputsOf(answer).flatMap((output) => readLook(output) ?? [])[0];
+const firstCompleteReport = (answer: ProbeAnswer): KubernetesClusterReport | undefined =>
+  outputsOf(answer).flatMap((output) => parseKubernetesReport(output) ?? [])[0];
 
 /** A member is healthy if its one node, found by the label with its instance id, is Ready and has the expected role. */
-export const judgeNodes = (
+export const judgeKubernetesNodes = (
   members: readonly FlavorMember[],
   role: KubernetesNode['role'],
   answer: ProbeAnswer,
 ): ReadonlyMap<InstanceId, HealthReport> => {
-  const look = lookOf(answer);
+  const look = firstCompleteReport(answer);
   return new Map(
     members.map(({ id }) => [
       id,
@@ -33,20 +38,20 @@ export const judgeNodes = (
 };
 
 const silent = (id: InstanceId, answer: ProbeAnswer): HealthReport => {
-  const own = answer.kind === 'output' && ownLastMessage(answer.byInstance.get(id)?.stderr ?? '');
+  const own = answer.kind === 'output' && lastHoldfastMessage(answer.byInstance.get(id)?.stderr ?? '');
   const reason = `no control plane node reported the state of the cluster${own ? `; ${own}` : ''}`;
   return { health: 'unknown', reason: lossOf(answer) ?? reason };
 };
 
 const lossOf = (answer: ProbeAnswer): string | undefined => {
-  const said = outputsOf(answer).filter(({ exitCode }) => exitCode === QUORUM_LOST).length;
+  const said = outputsOf(answer).filter(({ exitCode }) => exitCode === QUORUM_LOST_EXIT_CODE).length;
   return said === 0 ? undefined : `etcd has no leader, according to ${said} of its nodes`;
 };
 
 const reportOf = (
   id: InstanceId,
   role: KubernetesNode['role'],
-  { nodes, members }: KubernetesLook,
+  { nodes, members }: KubernetesClusterReport,
 ): HealthReport => {
   const [node, ...others] = nodes.filter(({ instance }) => instance === id);
   if (node === undefined) return { health: 'unhealthy', reason: 'not in the cluster' };
@@ -76,7 +81,7 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
 
 /** Matches the output of `kubernetes-look`. */
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
-  exitCode === CANNOT_SAY && stdout.trim() === 'cluster none';
+  exitCode === NOT_IN_CLUSTER_EXIT_CODE && stdout.trim() === 'cluster none';
 
 /** These match the errors of `kubernetes-look` before it asks the API server, when that fails, and after it has listed the nodes. */
 const NOT_ASKED = 'the metadata service does not answer';
@@ -85,14 +90,14 @@ const HAS_LISTED = 'its etcd does not answer';
 
 /** An API server has answered, or one was not asked and those that are down are no majority. */
 const mayServe = (outputs: readonly NodeOutput[]): boolean => {
-  const errors = outputs.map(({ stderr }) => ownLastMessage(stderr));
+  const errors = outputs.map(({ stderr }) => lastHoldfastMessage(stderr));
   const down = errors.filter((it) => it === SERVER_DOWN).length;
   return errors.includes(HAS_LISTED) || (errors.includes(NOT_ASKED) && down * 2 <= errors.length);
 };
 
 /** Nodes, and members of etcd that have none. The control plane votes, through its etcd. */
-export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
-  const look = lookOf(answer);
+export const kubernetesClusterView = (answer: ProbeAnswer): ClusterView | undefined => {
+  const look = firstCompleteReport(answer);
   if (look === undefined) {
     const lost = lossOf(answer);
     if (lost !== undefined) return { kind: 'lost', reason: lost };
@@ -113,7 +118,7 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
   };
 };
 
-const asMember = (node: KubernetesNode, { members }: KubernetesLook): ClusterMember => {
+const asMember = (node: KubernetesNode, { members }: KubernetesClusterReport): ListedClusterMember => {
   const own = members.find((member) => member.node === node.name);
   return {
     name: node.name,
@@ -126,7 +131,7 @@ const asMember = (node: KubernetesNode, { members }: KubernetesLook): ClusterMem
 };
 
 /** An etcd member without a Kubernetes node. It still counts for the quorum. */
-const strayMember = ({ id, address, votes, node, state }: EtcdMember): ClusterMember => ({
+const strayMember = ({ id, address, votes, node, state }: EtcdMember): ListedClusterMember => ({
   name: id,
   ...(node?.startsWith('i-') ? { instance: instanceId(node) } : { address }),
   role: votes ? 'voter' : 'learner',

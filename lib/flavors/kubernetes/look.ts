@@ -22,13 +22,15 @@ export interface EtcdMember {
 }
 
 /** The answer of `kubernetes-look`; see `look.sh`. */
-export interface KubernetesLook {
+export interface KubernetesClusterReport {
   readonly nodes: readonly KubernetesNode[];
   readonly members: readonly EtcdMember[];
 }
 
 /** Returns `undefined` for missing, truncated or unrelated output. */
-export const readLook = (output: NodeOutput | undefined): KubernetesLook | undefined => {
+export const parseKubernetesReport = (
+  output: NodeOutput | undefined,
+): KubernetesClusterReport | undefined => {
   if (output?.exitCode !== 0) return undefined;
   const lines = output.stdout.trimEnd().split('\n');
   if (lines.pop() !== `end ${lines.length}`) return undefined;

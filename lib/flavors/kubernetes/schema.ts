@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { CLUSTER_NAME } from '../node/boot-script.js';
+import { CLUSTER_NAME_PATTERN } from '../node/boot-script.js';
 
 const refused = (reason: string) => z.never({ error: reason }).optional().describe(`Refused: ${reason}`);
 
@@ -11,7 +11,7 @@ const RESERVED = /(?:^|\.)(?:kubernetes|k8s|holdfast)\.io\//;
 const common = {
   Cluster: z
     .string()
-    .regex(new RegExp(CLUSTER_NAME), 'must be 1 to 64 of letters, digits, ".", "_" and "-"')
+    .regex(new RegExp(CLUSTER_NAME_PATTERN), 'must be 1 to 64 of letters, digits, ".", "_" and "-"')
     .meta({
       description: 'Cluster name, shared by its manager and worker groups',
       examples: ['shop'],

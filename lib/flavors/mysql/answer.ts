@@ -18,7 +18,7 @@ const HEAD =
 const MEMBER = /^member (?:-|[0-9a-f-]{36}) (\d{1,3}(?:\.\d{1,3}){3})$/;
 
 /** Parses the output of `mysql-look`. It returns `undefined` for truncated or unrelated output. */
-export const parseLook = (id: InstanceId, { exitCode, stdout }: NodeOutput): GaleraView | undefined => {
+export const parseGaleraView = (id: InstanceId, { exitCode, stdout }: NodeOutput): GaleraView | undefined => {
   const [head, cluster, status, state, ready] = HEAD.exec(stdout) ?? [];
   if (exitCode !== 0 || head === undefined || cluster === undefined || state === undefined) return undefined;
   const lines = stdout.trimEnd().split('\n');
@@ -37,8 +37,8 @@ export const parseLook = (id: InstanceId, { exitCode, stdout }: NodeOutput): Gal
 };
 
 /** The combined reports of all members. */
-export interface Said {
-  readonly sights: ReadonlyMap<InstanceId, GaleraView>;
+export interface GaleraReports {
+  readonly readings: ReadonlyMap<InstanceId, GaleraView>;
   /**
    * The members of the primary component, which is a majority by Galera's rule. It is empty if there is none, or more
    * than one.
@@ -49,22 +49,22 @@ export interface Said {
   readonly outputs: ReadonlyMap<InstanceId, NodeOutput>;
 }
 
-export const said = (answer: ProbeAnswer): Said => {
+export const combineGaleraReports = (answer: ProbeAnswer): GaleraReports => {
   const outputs = answer.kind === 'output' ? answer.byInstance : new Map<InstanceId, NodeOutput>();
-  const sights = new Map<InstanceId, GaleraView>();
+  const readings = new Map<InstanceId, GaleraView>();
   for (const [id, output] of outputs) {
-    const sight = parseLook(id, output);
-    if (sight !== undefined) sights.set(id, sight);
+    const reading = parseGaleraView(id, output);
+    if (reading !== undefined) readings.set(id, reading);
   }
-  const primaries = [...sights.values()].filter(({ status }) => status === 'Primary');
+  const primaries = [...readings.values()].filter(({ status }) => status === 'Primary');
   const primary = mostOf(primaries);
-  return { sights, primary, divided: primary.length === 0 && primaries.length > 0, outputs };
+  return { readings, primary, divided: primary.length === 0 && primaries.length > 0, outputs };
 };
 
 /** The reports from the cluster that has the most of them, or none in a tie. */
-const mostOf = (sights: readonly GaleraView[]): readonly GaleraView[] => {
-  const clusters = [...new Set(sights.map(({ cluster }) => cluster))]
-    .map((cluster) => sights.filter((sight) => sight.cluster === cluster))
+const mostOf = (readings: readonly GaleraView[]): readonly GaleraView[] => {
+  const clusters = [...new Set(readings.map(({ cluster }) => cluster))]
+    .map((cluster) => readings.filter((reading) => reading.cluster === cluster))
     .sort((one, other) => other.length - one.length);
   const [most = [], next = []] = clusters;
   return most.length > next.length ? most : [];

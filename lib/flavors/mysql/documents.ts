@@ -1,15 +1,15 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { PATH_PATTERN } from '../node/boot-script.js';
-import { documentName, ensembleDocuments } from '../node/ensemble-documents.js';
+import { CLUSTER_PATH_PATTERN } from '../node/boot-script.js';
+import { ensembleDocumentName, ensembleDocuments } from '../node/ensemble-documents.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
-export const DRAIN = documentName('mysql', 'drain');
-export const DRAIN_UNHEALTHY = documentName('mysql', 'drain-unhealthy');
+export const MYSQL_DRAIN_DOCUMENT = ensembleDocumentName('mysql', 'drain');
+export const MYSQL_UNHEALTHY_DRAIN_DOCUMENT = ensembleDocumentName('mysql', 'drain-unhealthy');
 
-export const boot = compactScript(import.meta.url, './boot.sh');
+export const mysqlBootScript = compactScript(import.meta.url, './boot.sh');
 
-const Path = { description: "Path of the cluster's parameters", pattern: PATH_PATTERN };
+const Path = { description: "Path of the cluster's parameters", pattern: CLUSTER_PATH_PATTERN };
 
 const drain = {
   description: 'Removes a Galera member from its cluster, unless too few would remain',
@@ -20,7 +20,7 @@ const drain = {
   script: documentScript(import.meta.url, './drain.sh'),
 };
 
-export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql', Path, {
+export const MYSQL_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql', Path, {
   look: {
     description: "Reports a Galera member's view of its cluster",
     timeoutSeconds: 30,

@@ -1,23 +1,23 @@
-import { majorityOf } from '../../core/cluster/quorum-rule.js';
+import { majoritySize } from '../../core/cluster/quorum-rule.js';
 import type { NodeOutput } from '../../ports/flavor.js';
-import type { Said } from './answer.js';
+import type { GaleraReports } from './answer.js';
 
 const notes = (output: NodeOutput | undefined, line: string): boolean =>
   output?.stderr.split('\n').includes(`holdfast: ${line}`) ?? false;
 
 /** The member's own check hangs, and it is neither a donor nor a joiner; see `look.sh`. */
-export const hangs = (output: NodeOutput | undefined): boolean => notes(output, 'stalled');
+export const isGaleraCheckStalled = (output: NodeOutput | undefined): boolean => notes(output, 'stalled');
 
 /**
  * All other members of the primary component, a majority of the `declared` ones, get no answer from this address. They must all be
  * Synced: otherwise the member may be the other side of a state transfer.
  */
-export const isSilentToAll = (
+export const isUnreachableFromAllPeers = (
   address: string | undefined,
-  { primary, outputs }: Said,
+  { primary, outputs }: GaleraReports,
   declared: number,
 ): boolean =>
-  primary.length >= majorityOf(declared) &&
+  primary.length >= majoritySize(declared) &&
   primary.every(
     ({ id, state, members }) =>
       state === 'Synced' &&

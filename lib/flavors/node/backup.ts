@@ -1,6 +1,6 @@
 import { BACKUP_URL_PATTERN, BUCKET_PATTERN } from '../../core/cluster/backup.js';
 import type { Flavor, NodeDocument } from '../../ports/flavor.js';
-import type { clusterCommands } from './cluster.js';
+import type { clusterCommandBuilder } from './cluster.js';
 
 export const BACKUP_PARAMETERS: NodeDocument['parameters'] = {
   Bucket: { description: 'Bucket for backups', pattern: BUCKET_PATTERN },
@@ -8,14 +8,14 @@ export const BACKUP_PARAMETERS: NodeDocument['parameters'] = {
   Keep: { description: 'Number of backups to keep', pattern: '^(?:all|[1-9][0-9]{0,3})$' },
 };
 
-export const FROM: NodeDocument['parameters'][string] = {
+export const RESTORE_SOURCE_PARAMETER: NodeDocument['parameters'][string] = {
   description: 'The backup that is restored',
   pattern: BACKUP_URL_PATTERN,
 };
 
 /** Builds a flavor's `backup` and `restore` from the names of their documents. */
-export const backups = (
-  command: ReturnType<typeof clusterCommands>,
+export const backupAndRestoreMethods = (
+  command: ReturnType<typeof clusterCommandBuilder>,
   save: string,
   restore: string,
 ): Pick<Flavor, 'backup' | 'restore'> => ({

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { isIpv4 } from '../../core/base/ip-range.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 import type { FlavorContext, NodeCommand } from '../../ports/flavor.js';
 
 /** Builds commands for a cluster's nodes. The path of its parameters identifies the cluster. */
-export const clusterCommands =
+export const clusterCommandBuilder =
   (pathOf: (properties: Json, context: FlavorContext) => string, timeoutSeconds: number) =>
   (
     document: string,
@@ -21,15 +21,19 @@ export const clusterCommands =
   });
 
 /** The addresses of pets, or none for cattle. */
-export const addressesOf = (allocation: Allocation): readonly string[] =>
+export const petAddressesOf = (allocation: Allocation): readonly string[] =>
   allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
 
 /** Checks that an ensemble has 1 to `most` IPv4 addresses. `must` is the message if it has none. */
-export const addressIssues = (allocation: Allocation, must: string, most: number): readonly Issue[] => {
-  const addresses = addressesOf(allocation);
+export const memberAddressIssues = (
+  allocation: Allocation,
+  must: string,
+  most: number,
+): readonly InputIssue[] => {
+  const addresses = petAddressesOf(allocation);
   const wrong = addresses.filter((address) => !isIpv4(address));
   if (addresses.length === 0 || wrong.length > 0) {
-    const shown = wrong.length === 0 ? '' : `, not ${wrong.slice(0, 3).map(quoted).join(', ')}`;
+    const shown = wrong.length === 0 ? '' : `, not ${wrong.slice(0, 3).map(quotedValue).join(', ')}`;
     return [{ path: '', message: `${must}${shown}` }];
   }
   return addresses.length > most
@@ -41,7 +45,7 @@ export const addressIssues = (allocation: Allocation, must: string, most: number
 const SHA256_EXAMPLE = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /** Where a node gets software that its image lacks. */
-export const archiveSchema = (words: {
+export const softwareArchiveSchema = (words: {
   readonly url: string;
   readonly description: string;
   readonly example: string;

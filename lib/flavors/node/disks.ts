@@ -1,8 +1,8 @@
-import { BOOTHOOK } from '../../core/spec/user-data.js';
-import type { Disk } from '../../ports/flavor.js';
+import { BOOTHOOK_HEADER } from '../../core/spec/user-data.js';
+import type { VolumeMount } from '../../ports/flavor.js';
 import { compactScript } from '../script/compact-script.js';
-import { bareBootScript } from './boot-script.js';
-import { KEPT_SCRIPT, keepScript } from './kept-script.js';
+import { buildBareBootScript } from './boot-script.js';
+import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
 
 const mountDisks = compactScript(import.meta.url, './disks.sh');
 
@@ -20,13 +20,15 @@ const INSTANCE = '/var/lib/cloud/instance';
  */
 const asBoothook = (mounts: string, script: string): string =>
   [
-    BOOTHOOK,
+    BOOTHOOK_HEADER,
     '#!/bin/bash',
     `[ ! -e ${INSTANCE}/holdfast ] || exit 0`,
     `: >${INSTANCE}/holdfast`,
     'exec > >(tee -a /var/log/cloud-init-output.log >/dev/console) 2>&1',
     mounts.slice(mounts.indexOf('\n') + 1),
-    ...(script === '' ? [] : [...keepScript(script), `ln -s ${KEPT_SCRIPT} ${INSTANCE}/scripts/holdfast`]),
+    ...(script === ''
+      ? []
+      : [...saveScriptLines(script), `ln -s ${SAVED_BOOT_SCRIPT_PATH} ${INSTANCE}/scripts/holdfast`]),
     '',
   ].join('\n');
 
@@ -34,11 +36,11 @@ const asBoothook = (mounts: string, script: string): string =>
  * A boot script that mounts the disks, and runs `script`, in any language, only if that succeeds. Each word of `Disks`
  * has a volume, its letter, its mount point, and `new` if it may be formatted.
  */
-export const withDisks = (disks: readonly Disk[], script: string): string => {
+export const withDiskMounts = (disks: readonly VolumeMount[], script: string): string => {
   const words = disks.map(({ volume, letter, mount, blank }) =>
     [volume, letter, mount, blank ? 'new' : 'kept'].join(':'),
   );
-  const mounts = bareBootScript(
+  const mounts = buildBareBootScript(
     'disks',
     { Disks: words.join(' '), Replaces: replacedBy(script) },
     mountDisks(),
@@ -46,5 +48,5 @@ export const withDisks = (disks: readonly Disk[], script: string): string => {
   const mountsOrEnds = `${mounts.trimEnd()} || exit 1`;
   if (disks.some(({ beforeServices }) => beforeServices)) return asBoothook(mountsOrEnds, script);
   if (script === '') return mounts;
-  return [mountsOrEnds, ...keepScript(script), `exec ${KEPT_SCRIPT}`, ''].join('\n');
+  return [mountsOrEnds, ...saveScriptLines(script), `exec ${SAVED_BOOT_SCRIPT_PATH}`, ''].join('\n');
 };

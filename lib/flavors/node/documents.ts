@@ -1,14 +1,15 @@
-import { DEADLINE_CHECK, NO_DEADLINE } from '../../core/command-deadline.js';
-import { bootText } from '../../core/spec/boot-text.js';
+import { DEADLINE_CHECK_SCRIPT, NO_COMMAND_DEADLINE } from '../../core/command-deadline.js';
+import { runnableScriptText } from '../../core/spec/boot-text.js';
 import type { NodeDocument } from '../../ports/flavor.js';
 
 /** Any text survives the shell and Systems Manager as base64. Go's patterns repeat at most a thousand times, so that `+` has no limit. */
-export const BASE64 = '^[A-Za-z0-9+/]*={0,2}$';
+export const BASE64_PARAMETER_PATTERN = '^[A-Za-z0-9+/]*={0,2}$';
 
-export const base64 = (text: string): string => Buffer.from(text).toString('base64');
+export const encodeBase64Text = (text: string): string => Buffer.from(text).toString('base64');
 
 /** A user's command for bash, as the value of a `BASE64` parameter. */
-export const commandParameter = (command: string): string => base64(bootText(command, 'bash'));
+export const encodeCommandParameter = (command: string): string =>
+  encodeBase64Text(runnableScriptText(command, 'bash'));
 
 export interface DocumentDefinition extends Omit<NodeDocument, 'script' | 'expires'> {
   /** From `documentScript`. */
@@ -23,7 +24,7 @@ export const defineDocument = ({ script, ...rest }: DocumentDefinition): NodeDoc
   ...rest,
   ...(rest.kind === 'act' ? { expires: true } : {}),
   get script() {
-    return rest.kind === 'act' ? DEADLINE_CHECK + script() : script();
+    return rest.kind === 'act' ? DEADLINE_CHECK_SCRIPT + script() : script();
   },
 });
 
@@ -34,8 +35,8 @@ export const defineDocuments = (all: readonly DocumentDefinition[]): readonly No
 const DEADLINE = {
   type: 'String',
   description: 'Latest start, in Unix seconds',
-  allowedPattern: `^(?:${NO_DEADLINE}|[0-9]{1,12})$`,
-  default: NO_DEADLINE,
+  allowedPattern: `^(?:${NO_COMMAND_DEADLINE}|[0-9]{1,12})$`,
+  default: NO_COMMAND_DEADLINE,
 };
 
 const ssmParameters = ({ parameters, expires }: Pick<NodeDocument, 'parameters' | 'expires'>) => ({
@@ -54,14 +55,15 @@ const headOf = (document: Pick<NodeDocument, 'parameters' | 'expires'>): readonl
 ];
 
 /** The script that a node runs, after one assignment for each parameter, which SSM fills in. */
-export const scriptOf = (document: Pick<NodeDocument, 'parameters' | 'expires' | 'script'>): string =>
-  [...headOf(document), document.script.trimEnd()].join('\n');
+export const documentScriptText = (
+  document: Pick<NodeDocument, 'parameters' | 'expires' | 'script'>,
+): string => [...headOf(document), document.script.trimEnd()].join('\n');
 
 /**
  * The content of an SSM document (schema 2.2) that runs one of our scripts. Values are put between single quotes, and
  * SSM refuses what their patterns do not allow, so that none can end its quotes.
  */
-export const ssmDocument = (document: NodeDocument) => ({
+export const ssmDocumentContent = (document: NodeDocument) => ({
   schemaVersion: '2.2',
   description: document.description,
   parameters: ssmParameters(document),

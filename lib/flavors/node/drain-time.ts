@@ -1,9 +1,9 @@
-import type { DrainTime } from '../../ports/flavor.js';
+import type { DrainDeadline } from '../../ports/flavor.js';
 
 const SECONDS = '^[1-9][0-9]{0,11}$';
 
 /** The parameters that give a waiting drain its time. */
-export const DRAIN_TIME = {
+export const DRAIN_TIME_PARAMETERS = {
   Until: { description: 'End of the drain, in Unix seconds', pattern: SECONDS },
   Left: { description: 'Seconds from sending until then', pattern: SECONDS },
   Timeout: { description: 'Seconds for the whole drain', pattern: SECONDS },
@@ -15,7 +15,7 @@ export const drainTimeValues = ({
   now,
   until,
   timeoutSeconds,
-}: DrainTime): Record<keyof typeof DRAIN_TIME, string> => ({
+}: DrainDeadline): Record<keyof typeof DRAIN_TIME_PARAMETERS, string> => ({
   Until: seconds(until),
   Left: seconds(until - now),
   Timeout: seconds(timeoutSeconds * 1000),

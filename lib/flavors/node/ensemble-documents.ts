@@ -1,5 +1,5 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { BACKUP_PARAMETERS, FROM } from './backup.js';
+import { BACKUP_PARAMETERS, RESTORE_SOURCE_PARAMETER } from './backup.js';
 import { type DocumentDefinition, defineDocument } from './documents.js';
 import { LEAVE_PARAMETERS } from './join.js';
 
@@ -13,29 +13,30 @@ const PARAMETERS = {
   leave: LEAVE_PARAMETERS,
   recover: {},
   backup: BACKUP_PARAMETERS,
-  restore: { From: FROM },
+  restore: { From: RESTORE_SOURCE_PARAMETER },
 } as const;
 
-export type Operation = keyof typeof PARAMETERS;
+export type EnsembleOperation = keyof typeof PARAMETERS;
 
 interface OperationDocument extends Pick<DocumentDefinition, 'description' | 'timeoutSeconds' | 'script'> {
   /** All parameters of the document, if they are not `Path` and the operation's own. */
   readonly parameters?: NodeDocument['parameters'];
 }
 
-export const documentName = (flavor: string, operation: Operation): string => `${flavor}-${operation}`;
+export const ensembleDocumentName = (flavor: string, operation: EnsembleOperation): string =>
+  `${flavor}-${operation}`;
 
 /** The documents of an ensemble's flavor, one for each operation that it has. */
 export const ensembleDocuments = (
   flavor: string,
   Path: NodeDocument['parameters'][string],
-  documents: Readonly<Partial<Record<Operation, OperationDocument>>>,
+  documents: Readonly<Partial<Record<EnsembleOperation, OperationDocument>>>,
 ): readonly NodeDocument[] =>
-  (Object.keys(PARAMETERS) as Operation[]).flatMap((operation) => {
+  (Object.keys(PARAMETERS) as EnsembleOperation[]).flatMap((operation) => {
     const own = documents[operation];
     if (own === undefined) return [];
     return defineDocument({
-      name: documentName(flavor, operation),
+      name: ensembleDocumentName(flavor, operation),
       kind: operation === 'look' ? 'look' : 'act',
       parameters: { Path, ...PARAMETERS[operation] },
       ...own,

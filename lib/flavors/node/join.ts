@@ -1,19 +1,19 @@
 import * as z from 'zod';
 import { isIpv4 } from '../../core/base/ip-range.js';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import { isJsonObject, type Json } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
-import { quoted } from '../../core/text/schema-issues.js';
+import { quotedValue } from '../../core/text/schema-issues.js';
 import type { FlavorContext, FlavorMember, NodeDocument, NodeTask } from '../../ports/flavor.js';
 import { ADDRESS_PATTERN } from './boot-script.js';
-import { addressesOf, type clusterCommands } from './cluster.js';
+import { type clusterCommandBuilder, petAddressesOf } from './cluster.js';
 
-const MOST = 15;
+const MAX_JOIN_ADDRESSES = 15;
 
 export const joinSchema = z
   .array(z.string().refine(isIpv4, 'must be a private IPv4 address, such as "10.0.1.5"'))
   .min(1)
-  .max(MOST)
+  .max(MAX_JOIN_ADDRESSES)
   .meta({
     description: 'Private addresses of all members of an existing cluster for the group to join',
     absent: 'the group creates a cluster',
@@ -22,16 +22,16 @@ export const joinSchema = z
   .optional();
 
 /** Empty if `Join` is invalid. */
-export const joinsOf = (properties: Json): readonly string[] =>
+export const joinAddressesOf = (properties: Json): readonly string[] =>
   joinSchema.safeParse(isJsonObject(properties) ? properties.Join : undefined).data ?? [];
 
-export const joinIssues = (properties: Json, allocation: Allocation): readonly Issue[] =>
-  joinsOf(properties).flatMap((address, index) =>
-    addressesOf(allocation).includes(address)
+export const joinIssues = (properties: Json, allocation: Allocation): readonly InputIssue[] =>
+  joinAddressesOf(properties).flatMap((address, index) =>
+    petAddressesOf(allocation).includes(address)
       ? [
           {
             path: `Join[${index}]`,
-            message: `${quoted(address)} is one of the LogicalIDs: give new members addresses of their own`,
+            message: `${quotedValue(address)} is one of the LogicalIDs: give new members addresses of their own`,
           },
         ]
       : [],
@@ -49,14 +49,17 @@ export const LEAVE_PARAMETERS: NodeDocument['parameters'] = {
 };
 
 /** Builds the tasks with which a member leaves a joined cluster. */
-export const leaving = (command: ReturnType<typeof clusterCommands>, document: string) => {
+export const leaveJoinedClusterTasks = (
+  command: ReturnType<typeof clusterCommandBuilder>,
+  document: string,
+) => {
   const task = (
     on: NodeTask['on'],
     properties: Json,
     context: FlavorContext,
     Leaving: string | undefined,
   ): NodeTask | undefined => {
-    const Old = [...joinsOf(properties), ...(context.survivors ?? [])].join(' ');
+    const Old = [...joinAddressesOf(properties), ...(context.survivors ?? [])].join(' ');
     if (Old === '' || Leaving === undefined) return undefined;
     return { on, command: command(document, properties, context, { Leaving, Old }) };
   };

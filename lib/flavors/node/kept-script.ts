@@ -1,8 +1,8 @@
 /** The path at which a wrapper stores the boot script that it runs. */
-export const KEPT_SCRIPT = '/var/lib/holdfast/boot';
+export const SAVED_BOOT_SCRIPT_PATH = '/var/lib/holdfast/boot';
 
 /** The lines that write a script, in any language, to `KEPT_SCRIPT`. Its folder must exist. */
-export const keepScript = (script: string, file = KEPT_SCRIPT): readonly string[] => {
+export const saveScriptLines = (script: string, file = SAVED_BOOT_SCRIPT_PATH): readonly string[] => {
   const end = delimiter(script);
   const body = script.endsWith('\n') ? script : `${script}\n`;
   return [`cat >${file} <<'${end}'`, `${body}${end}`, `chmod 700 ${file}`];

@@ -8,7 +8,7 @@ const port = (listener: string) =>
     .meta({ description: `A port that the ${listener} listens on`, examples: [8080] });
 
 /** The schema of an HTTP check of a local port. `listener` names the server in descriptions. */
-export const httpCheck = (listener: string) =>
+export const httpCheckSchema = (listener: string) =>
   z
     .strictObject({
       Port: port(listener),
@@ -27,7 +27,7 @@ export const httpCheck = (listener: string) =>
     });
 
 /** The schema of a TCP check of a local port. */
-export const tcpCheck = (listener: string) =>
+export const tcpCheckSchema = (listener: string) =>
   z.strictObject({ Port: port(listener) }).meta({
     description: 'Passes when a connection succeeds; alternative to HTTP',
     examples: [{ Port: 8080 }],

@@ -1,16 +1,16 @@
 import { compactScript } from '../script/compact-script.js';
-import { KEPT_SCRIPT, keepScript } from './kept-script.js';
+import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
 
 const installer = compactScript(import.meta.url, './ssm-agent.sh');
 
 /** The installer itself runs from `KEPT_SCRIPT` on a pet with volumes and on a warm instance. */
-const NEXT_SCRIPT = `${KEPT_SCRIPT}.next`;
+const NEXT_SCRIPT = `${SAVED_BOOT_SCRIPT_PATH}.next`;
 
 /** A boot script that installs the SSM agent unless the image has one, and then runs `script`, in any language. */
 export const withSsmAgent = (script: string): string =>
   [
     '#!/bin/bash',
     installer().trimEnd(),
-    ...(script === '' ? [] : [...keepScript(script, NEXT_SCRIPT), `exec ${NEXT_SCRIPT}`]),
+    ...(script === '' ? [] : [...saveScriptLines(script, NEXT_SCRIPT), `exec ${NEXT_SCRIPT}`]),
     '',
   ].join('\n');

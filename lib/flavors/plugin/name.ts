@@ -15,8 +15,8 @@ const RESERVED = [
 ];
 
 /** A flavor plugin's name has the form `owner/flavor`, such as `acme/redis`. */
-export const PLUGIN_NAME = new RegExp(
+export const FLAVOR_PLUGIN_NAME_PATTERN = new RegExp(
   `^(?!(?:${RESERVED.join('|')})/)[a-z0-9][a-z0-9-]{0,39}/[a-z0-9][a-z0-9-]{0,39}$`,
 );
 
-export const isPluginName = (name: string): boolean => PLUGIN_NAME.test(name);
+export const isFlavorPluginName = (name: string): boolean => FLAVOR_PLUGIN_NAME_PATTERN.test(name);

@@ -1,10 +1,10 @@
 import type { Json } from '../../core/base/json.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import { GROUP_TAG, LOGICAL_ID_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { preparedFor } from '../../core/spec/prepared.js';
+import { preparedOutputFor } from '../../core/spec/prepared.js';
 import type { Flavor, FlavorContext, FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
 import type { PluginInstance } from '../../ports/flavor-plugins.js';
-import { judgeStatus } from '../vanilla/judge.js';
+import { judgeStatusChecks } from '../vanilla/judge.js';
 
 /**
  * A third-party flavor. Its boot script and tags were fetched at the commit; its function decides whether an instance is healthy and when its
@@ -21,7 +21,7 @@ export const pluginFlavor = (name: string): Flavor => ({
   plugins: (properties) => [{ plugin: name, properties, path: '' }],
 
   prepare: (properties, { prepared }, slot) =>
-    preparedFor(prepared, { flavor: { plugin: name, properties }, slot }) ?? { init: '', tags: {} },
+    preparedOutputFor(prepared, { flavor: { plugin: name, properties }, slot }) ?? { init: '', tags: {} },
 
   probe: (properties, context, members) => ({
     kind: 'several',
@@ -71,7 +71,7 @@ const described = (
     ID: id,
     ...(logicalId === undefined ? {} : { LogicalID: logicalId }),
     Tags: {
-      ...preparedFor(prepared, { flavor: { plugin, properties }, slot })?.tags,
+      ...preparedOutputFor(prepared, { flavor: { plugin, properties }, slot })?.tags,
       [STACK_TAG]: stack,
       [GROUP_TAG]: group,
       ...(logicalId === undefined ? {} : { [LOGICAL_ID_TAG]: logicalId }),
@@ -81,7 +81,7 @@ const described = (
 };
 
 const impaired = (answer: ProbeAnswer | undefined, id: FlavorMember['id']): HealthReport | undefined => {
-  const report = answer?.kind === 'status-checks' ? judgeStatus(answer.checks.get(id)) : undefined;
+  const report = answer?.kind === 'status-checks' ? judgeStatusChecks(answer.checks.get(id)) : undefined;
   return report?.health === 'unhealthy' ? report : undefined;
 };
 

@@ -7,7 +7,7 @@ import { documentScript } from '../script/document-script.js';
 const LEAVE = compactScript(import.meta.url, './leave.sh')();
 
 /** The properties of the flavor `cluster`, apart from the real `Init`. A member's key in etcd expires, so nothing removes it. */
-export const COMMANDS = {
+export const POSTGRES_CLUSTER_COMMANDS = {
   Quorum: 'leader',
   Init: 'true',
   Members: compactScript(import.meta.url, './members.sh', './stuck.sh')(),
@@ -19,7 +19,7 @@ export const COMMANDS = {
 
 const { Name: _, ...WHERE } = BACKUP_PARAMETERS;
 
-export const backup: NodeDocument = defineDocument({
+export const postgresBackupDocument: NodeDocument = defineDocument({
   name: 'postgres-backup',
   kind: 'act',
   description: "Checks a PostgreSQL cluster's archive, and takes a base backup if one is due",

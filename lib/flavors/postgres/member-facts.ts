@@ -5,8 +5,8 @@ import type { InstanceId } from '../../core/base/ids.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { HealthReport, MemberGauges } from '../../core/member/instance.js';
-import type { Answer } from '../cluster/answers.js';
-import { parseJson } from '../cluster/member-list.js';
+import type { ClusterMemberAnswer } from '../cluster/answers.js';
+import { parseJsonOutput } from '../cluster/member-list.js';
 
 const factsSchema = z.object({
   Obstacle: z.enum(['pause', 'etcd']).optional(),
@@ -26,15 +26,16 @@ const parametersSchema = z.object({
   Members: z.array(z.object({ Address: z.string(), PendingRestart: z.array(parameterName).default([]) })),
 });
 
-const factsOf = ({ output = '' }: Answer) => factsSchema.safeParse(parseJson(output)).data ?? {};
+const factsOf = ({ output = '' }: ClusterMemberAnswer) =>
+  factsSchema.safeParse(parseJsonOutput(output)).data ?? {};
 
 /**
  * Adds the reason why Patroni cannot fail over. A pause applies to the whole cluster. A member that alone cannot reach etcd is an
  * ordinary failure, so etcd is named only while no member reads it.
  */
-export function withObstacle(
+export function withFailoverObstacle(
   view: ClusterView | undefined,
-  answers: readonly Answer[],
+  answers: readonly ClusterMemberAnswer[],
   etcd: string,
 ): ClusterView | undefined {
   const reported = answers.map((it) => factsOf(it).Obstacle);
@@ -54,15 +55,15 @@ const valueText = (value: Json): string => {
 };
 
 /** Adds the primary's report on the parameters. A name that awaits a restart is not also reported as ignored. */
-export function withParameters(
+export function withParameterStatus(
   view: ClusterView | undefined,
-  answers: readonly Answer[],
+  answers: readonly ClusterMemberAnswer[],
   declared: JsonObject,
 ): ClusterView | undefined {
   if (view?.kind !== 'read') return view;
   const leader = view.members.find((it) => it.leader)?.address;
   const { output = '' } = answers.find(({ address }) => address === leader) ?? {};
-  const report = parametersSchema.safeParse(parseJson(output)).data;
+  const report = parametersSchema.safeParse(parseJsonOutput(output)).data;
   if (report === undefined) return view;
   const waiting = report.Members.filter(({ PendingRestart }) => PendingRestart.length > 0);
   const pending = [...new Set(waiting.flatMap(({ PendingRestart }) => PendingRestart))].sort();
@@ -79,9 +80,9 @@ export function withParameters(
 }
 
 /** Adds each member's disks, and its replication. All lists come from etcd, so any of them will do. */
-export function withGauges(
+export function withPostgresGauges(
   reports: ReadonlyMap<InstanceId, HealthReport>,
-  answers: readonly Answer[],
+  answers: readonly ClusterMemberAnswer[],
 ): ReadonlyMap<InstanceId, HealthReport> {
   const all = answers.map(factsOf);
   const entries = all.flatMap(({ Members = [] }) => Members);

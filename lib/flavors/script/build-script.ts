@@ -1,4 +1,4 @@
-import { type ShellUnit, shellUnits } from './shell-units.js';
+import { type ShellUnit, splitShellUnits } from './shell-units.js';
 
 export interface ScriptFile {
   readonly url: URL;
@@ -11,7 +11,7 @@ const INCLUDE = /^# include: (\S+)\n/gm;
 const LISTS_FUNCTIONS = /\b(?:declare|typeset) -[a-z]?F|\bcompgen -A/;
 
 /** The files that a script names in its first line, relative to itself: `# needs: ../node/node.sh remove.sh`, or `# needs: nothing`. */
-export function needsOf({ url, text }: ScriptFile): readonly URL[] {
+export function scriptDependenciesOf({ url, text }: ScriptFile): readonly URL[] {
   const [line = ''] = text.split('\n', 1);
   if (!line.startsWith(NEEDS))
     throw new Error(`${url.pathname} must begin with "${NEEDS}${NOTHING}" or "${NEEDS}a.sh b.sh"`);
@@ -22,13 +22,16 @@ export function needsOf({ url, text }: ScriptFile): readonly URL[] {
 type Read = (url: URL) => string;
 
 /** Scripts and all files that they need, each once and after its own needs. Two files may need each other's functions. */
-export function withNeeds(scripts: URL | readonly URL[], read: Read): readonly ScriptFile[] {
+export function loadScriptsWithDependencies(
+  scripts: URL | readonly URL[],
+  read: Read,
+): readonly ScriptFile[] {
   const seen = new Set<string>();
   const visit = (url: URL): readonly ScriptFile[] => {
     if (seen.has(url.href)) return [];
     seen.add(url.href);
     const file = { url, text: read(url) };
-    return [...needsOf(file).flatMap(visit), file];
+    return [...scriptDependenciesOf(file).flatMap(visit), file];
   };
   return [scripts].flat().flatMap(visit);
 }
@@ -51,7 +54,7 @@ export function buildScript(files: readonly ScriptFile[]): string {
  * `# include: x.sh` of a here-document becomes that script, built in the same way.
  */
 export function buildCompactScript(scripts: readonly URL[], read: Read): string {
-  return calledUnits(withNeeds(scripts, read).flatMap(unitsOf))
+  return calledUnits(loadScriptsWithDependencies(scripts, read).flatMap(unitsOf))
     .filter(({ compact }) => compact !== '')
     .map(({ compact, url }) =>
       `${compact}\n`.replace(INCLUDE, (_, name: string) => buildCompactScript([new URL(name, url)], read)),
@@ -74,7 +77,7 @@ function calledUnits(units: readonly FileUnit[]): readonly FileUnit[] {
 
 function unitsOf({ url, text }: ScriptFile): readonly FileUnit[] {
   try {
-    return shellUnits(text).map((unit) => ({ ...unit, url }));
+    return splitShellUnits(text).map((unit) => ({ ...unit, url }));
   } catch (cause) {
     throw new Error(`${url.pathname}: ${cause instanceof Error ? cause.message : cause}`, { cause });
   }

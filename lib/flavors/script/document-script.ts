@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { buildScript, withNeeds } from './build-script.js';
+import { buildScript, loadScriptsWithDependencies } from './build-script.js';
 
 /**
  * Returns a function that builds a document's script from a file beside a module and from the files that it needs. The build
@@ -8,7 +8,9 @@ import { buildScript, withNeeds } from './build-script.js';
 export function documentScript(module: string, path: string): () => string {
   let script: string | undefined;
   return () => {
-    script ??= buildScript(withNeeds(new URL(path, module), (url) => readFileSync(url, 'utf8')));
+    script ??= buildScript(
+      loadScriptsWithDependencies(new URL(path, module), (url) => readFileSync(url, 'utf8')),
+    );
     return script;
   };
 }

@@ -24,7 +24,7 @@ const WORD_BREAKS = ' \t\n;&|()<>';
  * the result with bash's own parser for every script.
  * @throws on an unterminated quotation, substitution or here-document, and on backquotes.
  */
-export function shellLines(script: string): readonly ShellLine[] {
+export function splitShellLines(script: string): readonly ShellLine[] {
   const reader = new Reader(script);
   const lines: ShellLine[] = [];
   while (!reader.done) lines.push(reader.line());

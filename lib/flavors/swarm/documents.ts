@@ -1,31 +1,31 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { INSTANCE_PATTERN, PATH_PATTERN } from '../node/boot-script.js';
+import { CLUSTER_PATH_PATTERN, INSTANCE_ID_PARAMETER_PATTERN } from '../node/boot-script.js';
 import { defineDocuments } from '../node/documents.js';
-import { DRAIN_TIME } from '../node/drain-time.js';
+import { DRAIN_TIME_PARAMETERS } from '../node/drain-time.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
-export const boot = compactScript(import.meta.url, './boot.sh');
+export const swarmBootScript = compactScript(import.meta.url, './boot.sh');
 
-const Path = { description: "Path of the cluster's parameters", pattern: PATH_PATTERN };
-const Instance = { description: 'Instance of the node', pattern: INSTANCE_PATTERN };
+const Path = { description: "Path of the cluster's parameters", pattern: CLUSTER_PATH_PATTERN };
+const Instance = { description: 'Instance of the node', pattern: INSTANCE_ID_PARAMETER_PATTERN };
 /** The format of a swarm's IDs. */
 const NODE = '[0-9a-z]{25}';
 
-export const LOOK = 'swarm-look';
-export const DRAIN = 'swarm-drain';
-export const PLANNED_DRAIN = 'swarm-drain-planned';
-export const TIDY = 'swarm-tidy';
-export const BIND = 'swarm-bind';
-export const RECOVER = 'swarm-recover';
-export const ROTATE = 'swarm-rotate';
+export const SWARM_CHECK_DOCUMENT = 'swarm-look';
+export const SWARM_DRAIN_DOCUMENT = 'swarm-drain';
+export const SWARM_PLANNED_DRAIN_DOCUMENT = 'swarm-drain-planned';
+export const SWARM_TIDY_DOCUMENT = 'swarm-tidy';
+export const SWARM_BIND_DOCUMENT = 'swarm-bind';
+export const SWARM_RECOVER_DOCUMENT = 'swarm-recover';
+export const SWARM_ROTATE_DOCUMENT = 'swarm-rotate';
 
 /** The most nodes that one `swarm-tidy` removes. */
-export const MOST_GHOSTS = 50;
+export const MAX_NODES_PER_REMOVAL = 50;
 
-export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
+export const SWARM_DOCUMENTS: readonly NodeDocument[] = defineDocuments([
   {
-    name: LOOK,
+    name: SWARM_CHECK_DOCUMENT,
     kind: 'look',
     description: 'Lists the nodes of a swarm, from a manager',
     parameters: { Path },
@@ -33,7 +33,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './look.sh'),
   },
   {
-    name: DRAIN,
+    name: SWARM_DRAIN_DOCUMENT,
     kind: 'act',
     description: 'Drains a node and removes it from its swarm, if the managers keep their quorum',
     parameters: { Path, Instance },
@@ -41,15 +41,15 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './drain.sh'),
   },
   {
-    name: PLANNED_DRAIN,
+    name: SWARM_PLANNED_DRAIN_DOCUMENT,
     kind: 'act',
     description: 'Moves the services off a swarm node, then drains and removes it',
-    parameters: { Path, Instance, ...DRAIN_TIME },
+    parameters: { Path, Instance, ...DRAIN_TIME_PARAMETERS },
     timeoutSeconds: 290,
     script: documentScript(import.meta.url, './drain-planned.sh'),
   },
   {
-    name: TIDY,
+    name: SWARM_TIDY_DOCUMENT,
     kind: 'act',
     description: 'Removes swarm nodes whose instances are terminated',
     parameters: {
@@ -63,7 +63,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './tidy.sh'),
   },
   {
-    name: BIND,
+    name: SWARM_BIND_DOCUMENT,
     kind: 'act',
     description: 'Records the instance of each new swarm node',
     parameters: { Path },
@@ -71,7 +71,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './bind.sh'),
   },
   {
-    name: RECOVER,
+    name: SWARM_RECOVER_DOCUMENT,
     kind: 'act',
     description: 'Recovers a swarm that has lost its quorum from one surviving manager',
     parameters: { Path },
@@ -79,7 +79,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './recover.sh'),
   },
   {
-    name: ROTATE,
+    name: SWARM_ROTATE_DOCUMENT,
     kind: 'act',
     description: 'Rotates the join tokens of a swarm',
     parameters: { Path },

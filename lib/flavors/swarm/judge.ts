@@ -1,17 +1,23 @@
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
-import type { ClusterMember, ClusterView } from '../../core/cluster/cluster.js';
+import type { ClusterView, ListedClusterMember } from '../../core/cluster/cluster.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import type { FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
 import { withBootNote } from '../node/boot-note.js';
-import { decides, isReached, type SwarmNode, type SwarmRole, swarmAnswer } from './answer.js';
+import {
+  isReachableManager,
+  isSwarmVoter,
+  parseSwarmAnswer,
+  type SwarmNode,
+  type SwarmRole,
+} from './answer.js';
 
 /** The health of these members in the swarm, each found by its instance id. */
-export const judgeNodes = (
+export const judgeSwarmNodes = (
   role: SwarmRole,
   members: readonly FlavorMember[],
   answer: ProbeAnswer,
 ): ReadonlyMap<InstanceId, HealthReport> => {
-  const said = swarmAnswer(answer);
+  const said = parseSwarmAnswer(answer);
   return new Map(
     members.map(({ id }): [InstanceId, HealthReport] => [
       id,
@@ -24,7 +30,7 @@ export const judgeNodes = (
   );
 };
 
-const rankOf = (node: SwarmNode): number => 2 * Number(decides(node)) + Number(node.state !== 'down');
+const rankOf = (node: SwarmNode): number => 2 * Number(isSwarmVoter(node)) + Number(node.state !== 'down');
 
 /**
  * The nodes that are listed for an instance, its own first. The others are left from failed joins. An instance plugin of an earlier
@@ -57,7 +63,7 @@ const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): H
 const verdict = (role: SwarmRole, matches: readonly SwarmNode[]): HealthReport => {
   const [node, ...more] = matches;
   if (node === undefined) return unhealthy('is not in the swarm');
-  if (more.some(decides)) return unhealthy(`is listed ${matches.length} times in the swarm`);
+  if (more.some(isSwarmVoter)) return unhealthy(`is listed ${matches.length} times in the swarm`);
   if (node.role !== role) return unhealthy(`is a ${node.role} of the swarm, not a ${role}`);
   if (node.standing === 'unreachable') return unhealthy('is unreachable for the other managers');
   if (node.state === 'down') return unhealthy('is down in the swarm');
@@ -82,8 +88,8 @@ const unhealthy = (reason: string): HealthReport => ({ health: 'unhealthy', reas
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 
 /** The swarm's own list. */
-export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
-  const said = swarmAnswer(answer);
+export const swarmClusterView = (answer: ProbeAnswer): ClusterView | undefined => {
+  const said = parseSwarmAnswer(answer);
   switch (said.kind) {
     case 'list':
       return { ...listOf(said.nodes, said.notes), ...overlayFaults(answer) };
@@ -105,7 +111,9 @@ const overlayFaults = (answer: ProbeAnswer) => {
 const CLAIM = /^holdfast: claim ([0-9a-z]{25}) (i-[0-9a-z]{1,40})$/gm;
 
 const listOf = (nodes: readonly SwarmNode[], notes: string): ClusterView => {
-  const seconds = nodes.filter((it) => it.instance && !decides(it) && nodesOf(it.instance, nodes)[0] !== it);
+  const seconds = nodes.filter(
+    (it) => it.instance && !isSwarmVoter(it) && nodesOf(it.instance, nodes)[0] !== it,
+  );
   const claims = [
     ...[...notes.matchAll(CLAIM)].map(([, id, instance]) => ({ id, instance })),
     ...seconds.filter(({ state }) => state !== 'down'),
@@ -118,11 +126,11 @@ const listOf = (nodes: readonly SwarmNode[], notes: string): ClusterView => {
   };
 };
 
-const asMember = (node: SwarmNode, instance: string | undefined): ClusterMember => ({
+const asMember = (node: SwarmNode, instance: string | undefined): ListedClusterMember => ({
   name: node.id,
   role: node.role,
-  votes: decides(node),
-  reachable: decides(node) ? isReached(node) : node.state === 'ready',
+  votes: isSwarmVoter(node),
+  reachable: isSwarmVoter(node) ? isReachableManager(node) : node.state === 'ready',
   leader: node.standing === 'leader',
   ...(instance === undefined ? {} : { instance: instanceId(instance) }),
 });

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { parseDuration } from '../../core/base/duration.js';
 import { isIpv4 } from '../../core/base/ip-range.js';
 import type { Json } from '../../core/base/json.js';
-import { CLUSTER_NAME } from '../node/boot-script.js';
+import { CLUSTER_NAME_PATTERN } from '../node/boot-script.js';
 
 const refused = (reason: string) => z.never({ error: reason }).optional().describe(`Refused: ${reason}`);
 
@@ -33,7 +33,7 @@ const ADDRESS_POOL =
 const shared = {
   Cluster: z
     .string()
-    .regex(new RegExp(CLUSTER_NAME), {
+    .regex(new RegExp(CLUSTER_NAME_PATTERN), {
       error:
         'must be a name that managers and workers share: 1 to 64 of letters, digits, ".", "_" and "-", with a letter or digit first',
     })

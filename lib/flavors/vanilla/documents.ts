@@ -1,18 +1,23 @@
 import type { NodeCommand, NodeDocument } from '../../ports/flavor.js';
-import { BASE64, base64, commandParameter, defineDocument } from '../node/documents.js';
+import {
+  BASE64_PARAMETER_PATTERN,
+  defineDocument,
+  encodeBase64Text,
+  encodeCommandParameter,
+} from '../node/documents.js';
 import { documentScript } from '../script/document-script.js';
-import { type HealthCheck, limitsOf, type StopCommand, stopSeconds } from './schema.js';
+import { type HealthCheck, healthCheckLimitsOf, type StopCommand, stopTimeoutSeconds } from './schema.js';
 
 const NUMBER = '^[0-9]{1,5}$';
 
-export const look: NodeDocument = defineDocument({
+export const vanillaCheckDocument: NodeDocument = defineDocument({
   name: 'vanilla-look',
   kind: 'look',
   description: 'Runs the health check that a user declared for a node',
   parameters: {
     Kind: { description: 'Type of check', pattern: '^(?:http|tcp|command)$' },
     Port: { description: 'Port for http and tcp; otherwise 0', pattern: NUMBER },
-    Text: { description: 'The path or the command, in base64', pattern: BASE64 },
+    Text: { description: 'The path or the command, in base64', pattern: BASE64_PARAMETER_PATTERN },
     Timeout: { description: 'Timeout of one check, in seconds', pattern: NUMBER },
     Interval: { description: 'Seconds between failures that count', pattern: NUMBER },
     Threshold: { description: 'Failures in a row that make it unhealthy', pattern: NUMBER },
@@ -21,19 +26,19 @@ export const look: NodeDocument = defineDocument({
   script: documentScript(import.meta.url, './look.sh'),
 });
 
-export const stop: NodeDocument = defineDocument({
+export const vanillaStopDocument: NodeDocument = defineDocument({
   name: 'vanilla-stop',
   kind: 'act',
   description: 'Runs the stop command that a user declared for a node',
   parameters: {
-    Text: { description: 'The command, in base64', pattern: BASE64 },
+    Text: { description: 'The command, in base64', pattern: BASE64_PARAMETER_PATTERN },
     Timeout: { description: 'Seconds after which it is killed', pattern: NUMBER },
   },
   timeoutSeconds: 3_660,
   script: documentScript(import.meta.url, './stop.sh'),
 });
 
-export const firstBoot: NodeDocument = defineDocument({
+export const firstBootResultDocument: NodeDocument = defineDocument({
   name: 'vanilla-first-boot',
   kind: 'look',
   description: "Reads the result of a node's boot script from the log of cloud-init",
@@ -42,16 +47,16 @@ export const firstBoot: NodeDocument = defineDocument({
   script: documentScript(import.meta.url, './first-boot.sh'),
 });
 
-export const lookCommand = (check: HealthCheck): NodeCommand => {
+export const vanillaCheckCommand = (check: HealthCheck): NodeCommand => {
   const { HTTP, TCP, Command = '' } = check;
-  const { timeout, interval, threshold } = limitsOf(check);
+  const { timeout, interval, threshold } = healthCheckLimitsOf(check);
   const kind = HTTP ? 'http' : TCP ? 'tcp' : 'command';
   return {
-    document: look.name,
+    document: vanillaCheckDocument.name,
     parameters: {
       Kind: kind,
       Port: String(HTTP?.Port ?? TCP?.Port ?? 0),
-      Text: HTTP?.Path === undefined ? commandParameter(Command) : base64(HTTP.Path),
+      Text: HTTP?.Path === undefined ? encodeCommandParameter(Command) : encodeBase64Text(HTTP.Path),
       Timeout: String(timeout),
       Interval: String(interval),
       Threshold: String(threshold),
@@ -60,8 +65,8 @@ export const lookCommand = (check: HealthCheck): NodeCommand => {
   };
 };
 
-export const stopTask = (command: StopCommand): NodeCommand => ({
-  document: stop.name,
-  parameters: { Text: commandParameter(command.Command), Timeout: String(stopSeconds(command)) },
+export const vanillaStopCommand = (command: StopCommand): NodeCommand => ({
+  document: vanillaStopDocument.name,
+  parameters: { Text: encodeCommandParameter(command.Command), Timeout: String(stopTimeoutSeconds(command)) },
   timeoutSeconds: 60,
 });

@@ -1,10 +1,10 @@
 import type { HealthReport } from '../../core/member/instance.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 import type { CheckStatus, StatusChecks } from '../../ports/instance-provider.js';
-import { type HealthCheck, limitsOf } from './schema.js';
+import { type HealthCheck, healthCheckLimitsOf } from './schema.js';
 
 /** An impaired check outweighs an unknown one, which outweighs a passing one. */
-export const judgeStatus = (checks: StatusChecks | undefined, provider = 'EC2'): HealthReport => {
+export const judgeStatusChecks = (checks: StatusChecks | undefined, provider = 'EC2'): HealthReport => {
   if (checks === undefined) return { health: 'unknown', reason: `${provider} reports no status checks` };
   const all = [
     { name: 'instance', status: checks.instance },
@@ -47,13 +47,13 @@ const WORDS: Readonly<Record<CheckStatus, string>> = {
   'insufficient-data': 'has insufficient data',
 };
 
-const LOOK = /^check (passes|fails|waits) (\d{1,9})(?: ([^\n]*))?\nend 1\n?$/;
+const VANILLA_CHECK_OUTPUT = /^check (passes|fails|waits) (\d{1,9})(?: ([^\n]*))?\nend 1\n?$/;
 
 /**
  * Interprets a node's own health check. A missing answer never causes a termination, even of an instance that was never
  * healthy, because the fault may be in the agent, the role or the network.
  */
-export const judgeCheck = (
+export const judgeUserHealthCheck = (
   output: NodeOutput | undefined,
   channel = 'Systems Manager',
   wasNotHealthy = false,
@@ -62,7 +62,7 @@ export const judgeCheck = (
   if (output === undefined)
     return nothing(`the health check got no answer: ${channel} does not reach the node`);
   const [, verdict, failures = '0', said = ''] =
-    output.exitCode === 0 ? (LOOK.exec(output.stdout) ?? []) : [];
+    output.exitCode === 0 ? (VANILLA_CHECK_OUTPUT.exec(output.stdout) ?? []) : [];
   if (verdict === undefined) return nothing('the answer of the health check cannot be read');
   const why = said.trim() === '' ? '' : `: ${said.trim()}`;
   if (verdict === 'fails')
@@ -80,8 +80,8 @@ export const judgeCheck = (
  * Interprets the agent's error for a check that could not start. A full root disk is the instance's own failure. Any other error may
  * be the agent's, and is no reason to terminate the instance.
  */
-export const judgeUnstarted = (error: string, check: HealthCheck): HealthReport => {
-  const { threshold, interval } = limitsOf(check);
+export const judgeUnstartedCheck = (error: string, check: HealthCheck): HealthReport => {
+  const { threshold, interval } = healthCheckLimitsOf(check);
   const report = { health: 'unknown', reason: 'the health check did not run', unanswered: true } as const;
   return error.includes('no space left')
     ? { ...report, failsAfter: { threshold, intervalSeconds: interval } }

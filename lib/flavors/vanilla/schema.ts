@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import { DURATION_PATTERN, parseDuration } from '../../core/base/duration.js';
-import { httpCheck, tcpCheck } from '../node/port-checks.js';
+import { httpCheckSchema, tcpCheckSchema } from '../node/port-checks.js';
 
 const refused = (reason: string) => z.never({ error: reason }).optional().describe(`Refused: ${reason}`);
 
 /** The limit exists because Systems Manager sends the text as a command's parameter. */
-const LONGEST_COMMAND = 2_000;
+const MAX_VANILLA_COMMAND_BYTES = 2_000;
 
 const commandSchema = z
   .string()
-  .refine((text) => Buffer.byteLength(text) <= LONGEST_COMMAND, {
-    error: `must have at most ${LONGEST_COMMAND} bytes: write a longer script to a file by Init, and call that`,
+  .refine((text) => Buffer.byteLength(text) <= MAX_VANILLA_COMMAND_BYTES, {
+    error: `must have at most ${MAX_VANILLA_COMMAND_BYTES} bytes: write a longer script to a file by Init, and call that`,
     abort: true,
   })
   // Stored groups may have one NUL character.
@@ -33,8 +33,8 @@ const secondsOf = (text: string): number => (parseDuration(text) ?? Number.NaN) 
 
 const healthCheck = z
   .strictObject({
-    HTTP: httpCheck('instance').optional(),
-    TCP: tcpCheck('instance').optional(),
+    HTTP: httpCheckSchema('instance').optional(),
+    TCP: tcpCheckSchema('instance').optional(),
     Command: commandSchema
       .meta({
         description:
@@ -135,10 +135,14 @@ export type HealthCheck = z.infer<typeof healthCheck>;
 export type StopCommand = z.infer<typeof stopCommand>;
 
 /** Times are in seconds. The defaults are those of load balancers (ELB API Reference, CreateTargetGroup). */
-export const limitsOf = ({ Timeout = '5s', Interval = '30s', UnhealthyThreshold = 2 }: HealthCheck) => ({
+export const healthCheckLimitsOf = ({
+  Timeout = '5s',
+  Interval = '30s',
+  UnhealthyThreshold = 2,
+}: HealthCheck) => ({
   timeout: secondsOf(Timeout),
   interval: secondsOf(Interval),
   threshold: UnhealthyThreshold,
 });
 
-export const stopSeconds = ({ Timeout = '1m' }: StopCommand): number => secondsOf(Timeout);
+export const stopTimeoutSeconds = ({ Timeout = '1m' }: StopCommand): number => secondsOf(Timeout);

@@ -1,19 +1,19 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { ADDRESS_PATTERN, INSTANCE_PATTERN, PATH_PATTERN } from '../node/boot-script.js';
-import { documentName, ensembleDocuments } from '../node/ensemble-documents.js';
+import { ADDRESS_PATTERN, CLUSTER_PATH_PATTERN, INSTANCE_ID_PARAMETER_PATTERN } from '../node/boot-script.js';
+import { ensembleDocumentName, ensembleDocuments } from '../node/ensemble-documents.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
-export const boot = compactScript(import.meta.url, './boot.sh');
+export const zookeeperBootScript = compactScript(import.meta.url, './boot.sh');
 
-const Path = { description: "Path of the ensemble's parameters", pattern: PATH_PATTERN };
+const Path = { description: "Path of the ensemble's parameters", pattern: CLUSTER_PATH_PATTERN };
 const SERVER = `[0-9]{1,3}=${ADDRESS_PATTERN.slice(1, -1)}`;
 
-export const DRAIN = documentName('zookeeper', 'drain');
-export const STOP = documentName('zookeeper', 'stop');
-export const TIDY = documentName('zookeeper', 'tidy');
+export const ZOOKEEPER_DRAIN_DOCUMENT = ensembleDocumentName('zookeeper', 'drain');
+export const ZOOKEEPER_STOP_DOCUMENT = ensembleDocumentName('zookeeper', 'stop');
+export const ZOOKEEPER_TIDY_DOCUMENT = ensembleDocumentName('zookeeper', 'tidy');
 
-export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('zookeeper', Path, {
+export const ZOOKEEPER_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('zookeeper', Path, {
   look: {
     description: 'Reports the mode of a ZooKeeper server and the configuration from its leader',
     timeoutSeconds: 30,
@@ -24,7 +24,7 @@ export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('zookeeper',
     parameters: {
       Path,
       Address: { description: 'Address of the server', pattern: ADDRESS_PATTERN },
-      Instance: { description: 'Instance that it runs on', pattern: INSTANCE_PATTERN },
+      Instance: { description: 'Instance that it runs on', pattern: INSTANCE_ID_PARAMETER_PATTERN },
       Members: { description: 'Declared size of the ensemble', pattern: '^[0-9]{1,3}$' },
     },
     timeoutSeconds: 180,

@@ -2,28 +2,28 @@ import type { NodeOutput } from '../../ports/flavor.js';
 
 const MODES = ['leader', 'follower', 'observer', 'none', 'down'] as const;
 
-export type Mode = (typeof MODES)[number];
+export type ZookeeperMode = (typeof MODES)[number];
 
-const modeOf = (word: string | undefined): Mode | undefined => MODES.find((known) => known === word);
+const modeOf = (word: string | undefined): ZookeeperMode | undefined => MODES.find((known) => known === word);
 
-export interface Server {
+export interface ZookeeperServer {
   /** The server's ID, from 1 to 254. */
   readonly id: string;
   readonly address: string;
   readonly role: 'participant' | 'observer';
   /** The mode that the server reported to the checking node, if it was asked. */
-  readonly mode?: Mode;
+  readonly mode?: ZookeeperMode;
 }
 
 /** A server's own state, and the configuration from its leader; see `look.sh`. */
-export interface Look {
-  readonly mode: Mode;
+export interface ZookeeperReport {
+  readonly mode: ZookeeperMode;
   readonly self: string;
-  readonly servers: readonly Server[];
+  readonly servers: readonly ZookeeperServer[];
 }
 
 /** Parses the output of `zookeeper-look`. It returns `undefined` for missing, truncated or unrelated output. */
-export const readLook = (output: NodeOutput | undefined): Look | undefined => {
+export const parseZookeeperReport = (output: NodeOutput | undefined): ZookeeperReport | undefined => {
   if (output?.exitCode !== 0) return undefined;
   const lines = output.stdout.trimEnd().split('\n');
   if (lines.pop() !== `end ${lines.length}`) return undefined;
@@ -35,7 +35,7 @@ export const readLook = (output: NodeOutput | undefined): Look | undefined => {
   return { mode, self, servers };
 };
 
-const serverOf = (line: string): Server | undefined => {
+const serverOf = (line: string): ZookeeperServer | undefined => {
   const [, id, address, role, word] = SERVER.exec(line) ?? [];
   const mode = modeOf(word);
   if (id === undefined || address === undefined || (word !== undefined && mode === undefined))
@@ -46,8 +46,9 @@ const serverOf = (line: string): Server | undefined => {
 
 const SERVER = /^server ([0-9]{1,3}) ([0-9.]{7,15}) (participant|observer)(?: ([a-z]+))?$/;
 
-export const isServing = (mode: Mode | undefined): mode is 'leader' | 'follower' =>
+export const isLeaderOrFollower = (mode: ZookeeperMode | undefined): mode is 'leader' | 'follower' =>
   mode === 'leader' || mode === 'follower';
 
 /** Whether a server leads or follows in a quorum, and so has a committed configuration. */
-export const serves = ({ mode, servers }: Look): boolean => isServing(mode) && servers.length > 0;
+export const isServingInQuorum = ({ mode, servers }: ZookeeperReport): boolean =>
+  isLeaderOrFollower(mode) && servers.length > 0;

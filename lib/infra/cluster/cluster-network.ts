@@ -9,8 +9,8 @@ import {
   Vpc,
 } from 'aws-cdk-lib/aws-ec2';
 import { Construct, type IDependable } from 'constructs';
-import { acknowledge } from '../iam/acknowledge.js';
-import { propsOf, warnOfUnknownProps } from '../unknown-props.js';
+import { acknowledgeNagFindings } from '../iam/acknowledge.js';
+import { unknownPropsCheck, warnOfUnknownProps } from '../unknown-props.js';
 
 /** The options of a `ClusterNetwork`. */
 export interface ClusterNetworkProps {
@@ -26,7 +26,7 @@ export interface ClusterNetworkProps {
   readonly vpcSubnets?: SubnetSelection;
 }
 
-const NETWORK_PROPS = propsOf<ClusterNetworkProps>({
+const NETWORK_PROPS = unknownPropsCheck<ClusterNetworkProps>({
   vpc: true,
   vpcSubnets: true,
 });
@@ -100,6 +100,8 @@ const newNetwork = (scope: Construct): Vpc => {
     natGateways: 0,
     subnetConfiguration: [{ name: 'nodes', subnetType: SubnetType.PUBLIC, mapPublicIpOnLaunch: true }],
   });
-  acknowledge(vpc, { 'AwsSolutions-VPC7': 'flow logs are billed per gigabyte, so users add them if needed' });
+  acknowledgeNagFindings(vpc, {
+    'AwsSolutions-VPC7': 'flow logs are billed per gigabyte, so users add them if needed',
+  });
   return vpc;
 };

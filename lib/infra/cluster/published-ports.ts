@@ -8,8 +8,8 @@ import {
   TargetType,
 } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { Construct } from 'constructs';
-import { acknowledge } from '../iam/acknowledge.js';
-import { propsOf, warnOfUnknownProps } from '../unknown-props.js';
+import { acknowledgeNagFindings } from '../iam/acknowledge.js';
+import { unknownPropsCheck, warnOfUnknownProps } from '../unknown-props.js';
 import type { ClusterNetwork } from './cluster-network.js';
 
 /** The options of `PublishedPorts`. */
@@ -25,14 +25,14 @@ export interface PublishedPortsProps {
   readonly nodePort: number;
 }
 
-const PUBLISHED_PORTS_PROPS = propsOf<PublishedPortsProps>({
+const PUBLISHED_PORTS_PROPS = unknownPropsCheck<PublishedPortsProps>({
   network: true,
   ports: true,
   nodePort: true,
 });
 
 /** Each port has a target group, and an instance counts once for each towards ELB's quota of 500 targets. */
-const MOST_PORTS = 5;
+const MAX_PUBLISHED_PORTS = 5;
 
 /**
  * An internet-facing Network Load Balancer for a cluster's nodes. Pass its `targetGroupArns` to a `ClusterGroup`.
@@ -63,14 +63,14 @@ export class PublishedPorts extends Construct {
       description: 'Load balancer of a cluster',
       allowAllOutbound: false,
     });
-    acknowledge(front, { 'AwsSolutions-EC23': 'the published ports are meant to be public' });
+    acknowledgeNagFindings(front, { 'AwsSolutions-EC23': 'the published ports are meant to be public' });
     this.loadBalancer = new NetworkLoadBalancer(this, 'LoadBalancer', {
       vpc,
       internetFacing: true,
       securityGroups: [front],
       crossZoneEnabled: true,
     });
-    acknowledge(this.loadBalancer, {
+    acknowledgeNagFindings(this.loadBalancer, {
       'AwsSolutions-ELB2': 'access logs need a bucket, and cover TLS listeners only',
     });
     // A rule that references the load balancer's security group applies even though targets see the client's address
@@ -108,8 +108,8 @@ const checkPorts = (ports: readonly number[]): void => {
     throw new Error(`publish: ${wrong} is not a port: give whole numbers from 1 to 65535`);
   const twice = ports.find((port, index) => ports.indexOf(port) !== index);
   if (twice !== undefined) throw new Error(`publish: port ${twice} is named twice`);
-  if (ports.length > MOST_PORTS)
+  if (ports.length > MAX_PUBLISHED_PORTS)
     throw new Error(
-      `publish: ${ports.length} ports are more than ${MOST_PORTS}: put a proxy of your own behind one of them`,
+      `publish: ${ports.length} ports are more than ${MAX_PUBLISHED_PORTS}: put a proxy of your own behind one of them`,
     );
 };

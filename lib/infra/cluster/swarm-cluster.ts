@@ -8,7 +8,7 @@ import type { ControlPlaneProps } from '../control-plane-props.js';
 import type { RootVolume } from '../group/root-volume.js';
 import type { Group } from '../group.js';
 import type { NodeRole } from '../node-role.js';
-import { alreadyChecked, propsOf, warnOfUnknownProps } from '../unknown-props.js';
+import { markPropsChecked, unknownPropsCheck, warnOfUnknownProps } from '../unknown-props.js';
 import { ClusterGroup, type ClusterNodes } from './cluster-group.js';
 import { ClusterNetwork, type ClusterNetworkProps } from './cluster-network.js';
 import { PublishedPorts } from './published-ports.js';
@@ -64,7 +64,7 @@ export interface SwarmClusterProps extends ClusterNetworkProps {
   readonly permissionsBoundary?: IManagedPolicy;
 }
 
-const SWARM_PROPS = propsOf<SwarmClusterProps>({
+const SWARM_PROPS = unknownPropsCheck<SwarmClusterProps>({
   vpc: true,
   vpcSubnets: true,
   managers: true,
@@ -113,7 +113,7 @@ export class SwarmCluster extends Construct {
   constructor(scope: Construct, id: string, props: SwarmClusterProps = {}) {
     super(scope, id);
     warnOfUnknownProps(this, props, SWARM_PROPS);
-    this.network = new ClusterNetwork(this, 'Network', alreadyChecked({ ...props }));
+    this.network = new ClusterNetwork(this, 'Network', markPropsChecked({ ...props }));
     this.controlPlane =
       props.controlPlane instanceof ControlPlane
         ? props.controlPlane

@@ -1,23 +1,23 @@
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { Construct } from 'constructs';
-import type { Foundation } from '../foundation.js';
-import { inLine } from '../iam/ec2-calls.js';
-import { commandNodes, commandWildcards } from '../iam/node-statements.js';
+import type { SharedResources } from '../foundation.js';
+import { ec2RateLimitEnvironment } from '../iam/ec2-calls.js';
+import { nodeCommandStatements, nodeCommandWildcards } from '../iam/node-statements.js';
 import {
-  changeTargets,
-  DESCRIBED_FOR_TARGETS,
-  readTargetHealth,
+  changeTargetsStatement,
+  EC2_READS_FOR_REGISTER_TARGETS,
   TARGET_HEALTH_WILDCARD,
   TARGETS_WILDCARD,
+  targetHealthStatement,
 } from '../iam/rollout-statements.js';
 import {
-  callHookFunctions,
   DESCRIBE_WILDCARD,
-  describeEc2,
-  onTable,
-  publishEvents,
+  describeEc2Statement,
+  invokeHooksStatements,
+  publishEventsStatement,
+  tableStatement,
 } from '../iam/statements.js';
-import { callPlugins } from '../plugin-functions.js';
+import { flavorPluginStatements } from '../plugin-functions.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /**
@@ -27,26 +27,29 @@ import { HoldfastFunction } from './holdfast-function.js';
 export class CheckHealth extends Construct {
   readonly function: LambdaFunction;
 
-  constructor(scope: Construct, id: string, { foundation }: { readonly foundation: Foundation }) {
+  constructor(scope: Construct, id: string, { foundation }: { readonly foundation: SharedResources }) {
     super(scope, id);
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'check-health',
       foundation,
       documents: foundation.documents.of('look'),
-      environment: inLine(foundation),
+      environment: ec2RateLimitEnvironment(foundation),
       statements: [
-        onTable(foundation, 'BatchWriteItem', 'GetItem', 'Query', 'UpdateItem'),
-        describeEc2('DescribeInstanceStatus', ...(foundation.observeOnly ? [] : DESCRIBED_FOR_TARGETS)),
-        ...commandNodes(foundation, 'look'),
-        readTargetHealth(),
-        ...(foundation.observeOnly ? [] : [changeTargets('RegisterTargets')]),
-        publishEvents(),
-        ...callHookFunctions(foundation),
-        ...callPlugins(foundation),
+        tableStatement(foundation, 'BatchWriteItem', 'GetItem', 'Query', 'UpdateItem'),
+        describeEc2Statement(
+          'DescribeInstanceStatus',
+          ...(foundation.observeOnly ? [] : EC2_READS_FOR_REGISTER_TARGETS),
+        ),
+        ...nodeCommandStatements(foundation, 'look'),
+        targetHealthStatement(),
+        ...(foundation.observeOnly ? [] : [changeTargetsStatement('RegisterTargets')]),
+        publishEventsStatement(),
+        ...invokeHooksStatements(foundation),
+        ...flavorPluginStatements(foundation),
       ],
       wildcards: [
         DESCRIBE_WILDCARD,
-        ...commandWildcards(foundation),
+        ...nodeCommandWildcards(foundation),
         TARGET_HEALTH_WILDCARD,
         TARGETS_WILDCARD,
       ],

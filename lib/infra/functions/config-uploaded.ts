@@ -5,17 +5,17 @@ import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import {
   configTrigger,
-  ENVIRONMENT,
+  ENVIRONMENT_VARIABLES,
   GROUPS_PREFIX,
   PROPOSED_PREFIX,
   RESULTS_PREFIX,
   TABLE_KEYS,
 } from '../../core/deployment.js';
-import { DeadLetters, sendDeadLetters, toQueue } from '../dead-letters.js';
+import { DeadLetters, deadLetterDestination, deadLetterStatement } from '../dead-letters.js';
 import { eventRule } from '../event-rule.js';
-import type { Foundation } from '../foundation.js';
+import type { SharedResources } from '../foundation.js';
 import { COMMIT_WILDCARDS, commitStatements } from '../iam/commit-statements.js';
-import { onIndex } from '../iam/statements.js';
+import { indexQueryStatement } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /** Commits or plans uploaded files. A failed invocation is retried twice, then sent to a dead-letter queue. */
@@ -27,7 +27,7 @@ export class ConfigUploaded extends Construct {
     scope: Construct,
     id: string,
     props: {
-      readonly foundation: Foundation;
+      readonly foundation: SharedResources;
       readonly reconcile: IFunction;
       readonly imageParameters: readonly string[];
     },
@@ -40,9 +40,9 @@ export class ConfigUploaded extends Construct {
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'config-uploaded',
       foundation,
-      environment: { [ENVIRONMENT.reconcile]: reconcile.functionName },
+      environment: { [ENVIRONMENT_VARIABLES.reconcile]: reconcile.functionName },
       statements: [
-        onIndex(foundation, TABLE_KEYS.listIndex),
+        indexQueryStatement(foundation, TABLE_KEYS.listIndex),
         ...commitStatements(foundation, reconcile, props.imageParameters),
         new PolicyStatement({
           sid: 'ReadConfig',
@@ -71,7 +71,7 @@ export class ConfigUploaded extends Construct {
           actions: ['s3:PutObject'],
           resources: [objects(RESULTS_PREFIX)],
         }),
-        sendDeadLetters(this.deadLetters),
+        deadLetterStatement(this.deadLetters),
       ],
       wildcards: [
         ...COMMIT_WILDCARDS,
@@ -84,7 +84,7 @@ export class ConfigUploaded extends Construct {
     this.function.configureAsyncInvoke({
       retryAttempts: 2,
       maxEventAge: Duration.hours(6),
-      onFailure: toQueue(this.deadLetters),
+      onFailure: deadLetterDestination(this.deadLetters),
     });
     eventRule(this, configTrigger(bucket.bucketName), this.function, {
       deadLetters: this.deadLetters,

@@ -1,21 +1,22 @@
 import { Annotations } from 'aws-cdk-lib';
 import type { CfnFunction, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
-import { ENVIRONMENT } from '../../core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../core/deployment.js';
 import { beforeSynth } from '../before-synth.js';
-import { type Bound, deployedValue } from '../deployed-value.js';
+import { type LengthBound, withTokensAtDeployedLength } from '../deployed-value.js';
 
 /**
  * Lambda Developer Guide, "Lambda quotas". It measures the variables as JSON, with quotes and escapes: its refusal prints that text
  * (github-aws-runners/terraform-aws-github-runner, issue 3594).
  */
-const MOST_BYTES = 4_096;
+const MAX_ENVIRONMENT_BYTES = 4_096;
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  [ENVIRONMENT.documents]: "shorten the stack's name or the IDs of the constructs around the control plane",
-  [ENVIRONMENT.teams]: 'let teams share a grant, or use patterns and fewer nodeRoles',
-  [ENVIRONMENT.signers]: 'name fewer signers; Ed25519 keys are the shortest',
-  [ENVIRONMENT.plugins]: 'name fewer plugins',
-  [ENVIRONMENT.instancePlugins]: 'name fewer instancePlugins',
+  [ENVIRONMENT_VARIABLES.documents]:
+    "shorten the stack's name or the IDs of the constructs around the control plane",
+  [ENVIRONMENT_VARIABLES.teams]: 'let teams share a grant, or use patterns and fewer nodeRoles',
+  [ENVIRONMENT_VARIABLES.signers]: 'name fewer signers; Ed25519 keys are the shortest',
+  [ENVIRONMENT_VARIABLES.plugins]: 'name fewer plugins',
+  [ENVIRONMENT_VARIABLES.instancePlugins]: 'name fewer instancePlugins',
 };
 
 const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
@@ -24,27 +25,27 @@ const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(val
  * Measures a function's environment at synth. It refuses one that cannot fit, and warns if that depends on the deployment.
  * @param shorter replaces variables, but only if necessary: during an upgrade, the previous release's code may run with the new environment.
  */
-export function fitEnvironment(
+export function fitEnvironmentToQuota(
   handler: LambdaFunction,
   name: string,
   shorter: Readonly<Record<string, string>> = {},
 ): void {
   const resource = handler.node.defaultChild as CfnFunction;
-  const variables = (bound: Bound): object =>
-    Object(deployedValue(resource, resource.environment, bound)).variables ?? {};
-  const excess = (bound: Bound, verb: string): string[] => {
+  const variables = (bound: LengthBound): object =>
+    Object(withTokensAtDeployedLength(resource, resource.environment, bound)).variables ?? {};
+  const excess = (bound: LengthBound, verb: string): string[] => {
     const all = variables(bound);
-    if (bytesOf(all) <= MOST_BYTES) return [];
+    if (bytesOf(all) <= MAX_ENVIRONMENT_BYTES) return [];
     const largest = Object.entries(all)
       .sort(([, one], [, other]) => bytesOf(other) - bytesOf(one))
       .filter(([key], index) => index === 0 || key in REMEDIES)
       .map(([key, value]) => `${key} has ${bytesOf(value)}: ${REMEDIES[key] ?? 'shorten it'}`);
     return [
-      `the environment of function ${name} ${verb} ${bytesOf(all)} bytes, and Lambda allows ${MOST_BYTES}. ${largest.join('. ')}`,
+      `the environment of function ${name} ${verb} ${bytesOf(all)} bytes, and Lambda allows ${MAX_ENVIRONMENT_BYTES}. ${largest.join('. ')}`,
     ];
   };
   beforeSynth(handler, 'EnvironmentSize', () => {
-    if (bytesOf(variables('longest')) <= MOST_BYTES) return;
+    if (bytesOf(variables('longest')) <= MAX_ENVIRONMENT_BYTES) return;
     for (const [key, value] of Object.entries(shorter)) handler.addEnvironment(key, value);
     for (const warning of excess('longest', 'depends on the deployment: it may have'))
       Annotations.of(handler).addWarningV2('holdfast:environmentSize', warning);

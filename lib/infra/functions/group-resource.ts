@@ -3,8 +3,8 @@ import { Policy, PolicyDocument, PolicyStatement, Role, ServicePrincipal } from 
 import { Code, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { COMMIT_ALIAS, GROUP_API_FUNCTION } from '../../core/deployment.js';
-import { bundleOf } from '../bundles.js';
+import { COMMIT_ALIAS_VARIABLE, GROUP_API_FUNCTION_VARIABLE } from '../../core/deployment.js';
+import { lambdaBundlePath } from '../bundles.js';
 import type { ControlPlane } from '../control-plane.js';
 import { type Team, teamName } from '../teams.js';
 import { FUNCTION_DEFAULTS } from './holdfast-function.js';
@@ -68,14 +68,14 @@ export class GroupResource extends Construct {
     const handler = new LambdaFunction(this, 'Function', {
       ...FUNCTION_DEFAULTS,
       description,
-      code: Code.fromAsset(bundleOf('group-resource', bundles)),
+      code: Code.fromAsset(lambdaBundlePath('group-resource', bundles)),
       role: this.role,
       logGroup,
       timeout: TIMEOUT,
       memorySize: 256,
       environment: {
-        [GROUP_API_FUNCTION]: controlPlane.functions['group-api'].functionName,
-        ...(alias === undefined ? {} : { [COMMIT_ALIAS]: alias }),
+        [GROUP_API_FUNCTION_VARIABLE]: controlPlane.functions['group-api'].functionName,
+        ...(alias === undefined ? {} : { [COMMIT_ALIAS_VARIABLE]: alias }),
       },
     });
     // A separate policy avoids a cycle, because the function depends on its role's policies.

@@ -4,12 +4,12 @@ import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import type { StateMachine } from 'aws-cdk-lib/aws-stepfunctions';
 import { Construct } from 'constructs';
 import type { FunctionName } from '../../core/deployment.js';
-import type { Foundation } from '../foundation.js';
-import type { Wildcard } from '../iam/acknowledge.js';
+import type { SharedResources } from '../foundation.js';
+import type { JustifiedWildcard } from '../iam/acknowledge.js';
 import { HoldfastStateMachine } from './state-machine.js';
 
 export interface RollingUpdateProps {
-  readonly foundation: Foundation;
+  readonly foundation: SharedResources;
   /** The functions that the state machines invoke. */
   readonly functions: Readonly<Record<Extract<FunctionName, 'reconcile' | 'check-health'>, IFunction>>;
 }
@@ -71,7 +71,7 @@ const runNested = (machine: StateMachine): readonly PolicyStatement[] => [
   }),
 ];
 
-const nestedWildcard = (machine: StateMachine): Wildcard => ({
+const nestedWildcard = (machine: StateMachine): JustifiedWildcard => ({
   resources: [executionsOf(machine)],
   reason: 'each health check is an execution with a unique name',
 });

@@ -4,11 +4,16 @@ import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { IStateMachine } from 'aws-cdk-lib/aws-stepfunctions';
 import { Construct } from 'constructs';
-import { ENVIRONMENT, executionTrigger } from '../../core/deployment.js';
-import { DeadLetters, REPEATED_WORK, sendDeadLetters, toQueue } from '../dead-letters.js';
+import { ENVIRONMENT_VARIABLES, executionTrigger } from '../../core/deployment.js';
+import {
+  DeadLetters,
+  deadLetterDestination,
+  deadLetterStatement,
+  SHORT_DEAD_LETTER_RETENTION,
+} from '../dead-letters.js';
 import { eventRule } from '../event-rule.js';
-import type { Foundation } from '../foundation.js';
-import { onFailures } from '../iam/statements.js';
+import type { SharedResources } from '../foundation.js';
+import { failuresItemStatement } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /** An older event is useless, because the sweep has by then requested another execution. */
@@ -22,29 +27,29 @@ export class StartRollout extends Construct {
   constructor(
     scope: Construct,
     id: string,
-    props: { readonly foundation: Foundation; readonly machine: IStateMachine },
+    props: { readonly foundation: SharedResources; readonly machine: IStateMachine },
   ) {
     super(scope, id);
     const { foundation, machine } = props;
-    this.deadLetters = new DeadLetters(this, 'DeadLetters', REPEATED_WORK).queue;
+    this.deadLetters = new DeadLetters(this, 'DeadLetters', SHORT_DEAD_LETTER_RETENTION).queue;
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'start-rollout',
       foundation,
-      environment: { [ENVIRONMENT.rollingUpdate]: machine.stateMachineArn },
+      environment: { [ENVIRONMENT_VARIABLES.rollingUpdate]: machine.stateMachineArn },
       statements: [
         new PolicyStatement({
           sid: 'Start',
           actions: ['states:StartExecution'],
           resources: [machine.stateMachineArn],
         }),
-        onFailures(foundation, 'GetItem', 'UpdateItem'),
-        sendDeadLetters(this.deadLetters),
+        failuresItemStatement(foundation, 'GetItem', 'UpdateItem'),
+        deadLetterStatement(this.deadLetters),
       ],
     }).function;
     this.function.configureAsyncInvoke({
       retryAttempts: 2,
       maxEventAge: WORTH,
-      onFailure: toQueue(this.deadLetters),
+      onFailure: deadLetterDestination(this.deadLetters),
     });
     eventRule(this, executionTrigger(foundation.stackTag), this.function, {
       deadLetters: this.deadLetters,

@@ -6,17 +6,17 @@ import { DefinitionBody, LogLevel, StateMachine, StateMachineType } from 'aws-cd
 import { Construct } from 'constructs';
 import type { StateMachineName } from '../../core/deployment.js';
 import { integrationArns } from '../../core/deployment.js';
-import { definitionOf } from '../bundles.js';
-import type { Foundation } from '../foundation.js';
-import { acknowledge, acknowledgeWildcards, type Wildcard } from '../iam/acknowledge.js';
+import { stateMachineDefinitionPath } from '../bundles.js';
+import type { SharedResources } from '../foundation.js';
+import { acknowledgeNagFindings, acknowledgeWildcards, type JustifiedWildcard } from '../iam/acknowledge.js';
 
 export interface HoldfastStateMachineProps {
   readonly name: StateMachineName;
-  readonly foundation: Pick<Foundation, 'stackTag' | 'logRetention'>;
+  readonly foundation: Pick<SharedResources, 'stackTag' | 'logRetention'>;
   /** The state machine's permissions, apart from writing its log. */
   readonly statements: readonly PolicyStatement[];
   /** Reasons for the wildcards among the statements. */
-  readonly wildcards?: readonly Wildcard[];
+  readonly wildcards?: readonly JustifiedWildcard[];
   /** The values of `${…}` in the definition, apart from the ARNs of service integrations. */
   readonly substitutions: Readonly<Record<string, string>>;
 }
@@ -46,14 +46,14 @@ export class HoldfastStateMachine extends Construct {
     acknowledgeWildcards(role, [LOG_WILDCARD, ...(props.wildcards ?? [])]);
     this.machine = new StateMachine(this, 'Machine', {
       stateMachineType: StateMachineType.STANDARD,
-      definitionBody: DefinitionBody.fromString(readFileSync(definitionOf(name), 'utf8')),
+      definitionBody: DefinitionBody.fromString(readFileSync(stateMachineDefinitionPath(name), 'utf8')),
       definitionSubstitutions: { ...integrationArns(name, Aws.PARTITION), ...props.substitutions },
       // CDK would add statements of its own.
       role: role.withoutPolicyUpdates(),
       logs: { destination: logs, level: LogLevel.ERROR, includeExecutionData: false },
       tracingEnabled: false,
     });
-    acknowledge(this.machine, {
+    acknowledgeNagFindings(this.machine, {
       'AwsSolutions-SF1':
         'its history is in Step Functions for 90 days, and its decisions are in the events of the group',
       'AwsSolutions-SF2':
@@ -90,7 +90,7 @@ const deliverLogs = () =>
   });
 
 /** Step Functions Developer Guide, "IAM policies for logging to CloudWatch Logs". */
-const LOG_WILDCARD: Wildcard = {
+const LOG_WILDCARD: JustifiedWildcard = {
   resources: ['*'],
   reason: 'vended log delivery has no resource-level permissions',
 };

@@ -3,30 +3,30 @@ import { Schedule } from 'aws-cdk-lib/aws-events';
 import type { IFunction, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { ENVIRONMENT, SWEEP_PERIOD_SECONDS, TABLE_KEYS } from '../../core/deployment.js';
-import { DeadLetters, REPEATED_WORK } from '../dead-letters.js';
+import { ENVIRONMENT_VARIABLES, SWEEP_PERIOD_SECONDS, TABLE_KEYS } from '../../core/deployment.js';
+import { DeadLetters, SHORT_DEAD_LETTER_RETENTION } from '../dead-letters.js';
 import { scheduleRule } from '../event-rule.js';
-import type { Foundation } from '../foundation.js';
-import { withLaunchChecks } from '../iam/ec2-calls.js';
-import { commandNodes, commandWildcards } from '../iam/node-statements.js';
+import type { SharedResources } from '../foundation.js';
+import { launchCheckVariablesFor } from '../iam/ec2-calls.js';
+import { nodeCommandStatements, nodeCommandWildcards } from '../iam/node-statements.js';
 import {
   ALARMS_WILDCARD,
-  readAlarms,
-  readTargetHealth,
+  readAlarmsStatement,
   TARGET_HEALTH_WILDCARD,
+  targetHealthStatement,
 } from '../iam/rollout-statements.js';
 import {
   DESCRIBE_WILDCARD,
-  describeEc2,
+  describeEc2Statement,
+  failuresItemStatement,
+  indexQueryStatement,
   LOADS_WILDCARD,
-  onFailures,
-  onIndex,
-  onTable,
-  publishEvents,
-  readLoads,
-  wake,
+  publishEventsStatement,
+  readLoadsStatements,
+  sendWakeStatement,
+  tableStatement,
 } from '../iam/statements.js';
-import { callPlugins } from '../plugin-functions.js';
+import { flavorPluginStatements } from '../plugin-functions.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /** Checks the whole fleet on a schedule. A failed sweep is not retried, because the next starts within a minute. */
@@ -37,36 +37,36 @@ export class Sweep extends Construct {
   constructor(
     scope: Construct,
     id: string,
-    props: { readonly foundation: Foundation; readonly reconcile: IFunction },
+    props: { readonly foundation: SharedResources; readonly reconcile: IFunction },
   ) {
     super(scope, id);
     const { foundation, reconcile } = props;
     const period = Duration.seconds(SWEEP_PERIOD_SECONDS);
-    this.deadLetters = new DeadLetters(this, 'DeadLetters', REPEATED_WORK).queue;
+    this.deadLetters = new DeadLetters(this, 'DeadLetters', SHORT_DEAD_LETTER_RETENTION).queue;
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'sweep',
       foundation,
       documents: foundation.documents.of('look'),
       environment: {
-        ...withLaunchChecks(foundation),
-        [ENVIRONMENT.reconcile]: reconcile.functionName,
+        ...launchCheckVariablesFor(foundation),
+        [ENVIRONMENT_VARIABLES.reconcile]: reconcile.functionName,
       },
       statements: [
-        onTable(foundation, 'GetItem', 'PutItem'),
-        onFailures(foundation, 'UpdateItem'),
-        onIndex(foundation, TABLE_KEYS.listIndex),
-        wake(foundation),
-        describeEc2('DescribeInstances', 'DescribeInstanceStatus'),
-        ...commandNodes(foundation, 'look'),
-        readTargetHealth(),
-        readAlarms(),
-        ...readLoads(foundation),
-        ...callPlugins(foundation),
-        publishEvents(),
+        tableStatement(foundation, 'GetItem', 'PutItem'),
+        failuresItemStatement(foundation, 'UpdateItem'),
+        indexQueryStatement(foundation, TABLE_KEYS.listIndex),
+        sendWakeStatement(foundation),
+        describeEc2Statement('DescribeInstances', 'DescribeInstanceStatus'),
+        ...nodeCommandStatements(foundation, 'look'),
+        targetHealthStatement(),
+        readAlarmsStatement(),
+        ...readLoadsStatements(foundation),
+        ...flavorPluginStatements(foundation),
+        publishEventsStatement(),
       ],
       wildcards: [
         DESCRIBE_WILDCARD,
-        ...commandWildcards(foundation),
+        ...nodeCommandWildcards(foundation),
         TARGET_HEALTH_WILDCARD,
         ALARMS_WILDCARD,
         LOADS_WILDCARD,

@@ -1,7 +1,7 @@
 import type { Construct } from 'constructs';
 import type { GroupProperties } from '../../config/group-properties.js';
 import type { NodeRole } from '../node-role.js';
-import type { Prerequisites } from './order-group.js';
+import type { BootPrerequisites } from './order-group.js';
 
 /** A construct that writes a `Group`, and collects its properties until synth. */
 interface GroupWriter {
@@ -10,7 +10,7 @@ interface GroupWriter {
   /** A role that cannot read a cluster's parameters. */
   readonly plainRole: NodeRole;
   properties(): unknown;
-  prerequisites(): Prerequisites;
+  prerequisites(): BootPrerequisites;
 }
 
 /** Properties that are complete only at synth. `Group` validates them then, whereas it skips a `Lazy`. */

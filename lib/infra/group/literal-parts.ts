@@ -4,7 +4,7 @@ import { Token, Tokenization } from 'aws-cdk-lib';
 const DUMMY = /^(?:dummy-value-for-|[ps]-(?:12345|67890)$)/;
 
 /** The literal parts around the tokens of an unresolved value, or `undefined` for a value that synth knows. */
-export function literalParts(value: unknown): readonly string[] | undefined {
+export function literalPartsAroundTokens(value: unknown): readonly string[] | undefined {
   if (typeof value === 'string' && DUMMY.test(value)) return [];
   if (!Token.isUnresolved(value)) return undefined;
   if (typeof value !== 'string') return [];

@@ -1,5 +1,5 @@
 import { Fn, Token } from 'aws-cdk-lib';
-import { isPlain } from '../../config/check-declared.js';
+import { isPlainObject } from '../../config/check-declared.js';
 
 /** Makes the keys of every map optional. The items of a list stay complete. */
 export type DeepPartial<T> = T extends readonly unknown[]
@@ -12,7 +12,7 @@ export type DeepPartial<T> = T extends readonly unknown[]
 export function mergeProperties(base: unknown, written: unknown): unknown {
   if (written === undefined) return base;
   if (Array.isArray(base) && Array.isArray(written)) return appended(base, written);
-  if (!isPlain(base) || !isPlain(written)) return written;
+  if (!isPlainObject(base) || !isPlainObject(written)) return written;
   return Object.fromEntries(
     Object.keys({ ...base, ...written }).map((key) => [key, mergeProperties(base[key], written[key])]),
   );

@@ -7,7 +7,7 @@ import type { NodeRole } from '../node-role.js';
 const WARNING_IDS = { role: 'holdfast:defaultRole', image: 'holdfast:defaultImage' } as const;
 
 /** Finds a role or an image that keeps a group's instances from working. The properties need not be valid. */
-export function obstaclesOf(
+export function findBootObstacles(
   scope: Construct,
   properties: unknown,
   defaultRole: NodeRole,
@@ -30,7 +30,7 @@ export function obstaclesOf(
 }
 
 /** Adds a warning for each obstacle. */
-export function warnOfObstacles(scope: Construct, id: string, obstacles: readonly BootObstacle[]): void {
+export function warnOfBootObstacles(scope: Construct, id: string, obstacles: readonly BootObstacle[]): void {
   for (const { kind, message } of obstacles)
     Annotations.of(scope).addWarningV2(
       WARNING_IDS[kind],

@@ -2,10 +2,10 @@ import { Annotations, type CfnResource } from 'aws-cdk-lib';
 import { CfnRole } from 'aws-cdk-lib/aws-iam';
 import { Dependable, type IDependable } from 'constructs';
 import { NodeRole } from '../node-role.js';
-import { containersOf, TemplateGraph } from './template-graph.js';
+import { TemplateGraph, withEnclosingNestedStacks } from './template-graph.js';
 
 /** The resources that instances need at boot, besides the roles that the group's properties name. */
-export interface Prerequisites {
+export interface BootPrerequisites {
   /** The role of instances whose properties name none. */
   readonly defaultRole?: NodeRole;
   readonly constructs?: readonly IDependable[];
@@ -18,7 +18,7 @@ export interface Prerequisites {
  * out each one that would form a cycle, so it must run during validation. A reference to another top-level stack
  * already orders the two stacks.
  */
-export function orderGroup(group: CfnResource, needs: Prerequisites): void {
+export function addGroupDependencies(group: CfnResource, needs: BootPrerequisites): void {
   const graph = new TemplateGraph(group);
   const roles = [...namedRoles(graph, group), ...(needs.defaultRole ? [needs.defaultRole] : [])];
   const parts = new Set(
@@ -32,11 +32,13 @@ export function orderGroup(group: CfnResource, needs: Prerequisites): void {
     (it.cfnResourceType.endsWith('Policy') && graph.names(it, roleNames)) ||
     (it.cfnResourceType.startsWith('AWS::EC2::SecurityGroup') &&
       graph.names(it, needs.securityGroupIds ?? []));
-  const containers = containersOf(group);
+  const containers = withEnclosingNestedStacks(group);
   const existing = new Set(containers.flatMap((it) => graph.predecessors(it)));
   for (const wanted of graph.resources.filter((it) => !existing.has(it) && isWanted(it))) {
     // Resources of different nested stacks are ordered in the innermost template that contains both.
-    const earlier = containersOf(wanted).find(({ stack }) => containers.some((it) => it.stack === stack));
+    const earlier = withEnclosingNestedStacks(wanted).find(({ stack }) =>
+      containers.some((it) => it.stack === stack),
+    );
     const later = containers.find(({ stack }) => stack === earlier?.stack);
     if (!earlier || !later || existing.has(earlier) || !existsWith(graph, earlier, later)) continue;
     if (!graph.follows(earlier, later)) later.addResourceDependency(earlier);

@@ -15,13 +15,13 @@ function publicParameter(image: string): CfnParameter | undefined {
  * Converts a public image parameter to an alias, which Holdfast pins. CloudFormation would resolve the parameter at each
  * deployment, and so replace the instances whenever AWS has published an image. Other images are returned unchanged.
  */
-export function publicAlias(image: string): string {
+export function publicImageAlias(image: string): string {
   const parameter = publicParameter(image);
   return parameter ? `resolve:ssm:${parameter.default}` : image;
 }
 
 /** Calls `getImage`, and leaves no unused parameter in the stack if the image becomes an alias. */
-export function aliasedImage(scope: Construct, machineImage: IMachineImage): MachineImageConfig {
+export function machineImageWithAlias(scope: Construct, machineImage: IMachineImage): MachineImageConfig {
   const { node } = Stack.of(scope);
   const before = new Set(node.children);
   const image = machineImage.getImage(scope);
@@ -30,5 +30,5 @@ export function aliasedImage(scope: Construct, machineImage: IMachineImage): Mac
   for (const child of node.children)
     if (!before.has(child) && parameter?.node.id.startsWith(child.node.id))
       node.tryRemoveChild(child.node.id);
-  return { ...image, imageId: publicAlias(image.imageId) };
+  return { ...image, imageId: publicImageAlias(image.imageId) };
 }

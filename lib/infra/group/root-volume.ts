@@ -1,7 +1,7 @@
 import { Annotations, type Size, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { propsOf } from '../unknown-props.js';
-import { publicAlias } from './public-image.js';
+import { unknownPropsCheck } from '../unknown-props.js';
+import { publicImageAlias } from './public-image.js';
 
 /** An encrypted gp3 root volume. Setting or changing it replaces the instances. */
 export interface RootVolume {
@@ -15,7 +15,7 @@ export interface RootVolume {
 }
 
 /** Finds the unknown props of `RootVolume`. @internal */
-export const ROOT_VOLUME_PROPS = propsOf<RootVolume>({
+export const checkRootVolumeProps = unknownPropsCheck<RootVolume>({
   size: true,
   deviceName: true,
 });
@@ -35,7 +35,7 @@ const ROOT_DEVICES = [
 /** The root device that all these images are known to have. */
 export function rootDeviceOf(images: readonly string[]): string | undefined {
   const [first, ...others] = images
-    .map(publicAlias)
+    .map(publicImageAlias)
     .map(
       (image) => ROOT_DEVICES.find(([start]) => image.startsWith(`resolve:ssm:/aws/service/${start}`))?.[1],
     );
@@ -47,7 +47,11 @@ const NAME_THE_DEVICE =
   'set rootVolume.deviceName to the RootDeviceName that "aws ec2 describe-images" shows, such as /dev/xvda or /dev/sda1';
 
 /** The entry of `BlockDeviceMappings` for a root volume. @throws if the device is neither given nor known. */
-export function rootMapping(scope: Construct, { size, deviceName }: RootVolume, images: readonly string[]) {
+export function rootBlockDeviceMapping(
+  scope: Construct,
+  { size, deviceName }: RootVolume,
+  images: readonly string[],
+) {
   const known = rootDeviceOf(images);
   const DeviceName = deviceName ?? known;
   if (DeviceName === undefined) {

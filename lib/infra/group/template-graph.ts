@@ -9,9 +9,9 @@ interface Rendered {
 }
 
 /** A resource, followed by the nested stacks that contain it. Each is in another template. */
-export const containersOf = (resource: CfnResource): readonly CfnResource[] => {
+export const withEnclosingNestedStacks = (resource: CfnResource): readonly CfnResource[] => {
   const outer = resource.stack.nestedStackResource;
-  return [resource, ...(outer ? containersOf(outer) : [])];
+  return [resource, ...(outer ? withEnclosingNestedStacks(outer) : [])];
 };
 
 /**
@@ -25,7 +25,8 @@ export class TemplateGraph {
 
   constructor(member: Construct) {
     const own = Stack.of(member);
-    const stack = (own.nestedStackResource && containersOf(own.nestedStackResource).at(-1)?.stack) ?? own;
+    const stack =
+      (own.nestedStackResource && withEnclosingNestedStacks(own.nestedStackResource).at(-1)?.stack) ?? own;
     this.resources = stack.node.findAll().filter(CfnResource.isCfnResource);
   }
 

@@ -2,18 +2,18 @@ import { Stack, Validations } from 'aws-cdk-lib';
 import type { IConstruct } from 'constructs';
 
 /** A resource with a wildcard in a policy, and why it cannot be narrower. */
-export interface Wildcard {
+export interface JustifiedWildcard {
   readonly resources: readonly string[];
   readonly reason: string;
 }
 
 /** Accepts findings of cdk-nag on a construct and below it, each with its reason. */
-export function acknowledge(scope: IConstruct, reasons: Readonly<Record<string, string>>): void {
+export function acknowledgeNagFindings(scope: IConstruct, reasons: Readonly<Record<string, string>>): void {
   Validations.of(scope).acknowledge(...Object.entries(reasons).map(([id, reason]) => ({ id, reason })));
 }
 
 /** Accepts cdk-nag's findings on exactly these resources of a role's policy, and no others. */
-export function acknowledgeWildcards(scope: IConstruct, wildcards: readonly Wildcard[]): void {
+export function acknowledgeWildcards(scope: IConstruct, wildcards: readonly JustifiedWildcard[]): void {
   const byFinding = new Map<string, string[]>();
   for (const { resources, reason } of wildcards) {
     for (const resource of resources) {
@@ -22,7 +22,7 @@ export function acknowledgeWildcards(scope: IConstruct, wildcards: readonly Wild
       if (!reasons.includes(reason)) byFinding.set(finding, [...reasons, reason]);
     }
   }
-  acknowledge(
+  acknowledgeNagFindings(
     scope,
     Object.fromEntries([...byFinding].map(([finding, reasons]) => [finding, reasons.join('; ')])),
   );

@@ -1,28 +1,28 @@
-import { ENVIRONMENT, launchCheckEnvironment } from '../../core/deployment.js';
-import type { Foundation } from '../foundation.js';
+import { ENVIRONMENT_VARIABLES, launchCheckEnvironment } from '../../core/deployment.js';
+import type { SharedResources } from '../foundation.js';
 
 /** The environment that makes a function queue its EC2 calls with those of all passes. @throws when a rate is out of range. */
-export const inLine = ({
+export const ec2RateLimitEnvironment = ({
   ec2CallsPerSecond = {},
   ec2InstancesPerSecond: instances,
   ec2Share: share,
-}: Pick<Foundation, 'ec2CallsPerSecond' | 'ec2InstancesPerSecond' | 'ec2Share'>): Readonly<
+}: Pick<SharedResources, 'ec2CallsPerSecond' | 'ec2InstancesPerSecond' | 'ec2Share'>): Readonly<
   Record<string, string>
 > => {
   for (const [action, rate] of Object.entries(ec2CallsPerSecond))
     requireRange(`ec2CallsPerSecond.${action}`, rate, 'calls a second', 1_000);
   if (instances !== undefined) requireRange('ec2InstancesPerSecond', instances, 'instances a second', 1_000);
   if (share !== undefined) requireRange('ec2Share', share, "a share of the account's limits", 1);
-  return { [ENVIRONMENT.ec2Calls]: JSON.stringify({ ...ec2CallsPerSecond, instances, share }) };
+  return { [ENVIRONMENT_VARIABLES.ec2Calls]: JSON.stringify({ ...ec2CallsPerSecond, instances, share }) };
 };
 
 /** The environment of the functions that schedule and run launch checks. */
-export const withLaunchChecks = ({
+export const launchCheckVariablesFor = ({
   launchChecks,
   observeOnly,
   ec2Share,
   ec2CallsPerSecond,
-}: Foundation): Readonly<Record<string, string>> =>
+}: SharedResources): Readonly<Record<string, string>> =>
   launchChecks && !observeOnly ? launchCheckEnvironment(ec2Share, ec2CallsPerSecond?.RunInstances) : {};
 
 const requireRange = (name: string, value: number, unit: string, most: number): void => {

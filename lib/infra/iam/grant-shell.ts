@@ -4,7 +4,7 @@ import { Construct } from 'constructs';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
 import type { ControlPlane } from '../control-plane.js';
 import { acknowledgeWildcards } from './acknowledge.js';
-import { INSTANCES } from './instance-statements.js';
+import { INSTANCE_ARN_PATTERN } from './instance-statements.js';
 
 const ssmArn = (account: string, resource: string): string =>
   `arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${account}:${resource}`;
@@ -29,7 +29,7 @@ export function grantShell(controlPlane: ControlPlane, groupId: string, grantee:
   const allow = (actions: string[], resourceArns: string[], StringEquals?: Record<string, string>) =>
     Grant.addToPrincipal({ grantee, actions, resourceArns, conditions: StringEquals && { StringEquals } });
   const grants = [
-    allow(['ssm:StartSession'], [INSTANCES], {
+    allow(['ssm:StartSession'], [INSTANCE_ARN_PATTERN], {
       [`ssm:resourceTag/${STACK_TAG}`]: controlPlane.stackTag,
       [`ssm:resourceTag/${GROUP_TAG}`]: groupId,
     }),
@@ -42,7 +42,7 @@ export function grantShell(controlPlane: ControlPlane, groupId: string, grantee:
   if (Construct.isConstruct(grantee.grantPrincipal))
     acknowledgeWildcards(grantee.grantPrincipal, [
       {
-        resources: [INSTANCES],
+        resources: [INSTANCE_ARN_PATTERN],
         reason: 'IDs are not known in advance; the statement requires the tags of one group',
       },
       {

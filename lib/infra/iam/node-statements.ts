@@ -1,16 +1,16 @@
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { DocumentKind } from '../documents.js';
-import type { Foundation } from '../foundation.js';
+import type { SharedResources } from '../foundation.js';
 import { parameterArn } from '../node-role.js';
-import type { Wildcard } from './acknowledge.js';
-import { INSTANCES, ours } from './instance-statements.js';
+import type { JustifiedWildcard } from './acknowledge.js';
+import { INSTANCE_ARN_PATTERN, ownedResourceCondition } from './instance-statements.js';
 
 /** The parameters that cluster nodes share: the control plane reads names, never the values of secrets. */
 const clusterParameters = (stackTag: string): string => parameterArn(`/holdfast/${stackTag}/*`);
 
 /** Allows a function to run Holdfast's documents on members, read the results, and list a cluster's parameters. */
-export const commandNodes = (
-  { stackTag, documents }: Pick<Foundation, 'stackTag' | 'documents'>,
+export const nodeCommandStatements = (
+  { stackTag, documents }: Pick<SharedResources, 'stackTag' | 'documents'>,
   kind: DocumentKind,
 ): PolicyStatement[] => {
   const { arns } = documents.of(kind);
@@ -24,8 +24,8 @@ export const commandNodes = (
     new PolicyStatement({
       sid: 'CommandMembers',
       actions: ['ssm:SendCommand'],
-      resources: [INSTANCES],
-      conditions: ours(stackTag, 'ssm:resourceTag'),
+      resources: [INSTANCE_ARN_PATTERN],
+      conditions: ownedResourceCondition(stackTag, 'ssm:resourceTag'),
     }),
     new PolicyStatement({
       sid: 'CommandAnswers',
@@ -42,23 +42,23 @@ export const commandNodes = (
 };
 
 /** A cluster's parameters are deleted with its last founding group, and a member's parameters with the member. */
-export const removeClusterParameters = ({ stackTag }: Pick<Foundation, 'stackTag'>) =>
+export const parameterDeletionStatement = ({ stackTag }: Pick<SharedResources, 'stackTag'>) =>
   new PolicyStatement({
     sid: 'EndClusters',
     actions: ['ssm:DeleteParameters'],
     resources: [clusterParameters(stackTag)],
   });
 
-export const commandWildcards = ({
+export const nodeCommandWildcards = ({
   stackTag,
   documents,
-}: Pick<Foundation, 'stackTag' | 'documents'>): readonly Wildcard[] => [
+}: Pick<SharedResources, 'stackTag' | 'documents'>): readonly JustifiedWildcard[] => [
   {
     resources: documents.of('all').arns.filter((it) => it.endsWith('*')),
     reason: 'all documents of this control plane, whose names begin with its unique ID',
   },
   {
-    resources: [INSTANCES],
+    resources: [INSTANCE_ARN_PATTERN],
     reason: 'IDs are not known in advance; the statement requires the tags of this control plane',
   },
   { resources: ['*'], reason: 'reading Run Command results has no resource-level permissions' },

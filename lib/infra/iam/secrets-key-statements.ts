@@ -1,13 +1,13 @@
 import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
-import type { Wildcard } from './acknowledge.js';
-import { viaService } from './via-service.js';
+import type { JustifiedWildcard } from './acknowledge.js';
+import { kmsViaService } from './via-service.js';
 
 /** Any key in this region, including the keys of other accounts. */
 const ANY_KEY = `arn:${Aws.PARTITION}:kms:${Aws.REGION}:*:key/*`;
 
 /** The resource of `secretsKeyStatements`, for cdk-nag. */
-export const ANY_KEY_WILDCARD: Wildcard = {
+export const ANY_KEY_WILDCARD: JustifiedWildcard = {
   resources: [ANY_KEY],
   reason:
     'a secret keeps the key with which it was written, and a condition limits the statement to named parameters',
@@ -33,7 +33,7 @@ export function secretsKeyStatements({
             actions,
             resources: [ANY_KEY],
             conditions: {
-              StringEquals: { 'kms:ViaService': viaService('ssm') },
+              StringEquals: { 'kms:ViaService': kmsViaService('ssm') },
               StringLike: { 'kms:EncryptionContext:PARAMETER_ARN': names.map(contextOf) },
             },
           }),

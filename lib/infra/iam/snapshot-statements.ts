@@ -1,5 +1,5 @@
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
-import { GROUP_TAG, SET_GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { GROUP_TAG, SNAPSHOT_GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
 import { ec2Arn } from './instance-statements.js';
 
 /**
@@ -9,7 +9,7 @@ import { ec2Arn } from './instance-statements.js';
 export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
   const actions = ['ec2:CreateSnapshots'];
   const resources = [ec2Arn('snapshot', '')];
-  const ofOwnGroup = (key: string) => ({ StringLike: { [`${key}/${SET_GROUP_TAG}`]: `${stackTag}/*` } });
+  const ofOwnGroup = (key: string) => ({ StringLike: { [`${key}/${SNAPSHOT_GROUP_TAG}`]: `${stackTag}/*` } });
   return [
     new PolicyStatement({
       sid: 'SnapshotOurs',

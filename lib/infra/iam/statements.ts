@@ -2,12 +2,12 @@ import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { EVENT_SOURCE, FAILURES_PARTITION, groupAlarmPrefix } from '../../core/deployment.js';
-import type { Foundation } from '../foundation.js';
+import type { SharedResources } from '../foundation.js';
 import { parameterArn } from '../node-role.js';
-import type { Wildcard } from './acknowledge.js';
+import type { JustifiedWildcard } from './acknowledge.js';
 
 /** Allows these actions on the table, without its indexes. */
-export const onTable = ({ table }: Foundation, ...actions: string[]) =>
+export const tableStatement = ({ table }: SharedResources, ...actions: string[]) =>
   new PolicyStatement({
     sid: 'Table',
     actions: actions.map((it) => `dynamodb:${it}`),
@@ -15,7 +15,7 @@ export const onTable = ({ table }: Foundation, ...actions: string[]) =>
   });
 
 /** Allows these actions only on the item that records failures. */
-export const onFailures = ({ table }: Foundation, ...actions: string[]) =>
+export const failuresItemStatement = ({ table }: SharedResources, ...actions: string[]) =>
   new PolicyStatement({
     sid: 'Failures',
     actions: actions.map((it) => `dynamodb:${it}`),
@@ -27,27 +27,27 @@ export const onFailures = ({ table }: Foundation, ...actions: string[]) =>
     },
   });
 
-export const onIndex = ({ table }: Foundation, ...indexes: string[]) =>
+export const indexQueryStatement = ({ table }: SharedResources, ...indexes: string[]) =>
   new PolicyStatement({
     sid: 'Index',
     actions: ['dynamodb:Query'],
     resources: indexes.map((it) => table.indexArn(it)),
   });
 
-export const wake = ({ wakes }: Foundation) =>
+export const sendWakeStatement = ({ wakes }: SharedResources) =>
   new PolicyStatement({ sid: 'Wake', actions: ['sqs:SendMessage'], resources: [wakes.queueArn] });
 
 /** Allows reading the loads that groups track: metrics, request counts and queue lengths, but no messages. */
-export const readLoads = ({ scalingQueues }: Foundation): PolicyStatement[] => [
+export const readLoadsStatements = ({ scalingQueues }: SharedResources): PolicyStatement[] => [
   new PolicyStatement({
     sid: 'Loads',
     actions: ['cloudwatch:GetMetricData', 'elasticloadbalancing:DescribeTargetGroups'],
     resources: ['*'],
   }),
-  ...readQueues(scalingQueues),
+  ...queueLengthStatements(scalingQueues),
 ];
 
-export const readQueues = (arns: readonly string[]): PolicyStatement[] =>
+export const queueLengthStatements = (arns: readonly string[]): PolicyStatement[] =>
   arns.length === 0
     ? []
     : [
@@ -59,7 +59,9 @@ export const readQueues = (arns: readonly string[]): PolicyStatement[] =>
       ];
 
 /** Allows invoking the hooks' functions. A commit only makes a dry run. */
-export const callHookFunctions = ({ hookFunctions }: Pick<Foundation, 'hookFunctions'>): PolicyStatement[] =>
+export const invokeHooksStatements = ({
+  hookFunctions,
+}: Pick<SharedResources, 'hookFunctions'>): PolicyStatement[] =>
   hookFunctions.length === 0
     ? []
     : [
@@ -71,13 +73,13 @@ export const callHookFunctions = ({ hookFunctions }: Pick<Foundation, 'hookFunct
       ];
 
 /** Service Authorization Reference, "Actions defined by Amazon CloudWatch" and "… by AWS Elastic Load Balancing V2". */
-export const LOADS_WILDCARD: Wildcard = {
+export const LOADS_WILDCARD: JustifiedWildcard = {
   resources: ['*'],
   reason: 'metrics and Describe calls of load balancers have no resource-level permissions',
 };
 
 /** Other functions delegate provisioning, destroying and dry runs to reconcile, which alone may change EC2. */
-export const callReconcile = (reconcile: IFunction) =>
+export const invokeReconcileStatement = (reconcile: IFunction) =>
   new PolicyStatement({
     sid: 'Reconcile',
     actions: ['lambda:InvokeFunction'],
@@ -85,7 +87,7 @@ export const callReconcile = (reconcile: IFunction) =>
   });
 
 /** Allows publishing to the default bus, only with Holdfast's source. */
-export const publishEvents = () =>
+export const publishEventsStatement = () =>
   new PolicyStatement({
     sid: 'Events',
     actions: ['events:PutEvents'],
@@ -94,13 +96,14 @@ export const publishEvents = () =>
   });
 
 /** EC2's Describe calls have no resource-level permissions. */
-export const describeEc2 = (...actions: string[]) => describeEc2As('DescribeEc2', ...actions);
+export const describeEc2Statement = (...actions: string[]) =>
+  describeEc2StatementWithSid('DescribeEc2', ...actions);
 
 /** Like `describeEc2`, with another Sid, because Sids must be unique in a policy. */
-export const describeEc2As = (sid: string, ...actions: string[]) =>
+export const describeEc2StatementWithSid = (sid: string, ...actions: string[]) =>
   new PolicyStatement({ sid, actions: actions.map((it) => `ec2:${it}`), resources: ['*'] });
 
-export const DESCRIBE_WILDCARD: Wildcard = {
+export const DESCRIBE_WILDCARD: JustifiedWildcard = {
   resources: ['*'],
   reason: "EC2's Describe calls have no resource-level permissions",
 };
@@ -108,7 +111,7 @@ export const DESCRIBE_WILDCARD: Wildcard = {
 const PUBLIC_PARAMETERS = `arn:${Aws.PARTITION}:ssm:${Aws.REGION}::parameter/aws/service/*`;
 
 /** AMI aliases: AWS's public parameters, which belong to no account, and those named by the user. */
-export const readImageParameters = (names: readonly string[]) =>
+export const imageParametersStatement = (names: readonly string[]) =>
   new PolicyStatement({
     sid: 'ImageParameters',
     actions: ['ssm:GetParameters'],
@@ -118,11 +121,11 @@ export const readImageParameters = (names: readonly string[]) =>
     ],
   });
 
-export const IMAGE_WILDCARD: Wildcard = {
+export const IMAGE_WILDCARD: JustifiedWildcard = {
   resources: [PUBLIC_PARAMETERS],
   reason: 'the public parameters of AWS that name images',
 };
 
 /** The ARN pattern of the groups' own alarms. */
-export const groupAlarms = (stackTag: string): string =>
+export const groupAlarmArnPattern = (stackTag: string): string =>
   `arn:${Aws.PARTITION}:cloudwatch:${Aws.REGION}:${Aws.ACCOUNT_ID}:alarm:${groupAlarmPrefix(stackTag)}*`;

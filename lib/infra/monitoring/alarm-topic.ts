@@ -3,7 +3,7 @@ import { PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
-import { acknowledge } from '../iam/acknowledge.js';
+import { acknowledgeNagFindings } from '../iam/acknowledge.js';
 
 /** EventBridge publishes without the account of its rule, so a condition on it would refuse every event. */
 const NAMES_ACCOUNT = { 'cloudwatch.amazonaws.com': true, 'events.amazonaws.com': false } as const;
@@ -47,7 +47,7 @@ export class AlarmTopic extends Construct {
       );
     }
     if (!encryptionKey) {
-      acknowledge(this.topic, {
+      acknowledgeNagFindings(this.topic, {
         'AwsSolutions-SNS2':
           'messages hold group ids, counts and reasons, no secrets; alarms cannot publish to a topic that uses the AWS managed key',
       });

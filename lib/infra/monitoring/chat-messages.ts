@@ -17,15 +17,21 @@ interface Notice {
 }
 
 const GROUP = EventField.fromPath('$.detail.group');
-const LOOK = [`group describe ${GROUP}`, 'shows the cause and the steps, safest first'] as const;
+const DESCRIBE_GROUP_HELP = [
+  `group describe ${GROUP}`,
+  'shows the cause and the steps, safest first',
+] as const;
 
 const NOTICES: Readonly<Record<ChatEvent, Notice>> = {
-  'group.diverged': { title: `Group ${GROUP} is not converged`, help: [LOOK] },
-  'group.needs-attention': { title: `Group ${GROUP} needs attention`, help: [LOOK] },
-  'group.cannot-replace': { title: `Group ${GROUP} cannot replace its instances`, help: [LOOK] },
+  'group.diverged': { title: `Group ${GROUP} is not converged`, help: [DESCRIBE_GROUP_HELP] },
+  'group.needs-attention': { title: `Group ${GROUP} needs attention`, help: [DESCRIBE_GROUP_HELP] },
+  'group.cannot-replace': {
+    title: `Group ${GROUP} cannot replace its instances`,
+    help: [DESCRIBE_GROUP_HELP],
+  },
   'group.refresh-failed': {
     title: `Group ${GROUP} has missed a refresh, and keeps its image`,
-    help: [LOOK, [`group history ${GROUP}`, 'lists its revisions']],
+    help: [DESCRIBE_GROUP_HELP, [`group history ${GROUP}`, 'lists its revisions']],
   },
   'breaker.tripped': {
     title: `Too many instances of group ${GROUP} failed at once: its repair has stopped`,
@@ -55,7 +61,7 @@ const NOTICES: Readonly<Record<ChatEvent, Notice>> = {
   },
   'cluster.quorum-lost': {
     title: `The cluster of group ${GROUP} has lost its quorum`,
-    help: [LOOK, [`flavor healthy ${GROUP}`, 'runs a health check on each member']],
+    help: [DESCRIBE_GROUP_HELP, [`flavor healthy ${GROUP}`, 'runs a health check on each member']],
   },
   'cluster.alarm-raised': {
     title: `The cluster of group ${GROUP} has raised an alarm`,

@@ -29,7 +29,7 @@ export class MemberInterfaces extends Construct {
 }
 
 /** The warning, by its ID, of an address that another group of the stack has in the same subnet. */
-export function addressWarnings(
+export function duplicateAddressWarnings(
   group: Construct,
   members: readonly PlacedMember[],
 ): Readonly<Record<string, string>> {

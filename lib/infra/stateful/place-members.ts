@@ -1,6 +1,6 @@
 import { Token } from 'aws-cdk-lib';
 import type { ISubnet, SelectedSubnets } from 'aws-cdk-lib/aws-ec2';
-import { inRange, isIpv4, isReserved } from '../../core/base/ip-range.js';
+import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../../core/base/ip-range.js';
 import { isDnsLabel } from '../../flavors/node/dns-names.js';
 
 /** The subnet of every member until the CDK has looked up the VPC. */
@@ -14,7 +14,7 @@ export interface PlacedMember {
 }
 
 /** Finds each member's subnet, and sorts the members by address, so that their order in the app never reaches the template. */
-export function placeMembers(
+export function assignMembersToSubnets(
   members: Readonly<Record<string, string>>,
   selected: SelectedSubnets,
 ): { readonly placed: readonly PlacedMember[]; readonly mistakes: readonly string[] } {
@@ -44,10 +44,10 @@ function place(name: string, address: string, selected: SelectedSubnets): Placed
   if (selected.isPendingLookup)
     return { name, address, subnet: { subnetId: PENDING_SUBNET, availabilityZone: name } };
   const ranges = selected.subnets.map(rangeOf);
-  const index = ranges.findIndex((it) => inRange(address, it ?? ''));
+  const index = ranges.findIndex((it) => isIpInCidr(address, it ?? ''));
   const [subnet, range] = [selected.subnets[index], ranges[index]];
   if (subnet && range)
-    return isReserved(address, range)
+    return isAwsReservedIp(address, range)
       ? `members.${name}: AWS reserves ${address}, as it does the first four and the last address of ${range}`
       : { name, address, subnet };
   return ranges.includes(undefined)

@@ -3,7 +3,7 @@ import { Policy, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import { DATA_FOLDERS } from '../../flavors/data-folders.js';
 import { FLAVOR_PORTS } from '../../flavors/ports.js';
 import { acknowledgeWildcards } from '../iam/acknowledge.js';
-import { propsOf } from '../unknown-props.js';
+import { unknownPropsCheck } from '../unknown-props.js';
 import type { IStatefulGroup } from './stateful-group-ref.js';
 
 /** The archive from which a PostgreSQL cluster is founded. */
@@ -41,20 +41,20 @@ export interface PostgresSoftwareProps {
 }
 
 /** Finds the unknown props of `PostgresSoftwareProps`. @internal */
-export const POSTGRES_PROPS = propsOf<PostgresSoftwareProps>({
+export const checkPostgresProps = unknownPropsCheck<PostgresSoftwareProps>({
   version: true,
   etcd: true,
   database: true,
   parameters: true,
   packages: true,
-  restore: propsOf<PostgresRestore>({ from: true, time: true }),
+  restore: unknownPropsCheck<PostgresRestore>({ from: true, time: true }),
 });
 
 const { clients, members } = FLAVOR_PORTS.postgres.none;
 const PATRONI_PORT = 8008;
 
 /** @throws for a mistake that the flavor's own validation cannot see. */
-export function postgresFacts({
+export function postgresSoftwareFacts({
   version,
   etcd,
   database,

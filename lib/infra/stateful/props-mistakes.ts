@@ -1,6 +1,6 @@
 import type { Duration } from 'aws-cdk-lib';
 import { isDnsLabel } from '../../flavors/node/dns-names.js';
-import { SNAPSHOT_TAG } from './snapshots.js';
+import { DLM_POLICY_TAG } from './snapshots.js';
 import type { StatefulGroupProps } from './stateful-group-props.js';
 import { hasVolumes } from './stateful-properties.js';
 
@@ -31,7 +31,10 @@ export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<str
       };
 
 /** The info, by its ID, for a database that nothing backs up. A restore without a bucket is a drill. */
-export const backupInfos = (props: StatefulGroupProps, groupId: string): Readonly<Record<string, string>> => {
+export const missingBackupInfos = (
+  props: StatefulGroupProps,
+  groupId: string,
+): Readonly<Record<string, string>> => {
   const { software, backupBucket, snapshotRetention, properties } = props;
   const isDrill = software.facts.outlastsDeployment || Object(properties?.Flavor?.Properties).Restore;
   return software.facts.plugin !== 'postgres' ||
@@ -47,7 +50,7 @@ export const backupInfos = (props: StatefulGroupProps, groupId: string): Readonl
 };
 
 /** The mistakes in the props of a `StatefulGroup`, other than those in `members`. */
-export function propsMistakes(props: StatefulGroupProps, groupId: string): readonly string[] {
+export function statefulPropsMistakes(props: StatefulGroupProps, groupId: string): readonly string[] {
   const missing = REQUIRED.filter((key) => !props[key]);
   if (missing.length > 0) return missing.map((key) => `${key} is required`);
   const { software, volumes, properties = {}, snapshotRetention } = props;
@@ -95,7 +98,7 @@ function snapshotMistakes(props: StatefulGroupProps, retention: Duration) {
     (days < 1 || !Number.isInteger(days)) &&
       `snapshotRetention: must be one or more whole days, not ${retention.toHumanString()}`,
     !hasVolumes(props) && 'snapshotRetention needs volumes, because snapshots leave out the root volume',
-    [Tags, Instance?.Properties?.Tags].some((it) => it?.[SNAPSHOT_TAG] !== undefined) &&
-      `properties cannot set the tag ${SNAPSHOT_TAG}, because snapshotRetention selects the instances by it`,
+    [Tags, Instance?.Properties?.Tags].some((it) => it?.[DLM_POLICY_TAG] !== undefined) &&
+      `properties cannot set the tag ${DLM_POLICY_TAG}, because snapshotRetention selects the instances by it`,
   ];
 }

@@ -12,7 +12,7 @@ interface RecordsProps {
 }
 
 /** A group's name in a zone, in the form that a certificate needs: lower case, and without a final dot. */
-export const groupName = (groupId: string, { zoneName }: IHostedZone): string =>
+export const groupDnsName = (groupId: string, { zoneName }: IHostedZone): string =>
   `${groupId.toLowerCase()}.${Token.isUnresolved(zoneName) ? zoneName : zoneName.toLowerCase().replace(/\.$/, '')}`;
 
 /**
@@ -31,7 +31,7 @@ const aliasTo = (balancer: INetworkLoadBalancer): RecordTarget =>
 export class Records extends Construct {
   constructor(scope: Construct, id: string, { zone, groupId, members, loadBalancer }: RecordsProps) {
     super(scope, id);
-    const recordName = `${groupName(groupId, zone)}.`;
+    const recordName = `${groupDnsName(groupId, zone)}.`;
     const to = (...addresses: string[]) => ({
       target: RecordTarget.fromIpAddresses(...addresses),
       ttl: Duration.minutes(1),

@@ -6,12 +6,12 @@ import { Rule, RuleTargetInput } from 'aws-cdk-lib/aws-events';
 import { SnsTopic } from 'aws-cdk-lib/aws-events-targets';
 import { ManagedPolicy, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
-import { runbook } from '../../core/deployment.js';
+import { runbookSentence } from '../../core/deployment.js';
 import type { ControlPlane } from '../control-plane.js';
-import { acknowledge } from '../iam/acknowledge.js';
+import { acknowledgeNagFindings } from '../iam/acknowledge.js';
 
 /** A policy selects by a single tag, and none of Holdfast's own names both the stack and the group. */
-export const SNAPSHOT_TAG = 'Snapshots';
+export const DLM_POLICY_TAG = 'Snapshots';
 
 const INTERVAL_HOURS = 6;
 const DLM_POLICY = 'service-role/AWSDataLifecycleManagerServiceRole';
@@ -30,12 +30,12 @@ export class Snapshots extends Construct {
   constructor(scope: Construct, id: string, { controlPlane, groupId, retention }: SnapshotsProps) {
     super(scope, id);
     const value = `${controlPlane.stackTag}/${groupId}`;
-    this.tags = { [SNAPSHOT_TAG]: value };
+    this.tags = { [DLM_POLICY_TAG]: value };
     const role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('dlm.amazonaws.com'),
       managedPolicies: [ManagedPolicy.fromAwsManagedPolicyName(DLM_POLICY)],
     });
-    acknowledge(role, {
+    acknowledgeNagFindings(role, {
       [`AwsSolutions-IAM4[Policy::arn:<AWS::Partition>:iam::aws:policy/${DLM_POLICY}]`]:
         'AWS maintains this policy for Data Lifecycle Manager, and only that service can assume the role',
     });
@@ -48,7 +48,7 @@ export class Snapshots extends Construct {
         // Root volumes and unused volumes carry the tag too. Selecting instances leaves both out, and takes a member's volumes as one set.
         resourceTypes: ['INSTANCE'],
         parameters: { excludeBootVolume: true },
-        targetTags: [{ key: SNAPSHOT_TAG, value }],
+        targetTags: [{ key: DLM_POLICY_TAG, value }],
         schedules: [
           {
             name: `Every ${INTERVAL_HOURS} hours`,
@@ -61,7 +61,7 @@ export class Snapshots extends Construct {
       },
     });
     const alarm = new Alarm(this, 'SnapshotsFailed', {
-      alarmDescription: `Holdfast ${controlPlane.stackTag}: a snapshot of group ${groupId} failed. ${runbook('SnapshotsFailed')}`,
+      alarmDescription: `Holdfast ${controlPlane.stackTag}: a snapshot of group ${groupId} failed. ${runbookSentence('SnapshotsFailed')}`,
       metric: failedSnapshots(policy.ref),
       threshold: 1,
       comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
@@ -71,7 +71,7 @@ export class Snapshots extends Construct {
     // A policy in the state ERROR may attempt nothing, so an alarm that clears is no good news.
     alarm.addAlarmAction(new SnsAction(controlPlane.topic));
     // That state is reported only by this event (EBS User Guide, "Monitor Data Lifecycle Manager policies using EventBridge").
-    const message = `Holdfast ${controlPlane.stackTag}: the snapshot policy of group ${groupId} is in the state ERROR. ${runbook('SnapshotsFailed')}`;
+    const message = `Holdfast ${controlPlane.stackTag}: the snapshot policy of group ${groupId} is in the state ERROR. ${runbookSentence('SnapshotsFailed')}`;
     new Rule(this, 'PolicyFailed', {
       eventPattern: {
         source: ['aws.dlm'],

@@ -1,26 +1,26 @@
 import { GetParametersByPathCommand, PutParameterCommand } from '@aws-sdk/client-ssm';
-import type { Issue } from '../../core/base/issue.js';
+import type { InputIssue } from '../../core/base/issue.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import { addScalingGroup } from '../autoscaling/add-scaling-group.js';
 import {
-  templateNamed,
+  findLaunchTemplate,
+  withGeneratedSubnet,
   withImage,
-  withInterface,
   withKeyPair,
-  withPlace,
+  withNetworkInterface,
   withSecurityGroup,
   withTemplateVersion,
   withZone,
 } from '../ec2/add-to-world.js';
-import { type Architecture, INSTANCE_TYPES } from '../ec2/instance-types.js';
-import type { World } from '../ec2/world.js';
+import { type CpuArchitecture, INSTANCE_TYPES } from '../ec2/instance-types.js';
+import type { Ec2AccountResources } from '../ec2/world.js';
 import type { LocalCloud } from '../local-cloud.js';
-import { namedThings } from './referenced-resources.js';
-import { completed } from './seed-resources.js';
-import { addSnapshot, listSnapshots } from './snapshots.js';
+import { referencedResourcesOf } from './referenced-resources.js';
+import { withReferencedResources } from './seed-resources.js';
+import { addAccountSnapshot, listAccountSnapshots } from './snapshots.js';
 
 /** A resource of the account other than an instance, as `cloud ls` shows it. */
-export interface AccountThing {
+export interface AccountResource {
   readonly ID: string;
   readonly About: JsonObject;
 }
@@ -31,16 +31,16 @@ type Texts = Readonly<Record<string, string | undefined>>;
 interface Kind {
   /** The fields that a new resource may have, beside its id; absent where any are allowed. */
   readonly fields?: readonly string[];
-  list(cloud: Cloud): readonly AccountThing[] | Promise<readonly AccountThing[]>;
+  list(cloud: Cloud): readonly AccountResource[] | Promise<readonly AccountResource[]>;
   /** Adds or updates a resource. Absent for kinds that only AWS defines. */
   add?(cloud: Cloud, id: string, fields: JsonObject): void | Promise<void>;
 }
 
-const thing = (ID: string, About: JsonObject = {}): AccountThing => ({ ID, About });
+const thing = (ID: string, About: JsonObject = {}): AccountResource => ({ ID, About });
 
 /** Builds an `add` that applies validated fields to the local EC2's account. */
 const toWorld =
-  (change: (world: World, id: string, fields: Texts) => World) =>
+  (change: (world: Ec2AccountResources, id: string, fields: Texts) => Ec2AccountResources) =>
   ({ ec2 }: Cloud, id: string, fields: JsonObject): void =>
     ec2.changeWorld((world) => change(world, id, fields as Texts));
 
@@ -53,7 +53,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
       withImage(world, {
         id,
         ...(name && { name }),
-        ...(architecture && { architecture: architecture as Architecture }),
+        ...(architecture && { architecture: architecture as CpuArchitecture }),
         ...(platform && { platform: 'windows' }),
       }),
     ),
@@ -67,7 +67,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
           thing(id, { zone, cidr, vpc, ...(owner && { owner }) }),
         ),
     add: toWorld((world, id, { zone, cidr, vpc, owner }) =>
-      withPlace(world, {
+      withGeneratedSubnet(world, {
         id,
         ...(zone && { zone }),
         ...(cidr && { cidr }),
@@ -105,7 +105,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
         }),
       ),
     add: toWorld((world, id, { subnet, address, 'public-ip': publicIp, 'security-group': group }) =>
-      withInterface(world, {
+      withNetworkInterface(world, {
         id,
         ...(group && { securityGroups: [group] }),
         ...(subnet && { subnet }),
@@ -167,7 +167,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     add: ({ clients, elb }, name, fields) =>
       addScalingGroup(clients('somebody').autoScaling, elb, name, fields as Texts),
   },
-  snapshots: { fields: ['volume'], list: listSnapshots, add: addSnapshot },
+  snapshots: { fields: ['volume'], list: listAccountSnapshots, add: addAccountSnapshot },
   parameters: { fields: ['value'], list: listParameters, add: putParameter },
   'instance-types': {
     list: () =>
@@ -178,10 +178,13 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
 };
 
-export const ACCOUNT_KINDS: readonly string[] = Object.keys(KINDS);
+export const ACCOUNT_RESOURCE_KINDS: readonly string[] = Object.keys(KINDS);
 
 /** @returns `undefined` for an unknown kind. */
-export async function listThings(cloud: Cloud, kind: string): Promise<readonly AccountThing[] | undefined> {
+export async function listAccountResourcesOfKind(
+  cloud: Cloud,
+  kind: string,
+): Promise<readonly AccountResource[] | undefined> {
   return Object.hasOwn(KINDS, kind) ? KINDS[kind]?.list(cloud) : undefined;
 }
 
@@ -218,12 +221,12 @@ const PREFIXES: Readonly<Record<string, string>> = {
  * Adds or updates a resource.
  * @returns the validation errors; if there are any, nothing was changed.
  */
-export async function addThing(
+export async function addAccountResource(
   cloud: Cloud,
   kind: string,
   id: string,
   fields: JsonObject,
-): Promise<readonly Issue[]> {
+): Promise<readonly InputIssue[]> {
   const { add, fields: known } = (Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined) ?? {};
   if (add === undefined) {
     const kinds = Object.entries(KINDS).flatMap(([name, { add: adds }]) => (adds ? [name] : []));
@@ -242,7 +245,7 @@ export async function addThing(
   return issues;
 }
 
-function wrong(known: readonly string[], key: string, value: Json | undefined): readonly Issue[] {
+function wrong(known: readonly string[], key: string, value: Json | undefined): readonly InputIssue[] {
   if (!known.includes(key)) {
     return [{ path: key, message: `is not known here; known: ${known.join(', ') || 'nothing but the id'}` }];
   }
@@ -255,22 +258,27 @@ function wrong(known: readonly string[], key: string, value: Json | undefined): 
  * `name`, `default` and `versions` describe the template, and every other field belongs to RunInstances. A new version
  * inherits from the last one, as with `--source-version`. `versions` replaces all versions.
  */
-function withTemplate(world: World, id: string, fields: JsonObject): World {
+function withTemplate(world: Ec2AccountResources, id: string, fields: JsonObject): Ec2AccountResources {
   const { name: called, default: wanted, versions, ...given } = fields;
   const which = id.startsWith('lt-')
     ? { id, ...(typeof called === 'string' && { name: called }) }
     : { name: id };
-  const known = templateNamed(world, which);
+  const known = findLaunchTemplate(world, which);
   const whole = Array.isArray(versions) ? versions : undefined;
   const isChanged = known === undefined || Object.keys(given).length > 0;
   const added = whole ?? (isChanged ? [{ ...known?.versions.at(-1), ...listed(given) }] : []);
   const others = world.launchTemplates.filter((template) => template !== known);
   const started = whole === undefined ? world : { ...world, launchTemplates: others };
-  const grown = added.reduce<World>(
-    (now, data) => withTemplateVersion(completed(now, namedThings({ RunInstancesInput: data })), which, data),
+  const grown = added.reduce<Ec2AccountResources>(
+    (now, data) =>
+      withTemplateVersion(
+        withReferencedResources(now, referencedResourcesOf({ RunInstancesInput: data })),
+        which,
+        data,
+      ),
     started,
   );
-  const template = templateNamed(grown, which);
+  const template = findLaunchTemplate(grown, which);
   const defaultVersion = Number(wanted ?? template?.defaultVersion);
   if (template?.versions[defaultVersion - 1] === undefined) {
     throw new Error(`launch template "${id}" has no version ${String(wanted)} that could be the default`);
@@ -292,9 +300,9 @@ const listed = (fields: JsonObject): JsonObject =>
     ]),
   );
 
-async function listParameters({ ec2, clients }: Cloud): Promise<readonly AccountThing[]> {
+async function listParameters({ ec2, clients }: Cloud): Promise<readonly AccountResource[]> {
   const { ssm } = clients('somebody');
-  const found: AccountThing[] = [];
+  const found: AccountResource[] = [];
   let token: string | undefined;
   do {
     const page = await ssm.send(

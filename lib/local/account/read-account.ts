@@ -16,7 +16,7 @@ import {
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { GetParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
 import type { Json, JsonObject } from '../../core/base/json.js';
-import { type NamedThings, namedThings } from './referenced-resources.js';
+import { type ReferencedResources, referencedResourcesOf } from './referenced-resources.js';
 
 export interface AccountClients {
   readonly ec2: EC2Client;
@@ -25,14 +25,14 @@ export interface AccountClients {
 }
 
 /** A resource of the account, in the form that `Cloud.Add` takes. */
-export interface AccountFact {
+export interface ResourceToAdd {
   readonly Kind: string;
   readonly ID: string;
   readonly Fields: JsonObject;
 }
 
-export interface AccountSight {
-  readonly found: readonly AccountFact[];
+export interface AccountLookupResult {
+  readonly found: readonly ResourceToAdd[];
   /** The referenced resources that do not exist, such as `image ami-0abc`. */
   readonly missing: readonly string[];
 }
@@ -50,16 +50,16 @@ export const accountClients = (config: {
  * Looks up the resources that documents reference. It only reads: `ec2:Describe*`, `ssm:GetParameters` and
  * `elasticloadbalancing:Describe*`.
  */
-export async function readAccount(
+export async function readReferencedResources(
   clients: AccountClients,
   documents: readonly Json[],
-): Promise<AccountSight> {
-  const named = documents.map(namedThings);
+): Promise<AccountLookupResult> {
+  const named = documents.map(referencedResourcesOf);
   const templates = await Promise.all(
     named.flatMap(({ launchTemplates }) => launchTemplates).map((one) => readTemplate(clients, one)),
   );
   const inside = templates.flatMap(({ versions }) =>
-    versions.map((version) => namedThings({ RunInstancesInput: version })),
+    versions.map((version) => referencedResourcesOf({ RunInstancesInput: version })),
   );
   const all = (key: TextsOf) => [...new Set([...named, ...inside].flatMap((one) => one[key]))];
   const parameters = await readParameters(clients, all('parameters'));
@@ -90,7 +90,7 @@ export async function readAccount(
   return { found: facts, missing };
 }
 
-type TextsOf = Exclude<keyof NamedThings, 'launchTemplates' | 'interfaces'>;
+type TextsOf = Exclude<keyof ReferencedResources, 'launchTemplates' | 'interfaces'>;
 
 const WORDS: readonly (readonly [what: string, key: TextsOf])[] = [
   ['image', 'images'],
@@ -109,12 +109,12 @@ const only = (Name: string, Values: readonly string[]): { Filters: Filter[] } =>
 
 const some = async (
   ids: readonly string[],
-  ask: () => Promise<readonly AccountFact[]>,
-): Promise<readonly AccountFact[]> => (ids.length === 0 ? [] : ask());
+  ask: () => Promise<readonly ResourceToAdd[]>,
+): Promise<readonly ResourceToAdd[]> => (ids.length === 0 ? [] : ask());
 
 const readImages = ({ ec2 }: AccountClients, ids: readonly string[]) =>
   some(ids, async () => {
-    const found: AccountFact[] = [];
+    const found: ResourceToAdd[] = [];
     let NextToken: string | undefined;
     do {
       const page = await ec2.send(new DescribeImagesCommand({ ...only('image-id', ids), NextToken }));
@@ -133,7 +133,7 @@ const readImages = ({ ec2 }: AccountClients, ids: readonly string[]) =>
 
 const readSubnets = ({ ec2 }: AccountClients, ids: readonly string[]) =>
   some(ids, async () => {
-    const found: AccountFact[] = [];
+    const found: ResourceToAdd[] = [];
     for await (const { Subnets = [] } of paginateDescribeSubnets({ client: ec2 }, only('subnet-id', ids))) {
       for (const { SubnetId: ID = '', AvailabilityZone = '', CidrBlock = '', VpcId = '' } of Subnets) {
         const Fields = { zone: AvailabilityZone, cidr: CidrBlock, vpc: VpcId };
@@ -145,7 +145,7 @@ const readSubnets = ({ ec2 }: AccountClients, ids: readonly string[]) =>
 
 const readInterfaces = ({ ec2 }: AccountClients, ids: readonly string[]) =>
   some(ids, async () => {
-    const found: AccountFact[] = [];
+    const found: ResourceToAdd[] = [];
     const pages = paginateDescribeNetworkInterfaces({ client: ec2 }, only('network-interface-id', ids));
     for await (const { NetworkInterfaces = [] } of pages) {
       for (const one of NetworkInterfaces) {
@@ -160,7 +160,7 @@ const readInterfaces = ({ ec2 }: AccountClients, ids: readonly string[]) =>
 
 const readGroups = ({ ec2 }: AccountClients, by: string, values: readonly string[]) =>
   some(values, async () => {
-    const found: AccountFact[] = [];
+    const found: ResourceToAdd[] = [];
     const pages = paginateDescribeSecurityGroups({ client: ec2 }, only(by, values));
     for await (const { SecurityGroups = [] } of pages) {
       for (const { GroupId: ID = '', GroupName = ID, VpcId = '' } of SecurityGroups) {
@@ -177,13 +177,13 @@ const readKeyPairs = ({ ec2 }: AccountClients, names: readonly string[]) =>
   });
 
 /** SSM's limit on names per request. */
-const MOST_NAMES = 10;
+const MAX_PARAMETER_NAMES_PER_READ = 10;
 
 const readParameters = ({ ssm }: AccountClients, names: readonly string[]) =>
   some(names, async () => {
-    const found: AccountFact[] = [];
-    for (let at = 0; at < names.length; at += MOST_NAMES) {
-      const Names = names.slice(at, at + MOST_NAMES);
+    const found: ResourceToAdd[] = [];
+    for (let at = 0; at < names.length; at += MAX_PARAMETER_NAMES_PER_READ) {
+      const Names = names.slice(at, at + MAX_PARAMETER_NAMES_PER_READ);
       const { Parameters = [] } = await ssm.send(new GetParametersCommand({ Names }));
       for (const { Name = '', Value = '', Selector = '' } of Parameters) {
         found.push({ Kind: 'parameters', ID: `${Name}${Selector}`, Fields: { value: Value } });
@@ -195,7 +195,7 @@ const readParameters = ({ ssm }: AccountClients, names: readonly string[]) =>
 /** Reads one at a time, because ELB fails a whole list for one missing target group. */
 const readTargetGroups = ({ elb }: AccountClients, arns: readonly string[]) =>
   some(arns, async () => {
-    const found: AccountFact[] = [];
+    const found: ResourceToAdd[] = [];
     for (const arn of arns) {
       try {
         const command = new DescribeTargetGroupsCommand({ TargetGroupArns: [arn] });
@@ -210,20 +210,20 @@ const readTargetGroups = ({ elb }: AccountClients, arns: readonly string[]) =>
     return found;
   });
 
-interface TemplateSight {
+interface LaunchTemplateLookup {
   readonly name: string;
   readonly versions: readonly Json[];
-  readonly fact?: AccountFact;
+  readonly fact?: ResourceToAdd;
 }
 
 /** Reads every version, so that each keeps its number. */
 const readTemplate = async (
   { ec2 }: AccountClients,
-  { id, name = id ?? '' }: NamedThings['launchTemplates'][number],
-): Promise<TemplateSight> => {
+  { id, name = id ?? '' }: ReferencedResources['launchTemplates'][number],
+): Promise<LaunchTemplateLookup> => {
   const which = id === undefined ? { LaunchTemplateName: name } : { LaunchTemplateId: id };
   const versions: Json[] = [];
-  let fact: AccountFact | undefined;
+  let fact: ResourceToAdd | undefined;
   try {
     for await (const page of paginateDescribeLaunchTemplateVersions({ client: ec2 }, which)) {
       for (const version of page.LaunchTemplateVersions ?? []) {

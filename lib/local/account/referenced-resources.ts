@@ -1,7 +1,7 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 
 /** The AWS resources that a group's properties, or an instance plugin's, reference. */
-export interface NamedThings {
+export interface ReferencedResources {
   readonly images: readonly string[];
   /** Parameters that name an image. */
   readonly parameters: readonly string[];
@@ -32,7 +32,7 @@ export interface NamedThings {
 const ALIAS = 'resolve:ssm:';
 
 /** Takes a document that has passed the parser, and skips values that are not strings. */
-export function namedThings(given: Json): NamedThings {
+export function referencedResourcesOf(given: Json): ReferencedResources {
   const document = objectOf(given);
   const properties = objectOf(
     document.Instance === undefined ? given : objectOf(document.Instance).Properties,

@@ -1,32 +1,32 @@
 import { createHash } from 'node:crypto';
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
-import { inRange, isIpv4 } from '../../core/base/ip-range.js';
+import { isIpInCidr, isIpv4 } from '../../core/base/ip-range.js';
 import type { Json } from '../../core/base/json.js';
 import {
-  rangeAround,
-  templateNamed,
+  findLaunchTemplate,
+  smallestCidrAround,
+  withGeneratedSubnet,
   withImage,
-  withInterface,
   withKeyPair,
-  withPlace,
+  withNetworkInterface,
   withSecurityGroup,
   withTemplateVersion,
   withZone,
 } from '../ec2/add-to-world.js';
-import type { SubnetPlace, World } from '../ec2/world.js';
+import type { Ec2AccountResources, LocalSubnet } from '../ec2/world.js';
 import type { LocalCloud } from '../local-cloud.js';
-import { type NamedThings, namedThings } from './referenced-resources.js';
+import { type ReferencedResources, referencedResourcesOf } from './referenced-resources.js';
 
 /**
  * Creates the resources that a document references and the cloud lacks, so that it launches as in its real account.
  * @returns the created resources, such as `image ami-0123456789abcdef0`.
  */
-export async function makeUp(
+export async function seedMissingResources(
   cloud: Pick<LocalCloud, 'ec2' | 'elb' | 'sqs' | 'ssm' | 'clients' | 'registerFunction'>,
   document: Json,
 ): Promise<readonly string[]> {
-  const named = namedThings(document);
+  const named = referencedResourcesOf(document);
   const images: string[] = [];
   for (const name of named.parameters) {
     const image = cloud.ssm.value(name) ?? (await publish(cloud, name));
@@ -38,7 +38,7 @@ export async function makeUp(
     ? { rootDevice: '/dev/sda1' }
     : {};
   cloud.ec2.changeWorld((world) =>
-    completed(world, { ...named, images: [...named.images, ...images] }, root),
+    withReferencedResources(world, { ...named, images: [...named.images, ...images] }, root),
   );
   const after = cloud.ec2.world();
   const vpc = vpcOf(after, named.subnets);
@@ -101,51 +101,57 @@ async function publish(cloud: Pick<LocalCloud, 'ec2' | 'clients'>, name: string)
 }
 
 /** The VPC of the first subnet that is known. */
-const vpcOf = ({ subnets }: World, named: readonly string[]): string | undefined =>
+const vpcOf = ({ subnets }: Ec2AccountResources, named: readonly string[]): string | undefined =>
   subnets.find(({ id }) => named.includes(id))?.vpc;
 
 /** Adds every referenced resource that the world lacks. */
-export function completed(
-  world: World,
-  named: NamedThings,
+export function withReferencedResources(
+  world: Ec2AccountResources,
+  named: ReferencedResources,
   newImage: { readonly rootDevice?: string } = {},
-): World {
+): Ec2AccountResources {
   const vpc = vpcOf(world, named.subnets);
   const inVpc = vpc === undefined ? {} : { vpc };
-  const steps: readonly ((world: World) => World)[] = [
+  const steps: readonly ((world: Ec2AccountResources) => Ec2AccountResources)[] = [
     ...named.images
       .filter(isImage)
-      .map((id) => (now: World) => (has(now.images, id) ? now : withImage(now, { id, ...newImage }))),
-    ...named.zones.filter(isZone).map((zone) => (now: World) => withZone(now, zone)),
+      .map(
+        (id) => (now: Ec2AccountResources) =>
+          has(now.images, id) ? now : withImage(now, { id, ...newImage }),
+      ),
+    ...named.zones.filter(isZone).map((zone) => (now: Ec2AccountResources) => withZone(now, zone)),
     (now) => withSubnets(now, named),
     ...named.interfaces
       .filter(({ id }) => id.startsWith('eni-'))
       .map(
         ({ id, slot }) =>
-          (now: World) =>
+          (now: Ec2AccountResources) =>
             has(now.interfaces ?? [], id) ? now : withOwn(now, id, slot),
       ),
-    ...named.keyPairs.map((name) => (now: World) => withKeyPair(now, name)),
+    ...named.keyPairs.map((name) => (now: Ec2AccountResources) => withKeyPair(now, name)),
     ...named.securityGroups
       .filter((id) => id.startsWith('sg-'))
-      .map((id) => (now: World) => withGroup(now, { id, ...inVpc })),
+      .map((id) => (now: Ec2AccountResources) => withGroup(now, { id, ...inVpc })),
     ...named.securityGroupNames.map(
-      (name) => (now: World) => withGroup(now, { id: idFor('sg', name), name, ...inVpc }),
+      (name) => (now: Ec2AccountResources) => withGroup(now, { id: idFor('sg', name), name, ...inVpc }),
     ),
-    ...named.launchTemplates.map((template) => (now: World) => withTemplate(now, template)),
+    ...named.launchTemplates.map((template) => (now: Ec2AccountResources) => withTemplate(now, template)),
   ];
   return steps.reduce((now, step) => step(now), world);
 }
 
-const withOwn = (world: World, id: string, slot: string): World =>
-  withInterface(world, { id, ...(isIpv4(slot) ? { address: slot } : {}) });
+const withOwn = (world: Ec2AccountResources, id: string, slot: string): Ec2AccountResources =>
+  withNetworkInterface(world, { id, ...(isIpv4(slot) ? { address: slot } : {}) });
 
 const isImage = (id: string): boolean => /^ami-[0-9a-z]+$/.test(id);
 const isZone = (name: string): boolean => /^[a-z]{2,}(-[a-z]+)+-\d+(-[a-z]+-\d+)?[a-z]$/.test(name);
 const has = (things: readonly { readonly id: string }[], id: string): boolean =>
   things.some((thing) => thing.id === id);
 
-const withGroup = (world: World, group: { id: string; name?: string; vpc?: string }): World => {
+const withGroup = (
+  world: Ec2AccountResources,
+  group: { id: string; name?: string; vpc?: string },
+): Ec2AccountResources => {
   const vpc = group.vpc ?? world.vpcs.find(({ isDefault }) => isDefault)?.id;
   const isThere = world.securityGroups.some(
     (known) => known.vpc === vpc && (known.id === group.id || known.name === group.name),
@@ -154,30 +160,33 @@ const withGroup = (world: World, group: { id: string; name?: string; vpc?: strin
 };
 
 /** Adds launchable versions up to the referenced one. */
-function withTemplate(world: World, template: NamedThings['launchTemplates'][number]): World {
+function withTemplate(
+  world: Ec2AccountResources,
+  template: ReferencedResources['launchTemplates'][number],
+): Ec2AccountResources {
   const image = idFor('ami', template.id ?? template.name ?? '');
-  const wanted = Math.min(Number(template.version) || 1, MOST_VERSIONS);
-  const there = templateNamed(world, template)?.versions.length ?? 0;
+  const wanted = Math.min(Number(template.version) || 1, MAX_LAUNCH_TEMPLATE_VERSIONS);
+  const there = findLaunchTemplate(world, template)?.versions.length ?? 0;
   if (there >= wanted) return world;
   const data = { ImageId: image, InstanceType: 't3.micro' } as const;
-  return Array.from({ length: wanted - there }).reduce<World>(
+  return Array.from({ length: wanted - there }).reduce<Ec2AccountResources>(
     (now) => withTemplateVersion(now, template, data),
     withImage(world, { id: image }),
   );
 }
 
 /** The most versions of one launch template (EC2 User Guide, "Restrictions"). */
-const MOST_VERSIONS = 10_000;
+const MAX_LAUNCH_TEMPLATE_VERSIONS = 10_000;
 
 /** Creates subnets in separate zones, with ranges that contain the pets' addresses. */
-function withSubnets(world: World, named: NamedThings): World {
+function withSubnets(world: Ec2AccountResources, named: ReferencedResources): Ec2AccountResources {
   const ids = named.subnets.filter((id) => id.startsWith('subnet-'));
   const present = ids.flatMap((id) => world.subnets.find((subnet) => subnet.id === id) ?? []);
   const open = ids.filter(
     (id) => present.find((subnet) => subnet.id === id)?.madeUpFor !== undefined || !has(present, id),
   );
   const homeless = named.addresses.filter(
-    (address) => isIpv4(address) && !present.some(({ cidr }) => inRange(address, cidr)),
+    (address) => isIpv4(address) && !present.some(({ cidr }) => isIpInCidr(address, cidr)),
   );
   const wanted = shared(homeless, open);
   const [zone, ...otherZones] = named.zones.filter(isZone);
@@ -185,14 +194,14 @@ function withSubnets(world: World, named: NamedThings): World {
     const known = present.find((subnet) => subnet.id === id);
     const addresses = wanted.get(id) ?? [];
     const madeUpFor = [...(known?.madeUpFor ?? []), ...addresses];
-    const change: Partial<SubnetPlace> = {
+    const change: Partial<LocalSubnet> = {
       madeUpFor,
-      ...(addresses.length > 0 && { cidr: rangeAround(madeUpFor) }),
+      ...(addresses.length > 0 && { cidr: smallestCidrAround(madeUpFor) }),
       ...(zone !== undefined && otherZones.length === 0 && { zone }),
     };
     const isSettled =
       known !== undefined && addresses.length === 0 && (change.zone ?? known.zone) === known.zone;
-    return isSettled ? now : withPlace(now, { id, ...change });
+    return isSettled ? now : withGeneratedSubnet(now, { id, ...change });
   }, world);
 }
 
@@ -212,8 +221,11 @@ function shared(
 }
 
 /** Describes the added resources for the user. */
-function newThings(before: World, after: World): readonly string[] {
-  const added = (what: string, list: (world: World) => readonly string[]): readonly string[] => {
+function newThings(before: Ec2AccountResources, after: Ec2AccountResources): readonly string[] {
+  const added = (
+    what: string,
+    list: (world: Ec2AccountResources) => readonly string[],
+  ): readonly string[] => {
     const known = new Set(list(before));
     return list(after).flatMap((name) => (known.has(name) ? [] : [`${what} ${name}`]));
   };

@@ -5,7 +5,7 @@ import type { LocalCloud } from '../local-cloud.js';
 type Cloud = Pick<LocalCloud, 'clients'>;
 
 /** Lists the newest snapshot first, since several may have one name. */
-export async function listSnapshots({ clients }: Cloud) {
+export async function listAccountSnapshots({ clients }: Cloud) {
   const { Snapshots = [] } = await clients('somebody').ec2.send(new DescribeSnapshotsCommand({}));
   return Snapshots.toReversed().map(({ SnapshotId = '', VolumeId = '', StartTime, Tags = [] }) => ({
     ID: SnapshotId,
@@ -18,7 +18,11 @@ export async function listSnapshots({ clients }: Cloud) {
 }
 
 /** EC2 chooses the ID, and the name becomes the tag `Name`. */
-export async function addSnapshot({ clients }: Cloud, name: string, { volume }: JsonObject): Promise<void> {
+export async function addAccountSnapshot(
+  { clients }: Cloud,
+  name: string,
+  { volume }: JsonObject,
+): Promise<void> {
   if (typeof volume !== 'string')
     throw new Error(
       `snapshot "${name}" has no volume; add one from "holdfast volume ls", such as volume=vol-0abc`,

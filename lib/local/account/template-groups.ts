@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import type { Json } from '../../core/base/json.js';
-import type { AccountFact } from './read-account.js';
+import type { ResourceToAdd } from './read-account.js';
 import {
-  type OutputName,
-  type Place,
-  type Template,
+  type CloudFormationTemplate,
+  type DeploymentTarget,
+  type StackOutputReference,
   type TemplateResource,
-  TemplateValues,
+  TemplateValueResolver,
 } from './template-values.js';
 
 /** The resources that a CloudFormation template would create, as far as groups need them. */
 export interface TemplateGroups {
   /** The resources that the groups reference, in the form that `Cloud.Add` takes. */
-  readonly facts: readonly AccountFact[];
+  readonly facts: readonly ResourceToAdd[];
   /** The groups, in the order in which CloudFormation creates them. */
   readonly groups: readonly TemplateGroup[];
 }
@@ -43,20 +43,20 @@ const ACCOUNT = '000000000000';
  * it may use, by stack.
  * @throws when the text is not a template, or uses an unsupported feature.
  */
-export const localTemplate = (
+export const parseTemplateForLocalCloud = (
   text: string,
   region: string,
   otherStacks: ReadonlyMap<string, string> = new Map(),
 ): TemplateGroups => {
   const template: unknown = readJson(text);
   if (!isTemplate(template)) throw new Error('it has no Resources: give a template that cdk synth wrote');
-  const producers = new Map<string, Template>();
+  const producers = new Map<string, CloudFormationTemplate>();
   const place = { region, account: ACCOUNT, outputOf };
-  function outputOf(wanted: OutputName): unknown {
+  function outputOf(wanted: StackOutputReference): unknown {
     for (const [stack, other] of otherStacks) {
       if ('stack' in wanted && wanted.stack !== stack) continue;
       try {
-        const producer: Template = producers.get(stack) ?? JSON.parse(other);
+        const producer: CloudFormationTemplate = producers.get(stack) ?? JSON.parse(other);
         const [, output] =
           Object.entries(producer.Outputs ?? {}).find(([name, { Export }]) =>
             'stack' in wanted ? name === wanted.output : Export?.Name === wanted.exported,
@@ -71,8 +71,8 @@ export const localTemplate = (
     }
     return undefined;
   }
-  const { facts, groups } = templateGroups(template, place);
-  const imported: AccountFact[] = [];
+  const { facts, groups } = groupsOfTemplate(template, place);
+  const imported: ResourceToAdd[] = [];
   // A producer's network can refer to a further stack, which this loop then reaches too.
   for (const it of producers.values()) imported.push(...networkOf(it, valuesOf(it, place)));
   return { facts: [...imported, ...facts], groups };
@@ -86,25 +86,28 @@ const readJson = (text: string): unknown => {
   }
 };
 
-const isTemplate = (value: unknown): value is Template =>
+const isTemplate = (value: unknown): value is CloudFormationTemplate =>
   typeof value === 'object' &&
   value !== null &&
   'Resources' in value &&
   typeof value.Resources === 'object' &&
   value.Resources !== null;
 
-type Account = Pick<Place, 'region' | 'account' | 'outputOf'>;
+type Account = Pick<DeploymentTarget, 'region' | 'account' | 'outputOf'>;
 
-const valuesOf = (template: Template, account: Account): TemplateValues => {
+const valuesOf = (template: CloudFormationTemplate, account: Account): TemplateValueResolver => {
   const names = Object.entries(template.Resources).flatMap(([id, { Type }]) =>
     PREFIXES[Type] ? [[id, idFor(PREFIXES[Type], id)]] : [],
   );
-  return new TemplateValues(template, { ...account, names: Object.fromEntries(names) });
+  return new TemplateValueResolver(template, { ...account, names: Object.fromEntries(names) });
 };
 
 /** A template's subnets, security groups and target groups. */
-const networkOf = (template: Template, values: TemplateValues): readonly AccountFact[] =>
-  Object.entries(template.Resources).flatMap(([id, { Type, Properties = {} }]): AccountFact[] => {
+const networkOf = (
+  template: CloudFormationTemplate,
+  values: TemplateValueResolver,
+): readonly ResourceToAdd[] =>
+  Object.entries(template.Resources).flatMap(([id, { Type, Properties = {} }]): ResourceToAdd[] => {
     const text = (value: unknown): string => values.text(value);
     const ID = idFor(PREFIXES[Type] ?? '', id);
     switch (Type) {
@@ -133,8 +136,8 @@ const networkOf = (template: Template, values: TemplateValues): readonly Account
   });
 
 /** Reads a synthesized template as a deployment to that account and region would. The same template gives the same ids. */
-export const templateGroups = (
-  template: Template,
+export const groupsOfTemplate = (
+  template: CloudFormationTemplate,
   { region, account, outputOf }: Account,
 ): TemplateGroups => {
   const resources = Object.entries(template.Resources);
@@ -155,7 +158,7 @@ export const templateGroups = (
   );
   const declared = JSON.stringify(groups);
   // These follow the subnets. Alarms that no group names are the control plane's own, or of no use here.
-  const named = resources.flatMap(([id, { Type, Properties = {} }]): AccountFact[] => {
+  const named = resources.flatMap(([id, { Type, Properties = {} }]): ResourceToAdd[] => {
     const isAlarm = /^AWS::CloudWatch::(?:Composite)?Alarm$/.test(Type);
     if (!isAlarm && Type !== 'AWS::EC2::NetworkInterface') return [];
     const ID = text({ Ref: id });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
 /** An account and region, with the physical names that CloudFormation would assign. */
-export interface Place {
+export interface DeploymentTarget {
   readonly region: string;
   readonly account: string;
   readonly stackName?: string;
@@ -10,10 +10,12 @@ export interface Place {
   /** Values of the template's parameters. */
   readonly parameters?: Readonly<Record<string, string>>;
   /** Returns the value of another stack's output, or `undefined` if it is not known. */
-  readonly outputOf?: (wanted: OutputName) => unknown;
+  readonly outputOf?: (wanted: StackOutputReference) => unknown;
 }
 
-export type OutputName = { readonly exported: string } | { readonly stack: string; readonly output: string };
+export type StackOutputReference =
+  | { readonly exported: string }
+  | { readonly stack: string; readonly output: string };
 
 export interface TemplateResource {
   readonly Type: string;
@@ -21,7 +23,7 @@ export interface TemplateResource {
   readonly [other: string]: unknown;
 }
 
-export interface Template {
+export interface CloudFormationTemplate {
   readonly Resources: Readonly<Record<string, TemplateResource>>;
   readonly Mappings?: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
   readonly Outputs?: Readonly<
@@ -33,11 +35,11 @@ export interface Template {
 type Attributes = Readonly<Record<string, string>> & { readonly Ref: string };
 
 /** Resolves a template's intrinsic functions, and throws for an unsupported one. */
-export class TemplateValues {
-  readonly #template: Template;
-  readonly #place: Place;
+export class TemplateValueResolver {
+  readonly #template: CloudFormationTemplate;
+  readonly #place: DeploymentTarget;
 
-  constructor(template: Template, place: Place) {
+  constructor(template: CloudFormationTemplate, place: DeploymentTarget) {
     this.#template = template;
     this.#place = place;
   }

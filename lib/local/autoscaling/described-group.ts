@@ -1,10 +1,10 @@
 import type { AutoScalingGroup, Instance } from '@aws-sdk/client-auto-scaling';
 import type { LocalEc2 } from '../ec2/index.js';
-import { arnOf } from '../place.js';
-import type { Member, ScalingGroup } from './scaling-group.js';
+import { localArnOf } from '../place.js';
+import type { ScalingGroup, ScalingGroupMember } from './scaling-group.js';
 
 /** A group as AWS describes it, including AWS's defaults. */
-export const described = (group: ScalingGroup, ec2: LocalEc2): AutoScalingGroup => {
+export const describeScalingGroup = (group: ScalingGroup, ec2: LocalEc2): AutoScalingGroup => {
   const { name, settings, min, max, desired, createdAt, suspended } = group;
   const { Tags = [], VPCZoneIdentifier = '', ...others } = settings;
   const subnets = VPCZoneIdentifier.split(',');
@@ -18,7 +18,7 @@ export const described = (group: ScalingGroup, ec2: LocalEc2): AutoScalingGroup 
     NewInstancesProtectedFromScaleIn: false,
     ...others,
     VPCZoneIdentifier,
-    AutoScalingGroupARN: arnOf('autoscaling', `autoScalingGroup:1:autoScalingGroupName/${name}`),
+    AutoScalingGroupARN: localArnOf('autoscaling', `autoScalingGroup:1:autoScalingGroupName/${name}`),
     AutoScalingGroupName: name,
     MinSize: min,
     MaxSize: max,
@@ -32,7 +32,7 @@ export const described = (group: ScalingGroup, ec2: LocalEc2): AutoScalingGroup 
 
 const memberOf = (
   { settings }: ScalingGroup,
-  { id, version, detachedUntil }: Member,
+  { id, version, detachedUntil }: ScalingGroupMember,
   ec2: LocalEc2,
 ): readonly Instance[] => {
   const instance = ec2.instance(id);

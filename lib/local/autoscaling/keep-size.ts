@@ -1,11 +1,16 @@
 import type { LocalEc2 } from '../ec2/index.js';
-import { templateVersion } from '../ec2/launch-templates.js';
-import { type Member, NAME_TAG, type ScalingGroup, staying } from './scaling-group.js';
+import { resolveLaunchTemplateVersion } from '../ec2/launch-templates.js';
+import {
+  ASG_NAME_TAG,
+  membersCountingForCapacity,
+  type ScalingGroup,
+  type ScalingGroupMember,
+} from './scaling-group.js';
 
 /** Brings the group to its desired capacity at once. AWS takes up to a minute. */
-export const withWantedSize = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup => {
+export const withDesiredCapacityMet = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup => {
   const { desired, suspended, members } = group;
-  const missing = desired - staying(group).length;
+  const missing = desired - membersCountingForCapacity(group).length;
   if (missing > 0 && !suspended.includes('Launch')) {
     let grown = group;
     for (let count = 0; count < missing; count++)
@@ -13,7 +18,7 @@ export const withWantedSize = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup
     return grown;
   }
   if (missing >= 0 || suspended.includes('Terminate')) return group;
-  const surplus = staying(group).slice(0, -missing);
+  const surplus = membersCountingForCapacity(group).slice(0, -missing);
   for (const { id } of surplus) ec2.others.terminate(id);
   return { ...group, members: members.filter((member) => !surplus.includes(member)) };
 };
@@ -21,15 +26,15 @@ export const withWantedSize = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup
 /**
  * Launches from the launch template or configuration into the emptiest subnet, with the tags that propagate at launch.
  */
-const launched = (group: ScalingGroup, ec2: LocalEc2): Member => {
+const launched = (group: ScalingGroup, ec2: LocalEc2): ScalingGroupMember => {
   const { settings, name } = group;
   const { InstancesDistribution, LaunchTemplate } = settings.MixedInstancesPolicy ?? {};
   const template = settings.LaunchTemplate ?? LaunchTemplate?.LaunchTemplateSpecification ?? {};
   const { version, data } =
     group.configuration === undefined
-      ? templateVersion(ec2.world(), template)
+      ? resolveLaunchTemplateVersion(ec2.world(), template)
       : { version: undefined, data: group.configuration };
-  const there = staying(group).flatMap(({ id }) => ec2.instance(id) ?? []);
+  const there = membersCountingForCapacity(group).flatMap(({ id }) => ec2.instance(id) ?? []);
   const subnets = (settings.VPCZoneIdentifier ?? '').split(',').filter((id) => id !== '');
   const [subnet] = [...subnets].sort(
     (one, other) =>
@@ -48,7 +53,7 @@ const launched = (group: ScalingGroup, ec2: LocalEc2): Member => {
           PropagateAtLaunch ? [[Key, Value]] : [],
         ),
       ),
-      [NAME_TAG]: name,
+      [ASG_NAME_TAG]: name,
     },
     spot: onDemand >= wanted,
     ...(subnet === undefined ? {} : { subnet }),

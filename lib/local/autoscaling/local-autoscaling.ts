@@ -20,23 +20,28 @@ import {
   type UpdateAutoScalingGroupCommandInput,
 } from '@aws-sdk/client-auto-scaling';
 import type { LocalCloudWatch } from '../cloudwatch/local-cloudwatch.js';
-import type { Kept } from '../disk/persist.js';
+import type { PersistableState } from '../disk/persist.js';
 import type { LocalEc2 } from '../ec2/index.js';
 import type { LocalElb } from '../elb/local-elb.js';
-import { answerFrom } from '../operations.js';
-import { arnOf } from '../place.js';
-import type { Answer } from '../route-client.js';
+import { dispatchOperations } from '../operations.js';
+import { localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { described } from './described-group.js';
-import { withWantedSize } from './keep-size.js';
-import { type Member, NAME_TAG, type ScalingGroup, staying } from './scaling-group.js';
+import { describeScalingGroup } from './described-group.js';
+import { withDesiredCapacityMet } from './keep-size.js';
+import {
+  ASG_NAME_TAG,
+  membersCountingForCapacity,
+  type ScalingGroup,
+  type ScalingGroupMember,
+} from './scaling-group.js';
 
-export interface LocalAutoScaling extends Kept {
-  readonly answer: Answer;
+export interface LocalAutoScaling extends PersistableState {
+  readonly answer: SdkOperationHandler;
   groups(): readonly ScalingGroup[];
 }
 
-export interface AutoScalingWorld {
+export interface AutoScalingDependencies {
   readonly clock: LocalClock;
   readonly ec2: LocalEc2;
   readonly elb: LocalElb;
@@ -48,7 +53,7 @@ export interface AutoScalingWorld {
 
 const DEFAULT_PAGE_SIZE = 2;
 /** The limit of DetachInstances and AttachInstances: "You can specify up to 20 instances." */
-const MOST_INSTANCES = 20;
+const MAX_INSTANCES_PER_ATTACH = 20;
 
 /** The processes that are suspended or resumed when a request names none. */
 const PROCESSES = [
@@ -61,7 +66,7 @@ const PROCESSES = [
  * are stored, but never change a size. Sources: the SDK's documentation, and "Detach EC2 instances" and "Attach EC2
  * instances" in the user guide.
  */
-export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
+export function localAutoScaling(world: AutoScalingDependencies): LocalAutoScaling {
   const { clock, ec2, elb, pageSize = DEFAULT_PAGE_SIZE } = world;
   const groups = new Map<string, ScalingGroup>();
   /** Only launch configurations that a group uses survive a restart. */
@@ -76,7 +81,7 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
     return { ...group, members };
   };
   const put = (group: ScalingGroup): ScalingGroup => {
-    const settled = withWantedSize(group, ec2);
+    const settled = withDesiredCapacityMet(group, ec2);
     groups.set(group.name, settled);
     world.changed?.();
     return settled;
@@ -93,7 +98,9 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
       ),
     );
   const groupOf = (id: string) =>
-    [...groups.values()].find((group) => staying(group).some((member) => member.id === id));
+    [...groups.values()].find((group) =>
+      membersCountingForCapacity(group).some((member) => member.id === id),
+    );
 
   ec2.onBoot(async ({ id }) => {
     const group = groupOf(id);
@@ -148,13 +155,13 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
   const describe = ({ AutoScalingGroupNames, NextToken }: DescribeAutoScalingGroupsCommandInput) => {
     const wanted = [...groups.keys()].filter((name) => AutoScalingGroupNames?.includes(name) ?? true);
     const { items, ...next } = page(wanted, NextToken, pageSize);
-    return { AutoScalingGroups: items.map((name) => described(find(name), ec2)), ...next };
+    return { AutoScalingGroups: items.map((name) => describeScalingGroup(find(name), ec2)), ...next };
   };
 
   const detach = async (input: DetachInstancesCommandInput) => {
     const group = find(input.AutoScalingGroupName);
     const ids = limited(input.InstanceIds);
-    const stranger = ids.find((id) => !staying(group).some((member) => member.id === id));
+    const stranger = ids.find((id) => !membersCountingForCapacity(group).some((member) => member.id === id));
     if (stranger !== undefined)
       throw refused(`The instance ${stranger} is not part of Auto Scaling group ${group.name}.`);
     const unready = ids.find((id) => ec2.instance(id)?.state !== 'running');
@@ -165,7 +172,7 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
         `AutoScalingGroup ${group.name} has min-size=${group.min}, max-size=${group.max}, and desired-size=${group.desired}. To detach ${ids.length} instances, please update the AutoScalingGroup sizes appropriately.`,
       );
     await targets(group, 'DeregisterTargets', ids);
-    for (const id of ids) ec2.others.untag(id, [NAME_TAG]);
+    for (const id of ids) ec2.others.untag(id, [ASG_NAME_TAG]);
     // "If connection draining (deregistration delay) is enabled …, Amazon EC2 Auto Scaling waits for in-flight requests to complete."
     const delays = elb
       .targetGroups()
@@ -207,8 +214,8 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
       throw refused(
         `AutoScalingGroup ${group.name} has min-size=${group.min}, max-size=${group.max}, and desired-size=${group.desired}. To attach ${ids.length} more instances, please update the AutoScalingGroup sizes appropriately.`,
       );
-    for (const id of ids) ec2.others.tag(id, { [NAME_TAG]: group.name });
-    put({ ...group, desired, members: [...group.members, ...ids.map((id): Member => ({ id }))] });
+    for (const id of ids) ec2.others.tag(id, { [ASG_NAME_TAG]: group.name });
+    put({ ...group, desired, members: [...group.members, ...ids.map((id): ScalingGroupMember => ({ id }))] });
     await targets(group, 'RegisterTargets', ids);
     return {};
   };
@@ -247,7 +254,7 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
   const putPolicy = (input: PutScalingPolicyCommandInput) => {
     const group = find(input.AutoScalingGroupName);
     const others = group.policies.filter(({ PolicyName }) => PolicyName !== input.PolicyName);
-    const PolicyARN = arnOf(
+    const PolicyARN = localArnOf(
       'autoscaling',
       `scalingPolicy:1:autoScalingGroupName/${group.name}:policyName/${input.PolicyName}`,
     );
@@ -328,7 +335,7 @@ export function localAutoScaling(world: AutoScalingWorld): LocalAutoScaling {
   });
 
   return {
-    answer: answerFrom('EC2 Auto Scaling', {
+    answer: dispatchOperations('EC2 Auto Scaling', {
       CreateAutoScalingGroup: create,
       UpdateAutoScalingGroup: update,
       DescribeAutoScalingGroups: describe,
@@ -367,8 +374,10 @@ const refused = (message: string, name = 'ValidationError') =>
   new AutoScalingServiceException({ name, message, $fault: 'client', $metadata: { httpStatusCode: 400 } });
 
 const limited = (ids: readonly string[] = []): readonly string[] => {
-  if (ids.length === 0 || ids.length > MOST_INSTANCES)
-    throw refused(`The number of instance ids must be between 1 and ${MOST_INSTANCES}, not ${ids.length}.`);
+  if (ids.length === 0 || ids.length > MAX_INSTANCES_PER_ATTACH)
+    throw refused(
+      `The number of instance ids must be between 1 and ${MAX_INSTANCES_PER_ATTACH}, not ${ids.length}.`,
+    );
   return ids;
 };
 

@@ -9,7 +9,7 @@ import type {
 import type { Instant } from '../../core/base/ids.js';
 
 /** An instance in an Auto Scaling group. */
-export interface Member {
+export interface ScalingGroupMember {
   readonly id: string;
   readonly version?: string;
   /** The end of connection draining for a detached instance. */
@@ -28,7 +28,7 @@ export interface ScalingGroup {
   readonly max: number;
   readonly desired: number;
   readonly suspended: readonly string[];
-  readonly members: readonly Member[];
+  readonly members: readonly ScalingGroupMember[];
   readonly policies: readonly ScalingPolicy[];
   readonly schedules: readonly ScheduledUpdateGroupAction[];
   readonly hooks: readonly LifecycleHook[];
@@ -36,8 +36,8 @@ export interface ScalingGroup {
 }
 
 /** The members that count towards the capacity. A detached member stays listed while its connections drain. */
-export const staying = ({ members }: ScalingGroup): readonly Member[] =>
+export const membersCountingForCapacity = ({ members }: ScalingGroup): readonly ScalingGroupMember[] =>
   members.filter(({ detachedUntil }) => detachedUntil === undefined);
 
 /** The tag by which AWS marks a member. */
-export const NAME_TAG = 'aws:autoscaling:groupName';
+export const ASG_NAME_TAG = 'aws:autoscaling:groupName';

@@ -1,7 +1,7 @@
 import type { MetricDataQuery, PutMetricAlarmCommandInput } from '@aws-sdk/client-cloudwatch';
 import type { Instant } from '../../core/base/ids.js';
-import { evaluateMath, type MathValue } from './metric-math.js';
-import { type Bucket, type MetricStore, MINUTE_MS } from './metric-store.js';
+import { evaluateMetricMath, type MetricMathValue } from './metric-math.js';
+import { type MetricStore, MINUTE_MS, type MinuteStatistics } from './metric-store.js';
 
 export const ALARM_STATES = ['OK', 'ALARM', 'INSUFFICIENT_DATA'] as const;
 export type AlarmState = (typeof ALARM_STATES)[number];
@@ -9,7 +9,7 @@ export type AlarmState = (typeof ALARM_STATES)[number];
 export type AlarmDefinition = PutMetricAlarmCommandInput & { readonly AlarmRule?: string | undefined };
 
 /** An alarm on a metric without data, which keeps the state that it was given. */
-export const heldAlarm = (name: string): AlarmDefinition => ({
+export const alarmWithoutMetricData = (name: string): AlarmDefinition => ({
   AlarmName: name,
   Namespace: 'Local',
   MetricName: 'SetByHand',
@@ -22,18 +22,18 @@ export const heldAlarm = (name: string): AlarmDefinition => ({
 });
 
 /** One value a period, oldest first; `undefined` where nothing was measured. */
-export type Points = readonly (number | undefined)[];
+export type AlarmDataPoints = readonly (number | undefined)[];
 
 /**
  * How many periods an alarm looks back at: CloudWatch asks for more than `EvaluationPeriods`, and does not say how many;
  * its documentation's examples show five for three.
  */
-export const evaluationRange = (definition: AlarmDefinition): number =>
+export const evaluationRangePeriods = (definition: AlarmDefinition): number =>
   (definition.EvaluationPeriods ?? 1) + 2;
 
 /** The data points that an alarm evaluates. Periods end at the last full minute. */
-export function alarmPoints(definition: AlarmDefinition, store: MetricStore, now: Instant): Points {
-  const range = evaluationRange(definition);
+export function alarmPoints(definition: AlarmDefinition, store: MetricStore, now: Instant): AlarmDataPoints {
+  const range = evaluationRangePeriods(definition);
   const { Metrics: queries } = definition;
   if (!queries) {
     return metricPoints(
@@ -47,11 +47,11 @@ export function alarmPoints(definition: AlarmDefinition, store: MetricStore, now
       now,
     );
   }
-  const values = new Map<string, MathValue>();
+  const values = new Map<string, MetricMathValue>();
   for (const query of inOrderOfUse(queries)) {
     const value = query.MetricStat
       ? metricPoints(store, query.MetricStat, range, now)
-      : evaluateMath(query.Expression ?? '', new Map(values));
+      : evaluateMetricMath(query.Expression ?? '', new Map(values));
     values.set(query.Id ?? '', value);
   }
   const returned = queries.find(({ ReturnData }) => ReturnData !== false);
@@ -112,7 +112,7 @@ export function metricPoints(
   });
 }
 
-function statistic(name: string, buckets: readonly Bucket[]): number | undefined {
+function statistic(name: string, buckets: readonly MinuteStatistics[]): number | undefined {
   if (buckets.length === 0) return undefined;
   const sum = buckets.reduce((total, bucket) => total + bucket.sum, 0);
   const count = buckets.reduce((total, bucket) => total + bucket.count, 0);
@@ -151,7 +151,11 @@ const BREACHES: Readonly<Record<string, (value: number, threshold: number) => bo
  * An alarm's next state (CloudWatch User Guide, "How alarm state is evaluated when data is missing"). With enough data
  * points, the latest decide and gaps are ignored. Otherwise `TreatMissingData` fills the gaps.
  */
-export function judgeAlarm(definition: AlarmDefinition, seen: Points, current: AlarmState): AlarmState {
+export function nextAlarmState(
+  definition: AlarmDefinition,
+  seen: AlarmDataPoints,
+  current: AlarmState,
+): AlarmState {
   const breaches = BREACHES[definition.ComparisonOperator ?? ''];
   if (!breaches)
     throw new Error(
@@ -195,7 +199,7 @@ export function alarmFromTemplate(
   return { ...definition, AlarmName: definition.AlarmName ?? logicalId };
 }
 
-export interface Alarm {
+export interface LocalAlarm {
   readonly definition: AlarmDefinition;
   readonly state: AlarmState;
   readonly since: Instant;

@@ -1,5 +1,5 @@
 import { CloudWatchServiceException, type PutCompositeAlarmCommandInput } from '@aws-sdk/client-cloudwatch';
-import type { Alarm, AlarmState } from './alarm.js';
+import type { AlarmState, LocalAlarm } from './alarm.js';
 import { parseAlarmRule } from './alarm-rule.js';
 
 export interface CompositeAlarms {
@@ -18,7 +18,7 @@ export interface CompositeAlarms {
  * Reference, PutCompositeAlarm). In a cycle, an alarm is not evaluated again for its own change.
  */
 export const compositeAlarms = (
-  alarms: ReadonlyMap<string, Alarm>,
+  alarms: ReadonlyMap<string, LocalAlarm>,
   move: (name: string, state: AlarmState, reason: string) => void,
 ): CompositeAlarms => {
   const moving = new Set<string>();

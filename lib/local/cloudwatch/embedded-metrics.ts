@@ -1,4 +1,4 @@
-import type { Datum } from './metric-store.js';
+import type { LocalMetricDatum } from './metric-store.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -11,7 +11,7 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
  * Extracts the metrics of a log line, once for each dimension set (CloudWatch User Guide, "Specification: Embedded
  * metric format"). Other lines give none.
  */
-export function embeddedMetrics(line: string | Fields): readonly Datum[] {
+export function parseEmbeddedMetrics(line: string | Fields): readonly LocalMetricDatum[] {
   const document = typeof line === 'string' ? parsed(line) : line;
   const header = document?._aws;
   if (!document || !isObject(header) || typeof header.Timestamp !== 'number') return [];

@@ -7,7 +7,7 @@ import { metricPoints } from './alarm.js';
 import { type MetricStore, MINUTE_MS } from './metric-store.js';
 
 /** CloudWatch API Reference, GetMetricData: MetricDataQueries. */
-const MOST_QUERIES = 500;
+const MAX_METRIC_DATA_QUERIES = 500;
 
 /**
  * Emulates GetMetricData, without metric math. As its API Reference specifies, the start is rounded down to the minute,
@@ -20,8 +20,8 @@ export function getMetricData(
   pageSize: number,
 ): Omit<GetMetricDataCommandOutput, '$metadata'> {
   const queries = input.MetricDataQueries ?? [];
-  if (queries.length === 0 || queries.length > MOST_QUERIES)
-    throw invalid(`MetricDataQueries has ${queries.length} items; give 1 to ${MOST_QUERIES}`);
+  if (queries.length === 0 || queries.length > MAX_METRIC_DATA_QUERIES)
+    throw invalid(`MetricDataQueries has ${queries.length} items; give 1 to ${MAX_METRIC_DATA_QUERIES}`);
   const [start, end] = [input.StartTime?.getTime() ?? Number.NaN, input.EndTime?.getTime() ?? Number.NaN];
   if (!(start < end)) throw invalid('StartTime must be less than EndTime');
   const from = Math.floor(start / MINUTE_MS) * MINUTE_MS;

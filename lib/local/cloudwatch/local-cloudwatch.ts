@@ -14,31 +14,37 @@ import {
   type SetAlarmStateCommandInput,
 } from '@aws-sdk/client-cloudwatch';
 import type { Instant } from '../../core/base/ids.js';
-import type { OpenLog } from '../disk/kept-map.js';
-import type { Kept } from '../disk/persist.js';
+import type { ChangeLogOpener } from '../disk/kept-map.js';
+import type { PersistableState } from '../disk/persist.js';
 import type { EmittedEvent } from '../events/event.js';
-import { answerFrom } from '../operations.js';
-import { arnOf } from '../place.js';
-import type { Answer } from '../route-client.js';
-import type { LocalClock, Timer } from '../time/clock.js';
+import { dispatchOperations } from '../operations.js';
+import { localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
+import type { ClockTimer, LocalClock } from '../time/clock.js';
 import {
   ALARM_STATES,
-  type Alarm,
   type AlarmDefinition,
   type AlarmState,
   alarmPoints,
-  heldAlarm,
-  judgeAlarm,
+  alarmWithoutMetricData,
+  type LocalAlarm,
+  nextAlarmState,
 } from './alarm.js';
 import { compositeAlarms } from './composite-alarms.js';
-import { embeddedMetrics } from './embedded-metrics.js';
+import { parseEmbeddedMetrics } from './embedded-metrics.js';
 import { getMetricData } from './get-metric-data.js';
-import { type Datum, type MetricSink, type MetricStore, MINUTE_MS, metricStore } from './metric-store.js';
-import { stateChange } from './state-change.js';
-import { type MetricNames, type SteadyMetric, steadyMetrics } from './steady-metrics.js';
+import {
+  type LocalMetricDatum,
+  type MetricSink,
+  type MetricStore,
+  MINUTE_MS,
+  metricStore,
+} from './metric-store.js';
+import { alarmChangeNotifications } from './state-change.js';
+import { type ConstantMetric, constantMetrics, type MetricIdentity } from './steady-metrics.js';
 
-export interface LocalCloudWatch extends Kept, MetricSink {
-  readonly answer: Answer;
+export interface LocalCloudWatch extends PersistableState, MetricSink {
+  readonly answer: SdkOperationHandler;
   readonly metrics: MetricStore;
   /** Stores the metrics of a log line in the embedded metric format, and ignores other lines. */
   ingest(line: string | Readonly<Record<string, unknown>>): void;
@@ -51,21 +57,21 @@ export interface LocalCloudWatch extends Kept, MetricSink {
   putComposite(definition: PutCompositeAlarmCommandInput): void;
   /** Sets an alarm's state. A missing alarm is created without data, so it keeps that state. */
   setAlarm(name: string, state: AlarmState): void;
-  alarm(name: string): Alarm | undefined;
-  alarms(): readonly Alarm[];
+  alarm(name: string): LocalAlarm | undefined;
+  alarms(): readonly LocalAlarm[];
   /** Registers a sampler, such as for a queue's length. It runs once in each minute in which metrics are read. */
   beforeEvaluation(measure: () => void): void;
   /** Measures each minute from now on, as AWS does. Otherwise that happens only while there is an alarm, or on a read. */
   measureEachMinute(): void;
   /** Publishes this value every minute from now on. `undefined` stops that. */
-  setMetric(names: MetricNames, value: number | undefined): void;
+  setMetric(names: MetricIdentity, value: number | undefined): void;
   /** The value that `setMetric` has set. */
-  steadyValue(names: MetricNames): number | undefined;
+  steadyValue(names: MetricIdentity): number | undefined;
   stop(): void;
 }
 
-export interface CloudWatchWorld {
-  readonly openLog: OpenLog;
+export interface CloudWatchDependencies {
+  readonly openLog: ChangeLogOpener;
   readonly clock: LocalClock;
   readonly emit: (event: EmittedEvent) => void;
   /** Runs an alarm's action, which is usually a topic's ARN. */
@@ -76,35 +82,35 @@ export interface CloudWatchWorld {
 
 const DEFAULT_PAGE_SIZE = 3;
 /** Metrics are kept for longer than any evaluation looks back. */
-const KEPT_MS = 26 * 60 * MINUTE_MS;
+const METRIC_RETENTION_MS = 26 * 60 * MINUTE_MS;
 /** A load is kept as long as on AWS, since a forecast learns from it. */
-const LOAD_KEPT_MS = 15 * 24 * 60 * MINUTE_MS;
+const LOAD_METRIC_RETENTION_MS = 15 * 24 * 60 * MINUTE_MS;
 const PRUNE_EVERY_MS = 60 * MINUTE_MS;
 
 const isLoad = (namespace: string): boolean =>
   ['AWS/ApplicationELB', 'AWS/EC2'].includes(namespace) ||
   !(namespace.startsWith('AWS/') || namespace.startsWith('Holdfast'));
 
-export const alarmArn = (name: string): string => arnOf('cloudwatch', `alarm:${name}`);
+export const alarmArn = (name: string): string => localArnOf('cloudwatch', `alarm:${name}`);
 
 /** Metrics and alarms. Alarms are evaluated at each full minute of the clock while there are any. */
-export function localCloudWatch(world: CloudWatchWorld): LocalCloudWatch {
+export function localCloudWatch(world: CloudWatchDependencies): LocalCloudWatch {
   const { clock, pageSize = DEFAULT_PAGE_SIZE } = world;
   const metrics = metricStore(world.openLog);
-  const alarms = new Map<string, Alarm>();
+  const alarms = new Map<string, LocalAlarm>();
   let pruneAt = 0;
   const measures: (() => void)[] = [];
-  const steady = steadyMetrics(metrics, () => clock.now());
+  const steady = constantMetrics(metrics, () => clock.now());
   let measuredIn = Number.NaN;
   let measuresAlways = false;
-  let timer: Timer | undefined;
+  let timer: ClockTimer | undefined;
   const changed = () => world.changed?.();
 
-  const move = (name: string, before: Alarm, state: AlarmState, reason: string) => {
-    const after: Alarm = { ...before, state, since: clock.now(), reason };
+  const move = (name: string, before: LocalAlarm, state: AlarmState, reason: string) => {
+    const after: LocalAlarm = { ...before, state, since: clock.now(), reason };
     alarms.set(name, after);
     changed();
-    const { event, message, actions } = stateChange(alarmArn(name), before, after);
+    const { event, message, actions } = alarmChangeNotifications(alarmArn(name), before, after);
     world.emit(event);
     for (const arn of actions) world.act(arn, message, `${state}: "${name}"`);
     composite.follow(name);
@@ -131,14 +137,16 @@ export function localCloudWatch(world: CloudWatchWorld): LocalCloudWatch {
     for (const [name, alarm] of [...alarms]) {
       if (alarm.definition.AlarmRule !== undefined) continue;
       const seen = alarmPoints(alarm.definition, metrics, clock.now());
-      const state = judgeAlarm(alarm.definition, seen, alarm.state);
+      const state = nextAlarmState(alarm.definition, seen, alarm.state);
       const shown = seen.map((value) => value ?? '-').join(' ');
       if (state !== alarm.state)
         move(name, alarm, state, `threshold ${alarm.definition.Threshold}; data: ${shown}`);
     }
     if (clock.now() < pruneAt) return;
     pruneAt = clock.now() + PRUNE_EVERY_MS;
-    metrics.prune((namespace) => clock.now() - (isLoad(namespace) ? LOAD_KEPT_MS : KEPT_MS));
+    metrics.prune(
+      (namespace) => clock.now() - (isLoad(namespace) ? LOAD_METRIC_RETENTION_MS : METRIC_RETENTION_MS),
+    );
   };
   const schedule = () => {
     if (timer || (alarms.size === 0 && !measuresAlways)) return;
@@ -206,7 +214,7 @@ export function localCloudWatch(world: CloudWatchWorld): LocalCloudWatch {
   };
 
   return {
-    answer: answerFrom('CloudWatch', {
+    answer: dispatchOperations('CloudWatch', {
       PutMetricData: (input: PutMetricDataCommandInput) => {
         for (const datum of dataOf(input, clock.now())) metrics.put(datum);
         return {};
@@ -240,12 +248,12 @@ export function localCloudWatch(world: CloudWatchWorld): LocalCloudWatch {
     metrics,
     put: metrics.put,
     ingest: (line) => {
-      for (const datum of embeddedMetrics(line)) metrics.put(datum);
+      for (const datum of parseEmbeddedMetrics(line)) metrics.put(datum);
     },
     putAlarm,
     putComposite,
     setAlarm: (name, state) => {
-      if (!alarms.has(name)) putAlarm(heldAlarm(name));
+      if (!alarms.has(name)) putAlarm(alarmWithoutMetricData(name));
       setState(name, state, 'set by hand');
     },
     alarm: (name) => alarms.get(name),
@@ -263,7 +271,7 @@ export function localCloudWatch(world: CloudWatchWorld): LocalCloudWatch {
     stop,
     snapshot: () => [...alarms.values(), ...steady.all()],
     restore: (state) => {
-      const kept = state as readonly (Alarm | SteadyMetric)[];
+      const kept = state as readonly (LocalAlarm | ConstantMetric)[];
       for (const one of kept) if ('definition' in one) alarms.set(one.definition.AlarmName ?? '', one);
       steady.restore(kept.flatMap((one) => ('definition' in one ? [] : [one])));
       schedule();
@@ -301,7 +309,7 @@ function check(definition: AlarmDefinition): void {
   }
 }
 
-function dataOf(input: PutMetricDataCommandInput, now: Instant): readonly Datum[] {
+function dataOf(input: PutMetricDataCommandInput, now: Instant): readonly LocalMetricDatum[] {
   return (input.MetricData ?? []).flatMap((entry) => {
     const values = entry.Values ?? (entry.Value === undefined ? [] : [entry.Value]);
     return values.flatMap((value, index) =>
@@ -321,7 +329,7 @@ function dataOf(input: PutMetricDataCommandInput, now: Instant): readonly Datum[
 
 const described = (
   name: string,
-  { definition, state, since, reason }: Alarm,
+  { definition, state, since, reason }: LocalAlarm,
 ): MetricAlarm & CompositeAlarm => {
   const { Tags: _tags, ...rest } = definition;
   return {

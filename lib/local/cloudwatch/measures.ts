@@ -1,12 +1,12 @@
 import { GROUP_TAG } from '../../core/member/tags.js';
 import type { LocalEc2 } from '../ec2/index.js';
 import { balancerDimensions, type LocalElb } from '../elb/local-elb.js';
-import type { Queue } from '../sqs/queue.js';
+import type { LocalQueue } from '../sqs/queue.js';
 import type { LocalCloudWatch } from './local-cloudwatch.js';
 import { MINUTE_MS } from './metric-store.js';
 
 /** Publishes the metrics that a load balancer reports for a target group with targets, even without requests. */
-export function measureTargets(elb: LocalElb, cloudwatch: LocalCloudWatch, now: number): void {
+export function publishTargetGroupMetrics(elb: LocalElb, cloudwatch: LocalCloudWatch, now: number): void {
   const at = Math.floor(now / MINUTE_MS) * MINUTE_MS - 1;
   for (const { arn, attached } of elb.targetGroups()) {
     const targets = attached ? elb.targets(arn) : [];
@@ -18,7 +18,7 @@ export function measureTargets(elb: LocalElb, cloudwatch: LocalCloudWatch, now: 
 }
 
 /** Divides a group's total CPU use, which a user sets with `Group=web`, among its running instances. */
-export function measureCpu(ec2: LocalEc2, cloudwatch: LocalCloudWatch, now: number): void {
+export function publishCpuMetrics(ec2: LocalEc2, cloudwatch: LocalCloudWatch, now: number): void {
   const at = Math.floor(now / MINUTE_MS) * MINUTE_MS - 1;
   const running = ec2.instances().filter(({ state }) => state === 'running');
   for (const group of new Set(running.flatMap(({ tags }) => tags[GROUP_TAG] ?? []))) {
@@ -32,7 +32,11 @@ export function measureCpu(ec2: LocalEc2, cloudwatch: LocalCloudWatch, now: numb
 }
 
 /** Publishes the queue metrics of SQS for the minute that has just ended. */
-export function measureQueues(queues: readonly Queue[], cloudwatch: LocalCloudWatch, now: number): void {
+export function publishQueueMetrics(
+  queues: readonly LocalQueue[],
+  cloudwatch: LocalCloudWatch,
+  now: number,
+): void {
   const at = Math.floor(now / MINUTE_MS) * MINUTE_MS - 1;
   for (const queue of queues) {
     const { visible, inFlight, delayed } = queue.counts();

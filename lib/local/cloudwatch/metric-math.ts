@@ -3,24 +3,24 @@
  * `+ - * / ^`, comparisons, `&& || AND OR`, numbers, ids, `METRICS()`, and the functions below. A value is a number or a
  * series with gaps; a gap stays a gap in arithmetic, `FILL` closes it.
  */
-export type Series = readonly (number | undefined)[];
-export type MathValue = number | Series;
+export type MetricSeries = readonly (number | undefined)[];
+export type MetricMathValue = number | MetricSeries;
 
-export class MathError extends Error {
+export class MetricMathError extends Error {
   constructor(expression: string, problem: string) {
     super(`metric math "${expression}": ${problem}`);
     this.name = 'ValidationError';
   }
 }
 
-type Functions = Readonly<Record<string, (...values: readonly MathValue[]) => MathValue>>;
+type Functions = Readonly<Record<string, (...values: readonly MetricMathValue[]) => MetricMathValue>>;
 
-const isSeries = (value: MathValue): value is Series => typeof value !== 'number';
+const isSeries = (value: MetricMathValue): value is MetricSeries => typeof value !== 'number';
 
 function combine(
   combiner: (...values: readonly number[]) => number | undefined,
-  ...values: readonly MathValue[]
-): MathValue {
+  ...values: readonly MetricMathValue[]
+): MetricMathValue {
   const length = Math.max(0, ...values.map((value) => (isSeries(value) ? value.length : 0)));
   if (!values.some(isSeries)) return combiner(...values.filter((value) => typeof value === 'number')) ?? 0;
   return Array.from({ length }, (_, index) => {
@@ -33,7 +33,7 @@ function combine(
 /** Reduces one series to a number, or several series point by point, skipping gaps. */
 const aggregate =
   (reduce: (values: readonly number[]) => number) =>
-  (...values: readonly MathValue[]): MathValue => {
+  (...values: readonly MetricMathValue[]): MetricMathValue => {
     const series = values.filter(isSeries);
     const [only] = series;
     if (series.length === 1 && only && values.length === 1) {
@@ -64,10 +64,10 @@ const FUNCTIONS: Functions = {
     isSeries(value) ? value.map((one, index) => one ?? pick(filler, index)) : value,
 };
 
-const pick = (value: MathValue, index: number): number | undefined =>
+const pick = (value: MetricMathValue, index: number): number | undefined =>
   isSeries(value) ? value[index] : value;
 
-function choose(condition: MathValue, yes: MathValue, no: MathValue): MathValue {
+function choose(condition: MetricMathValue, yes: MetricMathValue, no: MetricMathValue): MetricMathValue {
   if (!isSeries(condition)) return condition !== 0 ? yes : no;
   return condition.map((one, index) => (one === undefined ? undefined : pick(one !== 0 ? yes : no, index)));
 }
@@ -94,10 +94,13 @@ const LEVELS: readonly Readonly<Record<string, (a: number, b: number) => number 
 
 const TOKEN = /\s*(\d+(?:\.\d+)?|[A-Za-z_]\w*|&&|\|\||==|!=|<=|>=|[-+*/^<>(),[\]])/y;
 
-export function evaluateMath(expression: string, metrics: ReadonlyMap<string, MathValue>): MathValue {
+export function evaluateMetricMath(
+  expression: string,
+  metrics: ReadonlyMap<string, MetricMathValue>,
+): MetricMathValue {
   const tokens = tokensOf(expression);
   let position = 0;
-  const fail = (problem: string) => new MathError(expression, problem);
+  const fail = (problem: string) => new MetricMathError(expression, problem);
   const accept = (token: string): boolean => {
     if (tokens[position] !== token) return false;
     position += 1;
@@ -107,8 +110,8 @@ export function evaluateMath(expression: string, metrics: ReadonlyMap<string, Ma
     if (!accept(token)) throw fail(`"${token}" is missing before "${tokens[position] ?? 'the end'}"`);
   };
 
-  const list = (end: string): MathValue[] => {
-    const values: MathValue[] = [];
+  const list = (end: string): MetricMathValue[] => {
+    const values: MetricMathValue[] = [];
     if (accept(end)) return values;
     do values.push(...operand());
     while (accept(','));
@@ -116,7 +119,7 @@ export function evaluateMath(expression: string, metrics: ReadonlyMap<string, Ma
     return values;
   };
   /** `METRICS()` and `[a, b]` stand for several values. */
-  const operand = (): MathValue[] => {
+  const operand = (): MetricMathValue[] => {
     if (accept('[')) return list(']');
     if (tokens[position] === 'METRICS') {
       position += 1;
@@ -126,7 +129,7 @@ export function evaluateMath(expression: string, metrics: ReadonlyMap<string, Ma
     }
     return [binary(0)];
   };
-  const atom = (): MathValue => {
+  const atom = (): MetricMathValue => {
     if (accept('-')) return combine((value) => -value, atom());
     if (accept('(')) {
       const inner = binary(0);
@@ -146,7 +149,7 @@ export function evaluateMath(expression: string, metrics: ReadonlyMap<string, Ma
     if (metric === undefined) throw fail(`no metric "${token}"; known: ${[...metrics.keys()].join(', ')}`);
     return metric;
   };
-  const binary = (level: number): MathValue => {
+  const binary = (level: number): MetricMathValue => {
     const operators = LEVELS[level];
     if (!operators) return atom();
     let left = binary(level + 1);
@@ -169,7 +172,7 @@ function tokensOf(expression: string): readonly string[] {
   while (expression.slice(end).trim() !== '') {
     TOKEN.lastIndex = end;
     const found = TOKEN.exec(expression);
-    if (!found?.[1]) throw new MathError(expression, `cannot read "${expression.slice(end)}"`);
+    if (!found?.[1]) throw new MetricMathError(expression, `cannot read "${expression.slice(end)}"`);
     tokens.push(found[1]);
     end = TOKEN.lastIndex;
   }

@@ -1,14 +1,14 @@
 import { targetGroupName } from '../../core/text/target-group-name.js';
 import { balancerDimensions, type LocalElb } from '../elb/local-elb.js';
-import type { MetricNames } from './steady-metrics.js';
+import type { MetricIdentity } from './steady-metrics.js';
 
 /** Completes a metric that a user names. A target group's name or ARN is enough, because its load balancer is known. */
-export const metricNames = (
+export const completeMetricIdentity = (
   elb: Pick<LocalElb, 'targetGroups'>,
   namespace: string,
   metric: string,
   given: unknown,
-): MetricNames => {
+): MetricIdentity => {
   const dimensions = Object.fromEntries(
     Object.entries(typeof given === 'object' && given !== null ? given : {}).map(([key, value]) => [
       key,

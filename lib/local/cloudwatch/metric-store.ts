@@ -1,8 +1,8 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { OpenLog } from '../disk/kept-map.js';
+import type { ChangeLogOpener } from '../disk/kept-map.js';
 
 /** One value of one metric. */
-export interface Datum {
+export interface LocalMetricDatum {
   readonly namespace: string;
   readonly metric: string;
   readonly dimensions: Readonly<Record<string, string>>;
@@ -12,7 +12,7 @@ export interface Datum {
 }
 
 /** The statistics of one minute. */
-export interface Bucket {
+export interface MinuteStatistics {
   readonly count: number;
   readonly sum: number;
   readonly minimum: number;
@@ -21,10 +21,12 @@ export interface Bucket {
   readonly values: readonly number[];
 }
 
-type OpenBucket = { -readonly [Key in keyof Bucket]: Bucket[Key] } & { readonly values: number[] };
+type OpenBucket = { -readonly [Key in keyof MinuteStatistics]: MinuteStatistics[Key] } & {
+  readonly values: number[];
+};
 
 export interface MetricSink {
-  put(datum: Datum): void;
+  put(datum: LocalMetricDatum): void;
 }
 
 export interface MetricStore extends MetricSink {
@@ -33,25 +35,27 @@ export interface MetricStore extends MetricSink {
     namespace: string,
     metric: string,
     dimensions: Readonly<Record<string, string>>,
-  ): ReadonlyMap<Instant, Bucket>;
+  ): ReadonlyMap<Instant, MinuteStatistics>;
   /** Every metric that has data. */
-  names(): readonly Omit<Datum, 'value' | 'at' | 'unit'>[];
+  names(): readonly Omit<LocalMetricDatum, 'value' | 'at' | 'unit'>[];
   prune(before: (namespace: string) => Instant): void;
 }
 
 export const MINUTE_MS = 60_000;
-const KEPT_VALUES = 1_000;
+const MAX_VALUES_PER_MINUTE = 1_000;
 
 const keyOf = (namespace: string, metric: string, dimensions: Readonly<Record<string, string>>): string =>
   JSON.stringify([namespace, metric, Object.entries(dimensions).sort(([a], [b]) => (a < b ? -1 : 1))]);
 
 /** A line of the log: one new value, or a whole series. */
-type Change = Datum | readonly [about: Datum, buckets: readonly [Instant, OpenBucket][]];
+type Change =
+  | LocalMetricDatum
+  | readonly [about: LocalMetricDatum, buckets: readonly [Instant, OpenBucket][]];
 
-export function metricStore(openLog: OpenLog): MetricStore {
-  const series = new Map<string, { about: Datum; buckets: Map<Instant, OpenBucket> }>();
-  const none: ReadonlyMap<Instant, Bucket> = new Map();
-  const add = (datum: Datum) => {
+export function metricStore(openLog: ChangeLogOpener): MetricStore {
+  const series = new Map<string, { about: LocalMetricDatum; buckets: Map<Instant, OpenBucket> }>();
+  const none: ReadonlyMap<Instant, MinuteStatistics> = new Map();
+  const add = (datum: LocalMetricDatum) => {
     const key = keyOf(datum.namespace, datum.metric, datum.dimensions);
     let known = series.get(key);
     if (!known) {
@@ -69,7 +73,7 @@ export function metricStore(openLog: OpenLog): MetricStore {
     bucket.sum += value;
     bucket.minimum = Math.min(bucket.minimum, value);
     bucket.maximum = Math.max(bucket.maximum, value);
-    if (bucket.values.length < KEPT_VALUES) bucket.values.push(value);
+    if (bucket.values.length < MAX_VALUES_PER_MINUTE) bucket.values.push(value);
   };
   const log = openLog('cloudwatch-points', {
     snapshot: (): Change[] => [...series.values()].map(({ about, buckets }) => [about, [...buckets]]),

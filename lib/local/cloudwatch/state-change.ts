@@ -1,16 +1,16 @@
 import type { EmittedEvent } from '../events/event.js';
-import type { Alarm } from './alarm.js';
+import type { LocalAlarm } from './alarm.js';
 
-const iso = (alarm: Alarm): string => new Date(alarm.since).toISOString().replace('Z', '+0000');
+const iso = (alarm: LocalAlarm): string => new Date(alarm.since).toISOString().replace('Z', '+0000');
 
 /** The notifications for a state change: an event, and a message for the actions of the new state. */
-export function stateChange(
+export function alarmChangeNotifications(
   arn: string,
-  before: Alarm,
-  after: Alarm,
+  before: LocalAlarm,
+  after: LocalAlarm,
 ): { readonly event: EmittedEvent; readonly message: string; readonly actions: readonly string[] } {
   const { definition } = after;
-  const state = (alarm: Alarm) => ({ value: alarm.state, reason: alarm.reason, timestamp: iso(alarm) });
+  const state = (alarm: LocalAlarm) => ({ value: alarm.state, reason: alarm.reason, timestamp: iso(alarm) });
   const actions = {
     ALARM: definition.AlarmActions,
     OK: definition.OKActions,
@@ -46,7 +46,7 @@ export function stateChange(
   };
 }
 
-function metricsOf({ definition }: Alarm): readonly object[] {
+function metricsOf({ definition }: LocalAlarm): readonly object[] {
   if (definition.Metrics)
     return definition.Metrics.map(({ Id, Expression, ReturnData }) => ({
       id: Id,

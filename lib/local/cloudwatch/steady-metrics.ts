@@ -1,38 +1,38 @@
 import type { Instant } from '../../core/base/ids.js';
-import { type Datum, type MetricStore, MINUTE_MS } from './metric-store.js';
+import { type LocalMetricDatum, type MetricStore, MINUTE_MS } from './metric-store.js';
 
 /** A metric's identity. */
-export type MetricNames = Pick<Datum, 'namespace' | 'metric' | 'dimensions'>;
+export type MetricIdentity = Pick<LocalMetricDatum, 'namespace' | 'metric' | 'dimensions'>;
 
 /** Reports this value for each minute from `from` on. Plain JSON. */
-export interface SteadyMetric extends MetricNames {
+export interface ConstantMetric extends MetricIdentity {
   readonly value: number;
   /** The first minute that has not been reported yet. */
   readonly from: Instant;
 }
 
 /** Metrics that are published every minute with their last set value. */
-export interface SteadyMetrics {
+export interface ConstantMetrics {
   /** Sets the value from the current minute on. `undefined` stops the metric. */
-  set(names: MetricNames, value: number | undefined): void;
-  value(names: MetricNames): number | undefined;
+  set(names: MetricIdentity, value: number | undefined): void;
+  value(names: MetricIdentity): number | undefined;
   /** Publishes the values for all completed minutes. */
   report(): void;
-  all(): readonly SteadyMetric[];
-  restore(metrics: readonly SteadyMetric[]): void;
+  all(): readonly ConstantMetric[];
+  restore(metrics: readonly ConstantMetric[]): void;
 }
 
 /** The longest gap that is filled in afterwards. */
-const LONGEST_MS = 60 * MINUTE_MS;
+const MAX_METRIC_BACKFILL_MS = 60 * MINUTE_MS;
 
-export function steadyMetrics(store: MetricStore, now: () => Instant): SteadyMetrics {
-  const known = new Map<string, SteadyMetric>();
+export function constantMetrics(store: MetricStore, now: () => Instant): ConstantMetrics {
+  const known = new Map<string, ConstantMetric>();
   const thisMinute = (): Instant => Math.floor(now() / MINUTE_MS) * MINUTE_MS;
   const report = (): void => {
     const end = thisMinute();
     for (const [key, steady] of known) {
       const { namespace, metric, dimensions, value, from } = steady;
-      for (let at = Math.max(from, end - LONGEST_MS); at < end; at += MINUTE_MS)
+      for (let at = Math.max(from, end - MAX_METRIC_BACKFILL_MS); at < end; at += MINUTE_MS)
         store.put({ namespace, metric, dimensions, value, at });
       known.set(key, { ...steady, from: Math.max(from, end) });
     }
@@ -56,5 +56,5 @@ export function steadyMetrics(store: MetricStore, now: () => Instant): SteadyMet
   };
 }
 
-const keyOf = ({ namespace, metric, dimensions }: MetricNames): string =>
+const keyOf = ({ namespace, metric, dimensions }: MetricIdentity): string =>
   JSON.stringify([namespace, metric, Object.entries(dimensions).sort(([a], [b]) => (a < b ? -1 : 1))]);

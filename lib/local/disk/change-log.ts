@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs';
-import { damaged, unwritten, writeAtomically } from './whole-file.js';
+import { damagedFileError, writeAtomically, writeFailedError } from './whole-file.js';
 
 /** State that is persisted as a log of changes, because it is too large to rewrite on every change. */
-export interface Logged {
+export interface ReplayableState {
   /** Applies a logged change. */
   replay(change: unknown): void;
   /** The changes that rebuild the current state from nothing. */
@@ -26,7 +26,11 @@ const LINE_END = 0x0a;
  * Each change is appended as a line of JSON. The file is compacted when it is opened, and whenever it has doubled.
  * @throws when the file is damaged.
  */
-export function openChangeLog(path: string, logged: Logged, onUnwritten: (error: Error) => void): ChangeLog {
+export function openChangeLog(
+  path: string,
+  logged: ReplayableState,
+  onUnwritten: (error: Error) => void,
+): ChangeLog {
   if (existsSync(path)) {
     for (const line of wholeLines(readFileSync(path))) logged.replay(parsed(line, path));
   }
@@ -49,7 +53,7 @@ export function openChangeLog(path: string, logged: Logged, onUnwritten: (error:
     try {
       write();
     } catch (error) {
-      const failure = unwritten(path, error);
+      const failure = writeFailedError(path, error);
       onUnwritten(failure);
       throw failure;
     }
@@ -87,6 +91,6 @@ function parsed(line: Buffer, path: string): unknown {
   try {
     return JSON.parse(line.toString());
   } catch (error) {
-    throw damaged(path, error);
+    throw damagedFileError(path, error);
   }
 }

@@ -1,12 +1,12 @@
-import type { LocalEc2, SomebodyElse } from '../ec2/index.js';
-import type { Answer } from '../route-client.js';
-import type { Keeper } from './persist.js';
+import type { ExternalEc2Changes, LocalEc2 } from '../ec2/index.js';
+import type { SdkOperationHandler } from '../route-client.js';
+import type { StateWriter } from './persist.js';
 
 const READ = /^(Describe|Get|List)/;
 
 /** Persists EC2's state before a mutating call returns or throws. */
-export const keptAnswer =
-  (answer: Answer, keeper: Keeper): Answer =>
+export const persistingEc2Handler =
+  (answer: SdkOperationHandler, keeper: StateWriter): SdkOperationHandler =>
   async (operation, input) => {
     if (READ.test(operation)) return answer(operation, input);
     try {
@@ -17,7 +17,7 @@ export const keptAnswer =
   };
 
 /** Persists external changes too. */
-export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
+export function persistingExternalChanges({ others }: LocalEc2, keeper: StateWriter): ExternalEc2Changes {
   const kept =
     <Arguments extends readonly unknown[], Result>(act: (...values: Arguments) => Result) =>
     (...values: Arguments): Result => {

@@ -1,16 +1,16 @@
-import type { ChangeLog, Logged } from './change-log.js';
+import type { ChangeLog, ReplayableState } from './change-log.js';
 
 /** A map of plain JSON values that survives a kill. A value is stored when it is set, and not when it is changed in place. */
-export interface KeptMap<Value> {
+export interface PersistentMap<Value> {
   readonly entries: ReadonlyMap<string, Value>;
   set(key: string, value: Value): void;
   delete(key: string): void;
 }
 
 /** Opens the log of this name, and replays it. */
-export type OpenLog = (name: string, logged: Logged) => Pick<ChangeLog, 'append'>;
+export type ChangeLogOpener = (name: string, logged: ReplayableState) => Pick<ChangeLog, 'append'>;
 
-export function keptMap<Value>(openLog: OpenLog, name: string): KeptMap<Value> {
+export function persistentMap<Value>(openLog: ChangeLogOpener, name: string): PersistentMap<Value> {
   const entries = new Map<string, Value>();
   const replay = (change: unknown) => {
     const [key, value] = change as readonly [string, Value?];

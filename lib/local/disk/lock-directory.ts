@@ -2,7 +2,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } f
 import { join, resolve } from 'node:path';
 
 /** The folders that this process has locked. A lock file with our process ID may come from an earlier process. */
-const held = new Set<string>();
+const lockedFolders = new Set<string>();
 
 /**
  * Locks a folder for one local cloud. The lock of a dead process is taken over.
@@ -11,23 +11,23 @@ const held = new Set<string>();
 export function lockDirectory(directory: string): () => void {
   mkdirSync(directory, { recursive: true });
   const path = join(resolve(directory), 'lock');
-  refuseUsed(directory);
+  refuseLockedDirectory(directory);
   rmSync(path, { force: true });
   const file = openSync(path, 'wx');
   writeFileSync(file, String(process.pid));
   closeSync(file);
-  held.add(path);
+  lockedFolders.add(path);
   return () => {
-    held.delete(path);
+    lockedFolders.delete(path);
     rmSync(path, { force: true });
   };
 }
 
 /** @throws when a local cloud uses the folder. */
-export function refuseUsed(directory: string): void {
+export function refuseLockedDirectory(directory: string): void {
   const path = join(resolve(directory), 'lock');
   const owner = ownerOf(path);
-  if (owner !== undefined && (owner === process.pid ? held.has(path) : isAlive(owner))) {
+  if (owner !== undefined && (owner === process.pid ? lockedFolders.has(path) : isAlive(owner))) {
     throw new Error(
       `folder "${directory}" is used by the local cloud of process ${owner}: stop that one, choose another folder, or delete "${path}" if that process is not a local cloud`,
     );

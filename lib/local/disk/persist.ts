@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ChangeLog, type Logged, openChangeLog } from './change-log.js';
-import type { OpenLog } from './kept-map.js';
-import { readKept, unwritten, writeAtomically } from './whole-file.js';
+import { type ChangeLog, openChangeLog, type ReplayableState } from './change-log.js';
+import type { ChangeLogOpener } from './kept-map.js';
+import { readStateFile, writeAtomically, writeFailedError } from './whole-file.js';
 
 /** State that outlives the process, as one JSON document. */
-export interface Keeper {
+export interface StateWriter {
   /** Schedules a write within `DEBOUNCE_MS` of the first change. Later changes do not postpone it. */
   changed(): void;
   /** Writes now. After it returns, killing the process loses nothing. */
@@ -13,27 +13,27 @@ export interface Keeper {
 }
 
 /** State of one part of the local cloud. */
-export interface Kept {
+export interface PersistableState {
   snapshot(): unknown;
   restore(state: unknown): void;
 }
 
-export interface Persistence {
+export interface StatePersistence {
   /** Restores any state stored under this name, and persists it from now on. */
-  keep(name: string, kept: Kept): Keeper;
+  keep(name: string, kept: PersistableState): StateWriter;
   /** Like `keep`, for state that is persisted as a log of changes. */
-  log(name: string, logged: Logged): ChangeLog;
+  log(name: string, logged: ReplayableState): ChangeLog;
   /** A log that `stop` closes. It ignores later changes, which come from work that the stop interrupts. */
-  readonly openLog: OpenLog;
+  readonly openLog: ChangeLogOpener;
   /** Writes all pending changes. Afterwards, only an explicit flush writes. */
   stop(): void;
 }
 
 /** The longest time for which an unflushed change can be lost, in real milliseconds. */
-export const DEBOUNCE_MS = 100;
+export const PERSIST_DEBOUNCE_MS = 100;
 
 /** Persists nothing, for tests. */
-export const forgetful: Persistence = {
+export const noPersistence: StatePersistence = {
   keep: () => ({ changed: () => {}, flush: () => {} }),
   log: () => ({ append: () => {}, close: () => {} }),
   openLog: () => ({ append: () => {} }),
@@ -41,17 +41,20 @@ export const forgetful: Persistence = {
 };
 
 /** `onUnwritten` receives write errors. After one, the file still has its old content. */
-export function persistIn(directory: string, onUnwritten: (error: Error) => void = () => {}): Persistence {
+export function persistenceInFolder(
+  directory: string,
+  onUnwritten: (error: Error) => void = () => {},
+): StatePersistence {
   mkdirSync(directory, { recursive: true });
-  const waiting = new Set<Keeper>();
+  const waiting = new Set<StateWriter>();
   const logs: ChangeLog[] = [];
   let stopped = false;
-  const log: Persistence['log'] = (name, logged) =>
+  const log: StatePersistence['log'] = (name, logged) =>
     openChangeLog(join(directory, `${name}.jsonl`), logged, onUnwritten);
   return {
     keep(name, kept) {
       const path = join(directory, `${name}.json`);
-      if (existsSync(path)) kept.restore(readKept(path));
+      if (existsSync(path)) kept.restore(readStateFile(path));
       let timer: NodeJS.Timeout | undefined;
       /** There is no caller to throw to, and `onUnwritten` has already received the error. */
       const flushLater = () => {
@@ -59,11 +62,11 @@ export function persistIn(directory: string, onUnwritten: (error: Error) => void
           keeper.flush();
         } catch {}
       };
-      const keeper: Keeper = {
+      const keeper: StateWriter = {
         changed() {
           if (stopped) return;
           waiting.add(keeper);
-          timer ??= setTimeout(flushLater, DEBOUNCE_MS);
+          timer ??= setTimeout(flushLater, PERSIST_DEBOUNCE_MS);
         },
         flush() {
           clearTimeout(timer);
@@ -73,7 +76,7 @@ export function persistIn(directory: string, onUnwritten: (error: Error) => void
           try {
             writeAtomically(path, text);
           } catch (error) {
-            const failure = unwritten(path, error);
+            const failure = writeFailedError(path, error);
             onUnwritten(failure);
             throw failure;
           }

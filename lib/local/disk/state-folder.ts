@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lockDirectory, refuseUsed } from './lock-directory.js';
+import { lockDirectory, refuseLockedDirectory } from './lock-directory.js';
 
 /** The subfolder of the user's folder that holds only Holdfast's files. */
 const OWN = 'local-cloud';
@@ -31,8 +31,8 @@ const EARLIER_FILES = [
  * it. `fresh` removes only files that are certainly Holdfast's.
  * @throws when a folder's owner is uncertain; nothing is deleted then.
  */
-export function stateFolder(directory: string, fresh: boolean): string {
-  refuseUsed(directory);
+export function prepareStateFolder(directory: string, fresh: boolean): string {
+  refuseLockedDirectory(directory);
   const own = join(directory, OWN);
   if (existsSync(join(own, MARKER))) {
     if (fresh) locked(own, () => removeAllIn(own));

@@ -26,21 +26,21 @@ export function writeAtomically(path: string, content: string | Uint8Array): voi
 }
 
 /** A damaged file stays as it is, so that a copy can be restored. */
-export function readKept(path: string): unknown {
+export function readStateFile(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
-    throw damaged(path, error);
+    throw damagedFileError(path, error);
   }
 }
 
-export const damaged = (path: string, cause: unknown): Error =>
+export const damagedFileError = (path: string, cause: unknown): Error =>
   new Error(
     `"${path}" is damaged (${messageOf(cause)}): put back a copy of it, or start empty with --fresh`,
     { cause },
   );
 
-export const unwritten = (path: string, cause: unknown): Error =>
+export const writeFailedError = (path: string, cause: unknown): Error =>
   new Error(
     `cannot write "${path}" (${messageOf(cause)}): ${isFull(cause) ? 'free up disk space' : 'fix that error'} and start again; all acknowledged changes are kept`,
     { cause },

@@ -11,7 +11,7 @@ function valueSize(value: unknown): number {
   if (typeof value === 'number') return Math.ceil(String(Math.abs(value)).replace('.', '').length / 2) + 1;
   if (value instanceof Uint8Array) return value.byteLength;
   if (Array.isArray(value)) return value.reduce<number>((sum, one) => sum + 1 + valueSize(one), 3);
-  if (isObject(value)) return 3 + Object.keys(value).length + itemSize(value);
+  if (isObject(value)) return 3 + Object.keys(value).length + itemSizeBytes(value);
   return 1;
 }
 
@@ -19,7 +19,7 @@ function valueSize(value: unknown): number {
 const sizes = new WeakMap<Fields, number>();
 
 /** Bytes of an item: attribute names and values. */
-export function itemSize(item: Fields): number {
+export function itemSizeBytes(item: Fields): number {
   const known = sizes.get(item);
   if (known !== undefined) return known;
   let size = 0;
@@ -41,13 +41,13 @@ const INDEX_KEYS: readonly (readonly string[])[] = [
  */
 export const indexWriteUnits = (item: Fields): number =>
   INDEX_KEYS.filter((keys) => keys.every((key) => item[key] !== undefined)).length *
-  Math.ceil(itemSize(item) / 1024);
+  Math.ceil(itemSizeBytes(item) / 1024);
 
 const WRITES = new Set(['PutItem', 'UpdateItem', 'DeleteItem', 'BatchWriteItem']);
-export const isWrite = (operation: string): boolean => WRITES.has(operation);
+export const isDynamoWriteOperation = (operation: string): boolean => WRITES.has(operation);
 
 /** Extends a request so that its response shows the consumed units. */
-export function measuredInput(operation: string, input: Fields): Fields {
+export function withCapacityRequested(operation: string, input: Fields): Fields {
   const measured = { ...input, ReturnConsumedCapacity: input.ReturnConsumedCapacity ?? 'TOTAL' };
   if (input.ReturnValues !== undefined && input.ReturnValues !== 'NONE') return measured;
   if (operation === 'UpdateItem') return { ...measured, ReturnValues: 'ALL_NEW' };
@@ -56,7 +56,7 @@ export function measuredInput(operation: string, input: Fields): Fields {
 }
 
 /** Removes the response fields that only `measuredInput` requested. */
-export function unmeasuredOutput(operation: string, input: Fields, output: Fields): Fields {
+export function withoutCapacityFields(operation: string, input: Fields, output: Fields): Fields {
   const { ConsumedCapacity: _capacity, Attributes: _attributes, ...rest } = output;
   const asked = input.ReturnValues !== undefined && input.ReturnValues !== 'NONE';
   const changes = operation === 'UpdateItem' || operation === 'DeleteItem';
@@ -68,12 +68,16 @@ export function unmeasuredOutput(operation: string, input: Fields, output: Field
 }
 
 /** The capacity units of a call, from the table's response and the indexed items. */
-export function unitsOf(operation: string, input: Fields, output: Fields): { read: number; write: number } {
+export function consumedCapacityUnits(
+  operation: string,
+  input: Fields,
+  output: Fields,
+): { read: number; write: number } {
   const consumed = [output.ConsumedCapacity]
     .flat()
     .filter(isObject)
     .reduce((sum, { CapacityUnits }) => sum + (typeof CapacityUnits === 'number' ? CapacityUnits : 0), 0);
-  if (!isWrite(operation)) return { read: consumed, write: 0 };
+  if (!isDynamoWriteOperation(operation)) return { read: consumed, write: 0 };
   const written = writtenItems(operation, input, output);
   return { read: 0, write: consumed + written.reduce((sum, item) => sum + indexWriteUnits(item), 0) };
 }

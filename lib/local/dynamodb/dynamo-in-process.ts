@@ -1,63 +1,63 @@
 import { ConditionalCheckFailedException, DynamoDBServiceException } from '@aws-sdk/client-dynamodb';
-import type { Answer } from '../route-client.js';
-import { itemSize } from './capacity.js';
+import type { SdkOperationHandler } from '../route-client.js';
+import { itemSizeBytes } from './capacity.js';
 import {
-  conditionOf,
-  type Fields,
-  InvalidRequestError,
-  type Parsed,
-  type Placeholders,
-  projectionOf,
-  updateOf,
+  type ExpressionPlaceholders,
+  InvalidDynamoRequestError,
+  type ItemAttributes,
+  type ParsedExpression,
+  parseConditionExpression,
+  parseProjectionExpression,
+  parseUpdateExpression,
 } from './expressions.js';
-import { comparing, type IndexName, type ItemMap, isIndex, positionOf } from './item-map.js';
-import { keptTables, type Tables } from './kept-tables.js';
+import { type IndexName, type ItemMap, isIndexName, itemComparatorFor, pagingKeyOf } from './item-map.js';
+import { type LocalTables, persistentTables } from './kept-tables.js';
 
 /** The byte limits of an item, and of one Query or Scan page (Amazon DynamoDB Developer Guide, "Quotas"). */
-const LARGEST_ITEM = 400 * 1024;
-const LARGEST_PAGE = 1024 * 1024;
+const MAX_DYNAMO_ITEM_BYTES = 400 * 1024;
+const MAX_DYNAMO_PAGE_BYTES = 1024 * 1024;
 
 /** The supported fields of a document client's request. */
 interface Request {
   readonly TableName: string;
-  readonly Key: Fields;
-  readonly Item: Fields;
+  readonly Key: ItemAttributes;
+  readonly Item: ItemAttributes;
   readonly RequestItems: Readonly<
-    Record<string, readonly { readonly PutRequest: { readonly Item: Fields } }[]>
+    Record<string, readonly { readonly PutRequest: { readonly Item: ItemAttributes } }[]>
   >;
   readonly IndexName?: string;
   readonly ConsistentRead?: boolean;
   readonly ScanIndexForward?: boolean;
   readonly Limit?: number;
-  readonly ExclusiveStartKey?: Fields;
+  readonly ExclusiveStartKey?: ItemAttributes;
   readonly ConditionExpression?: string;
   readonly KeyConditionExpression?: string;
   readonly UpdateExpression?: string;
   readonly ProjectionExpression?: string;
   readonly ExpressionAttributeNames?: Readonly<Record<string, string>>;
-  readonly ExpressionAttributeValues?: Fields;
+  readonly ExpressionAttributeValues?: ItemAttributes;
 }
 
 /** An in-process DynamoDB for tables with our key schema. */
 export interface DynamoInProcess {
   /** Takes and returns unmarshalled values. */
-  readonly answer: Answer;
+  readonly answer: SdkOperationHandler;
   /** Does nothing if the table exists. */
   createTable(name: string): void;
 }
 
 /** Supports only the operations and expressions that Holdfast uses. */
-export function dynamoInProcess(tables: Tables = keptTables()): DynamoInProcess {
+export function dynamoInProcess(tables: LocalTables = persistentTables()): DynamoInProcess {
   const tableOf = (name: string): ItemMap => {
     const table = tables.get(name);
     if (table) return table;
     throw refusal('ResourceNotFoundException', `Requested resource not found: table "${name}"`);
   };
-  const operations: Readonly<Record<string, (request: Request) => Fields>> = {
+  const operations: Readonly<Record<string, (request: Request) => ItemAttributes>> = {
     GetItem: (request) => {
       const item = tableOf(request.TableName).get(request.Key);
       const { projected } = meant(request);
-      return { ...(item && { Item: projected(item) }), ...read(request, item ? itemSize(item) : 0) };
+      return { ...(item && { Item: projected(item) }), ...read(request, item ? itemSizeBytes(item) : 0) };
     },
     PutItem: (request) => {
       const table = tableOf(request.TableName);
@@ -105,7 +105,7 @@ export function dynamoInProcess(tables: Tables = keptTables()): DynamoInProcess 
       try {
         return answered(input as Request);
       } catch (error) {
-        if (error instanceof InvalidRequestError) throw refusal('ValidationException', error.message);
+        if (error instanceof InvalidDynamoRequestError) throw refusal('ValidationException', error.message);
         throw error;
       }
     },
@@ -120,39 +120,42 @@ const refusal = (name: string, message: string): DynamoDBServiceException =>
  * @throws {InvalidRequestError} when a placeholder is missing or unused.
  */
 function meant(request: Request) {
-  const given: Placeholders = {
+  const given: ExpressionPlaceholders = {
     names: request.ExpressionAttributeNames ?? {},
     values: request.ExpressionAttributeValues ?? {},
   };
   const used = new Set<string>();
   const parsed = <Meaning>(
     text: string | undefined,
-    parse: (text: string) => Parsed<Meaning>,
+    parse: (text: string) => ParsedExpression<Meaning>,
   ): Meaning | undefined => {
     if (text === undefined) return undefined;
     const { mean, uses } = parse(text);
     for (const use of uses) used.add(use);
     return mean;
   };
-  const condition = parsed(request.ConditionExpression, conditionOf);
-  const keys = parsed(request.KeyConditionExpression, conditionOf);
-  const update = parsed(request.UpdateExpression, updateOf);
-  const projection = parsed(request.ProjectionExpression, projectionOf);
+  const condition = parsed(request.ConditionExpression, parseConditionExpression);
+  const keys = parsed(request.KeyConditionExpression, parseConditionExpression);
+  const update = parsed(request.UpdateExpression, parseUpdateExpression);
+  const projection = parsed(request.ProjectionExpression, parseProjectionExpression);
   const named = new Set([...Object.keys(given.names), ...Object.keys(given.values)]);
   for (const use of used)
-    if (!named.has(use)) throw new InvalidRequestError(`"${use}" is used and not defined`);
+    if (!named.has(use)) throw new InvalidDynamoRequestError(`"${use}" is used and not defined`);
   for (const name of named)
-    if (!used.has(name)) throw new InvalidRequestError(`"${name}" is defined and not used`);
+    if (!used.has(name)) throw new InvalidDynamoRequestError(`"${name}" is defined and not used`);
   return {
-    holds: (item: Fields) => condition?.(item, given) ?? true,
-    matches: (item: Fields) => keys?.(item, given) ?? true,
-    updated: (item: Fields) => update?.(item, given) ?? item,
-    projected: (item: Fields) => projection?.(item, given) ?? item,
+    holds: (item: ItemAttributes) => condition?.(item, given) ?? true,
+    matches: (item: ItemAttributes) => keys?.(item, given) ?? true,
+    updated: (item: ItemAttributes) => update?.(item, given) ?? item,
+    projected: (item: ItemAttributes) => projection?.(item, given) ?? item,
   };
 }
 
 /** @returns the item as it is. @throws {ConditionalCheckFailedException} */
-function checked(holds: (item: Fields) => boolean, item: Fields | undefined): Fields | undefined {
+function checked(
+  holds: (item: ItemAttributes) => boolean,
+  item: ItemAttributes | undefined,
+): ItemAttributes | undefined {
   if (holds(item ?? {})) return item;
   throw new ConditionalCheckFailedException({
     message: 'The conditional request failed',
@@ -160,43 +163,43 @@ function checked(holds: (item: Fields) => boolean, item: Fields | undefined): Fi
   });
 }
 
-function sized(item: Fields): Fields {
-  if (itemSize(item) <= LARGEST_ITEM) return item;
-  throw new InvalidRequestError('Item size has exceeded the maximum allowed size');
+function sized(item: ItemAttributes): ItemAttributes {
+  if (itemSizeBytes(item) <= MAX_DYNAMO_ITEM_BYTES) return item;
+  throw new InvalidDynamoRequestError('Item size has exceeded the maximum allowed size');
 }
 
 function indexOf({ IndexName = 'table' }: Request): IndexName {
-  if (isIndex(IndexName)) return IndexName;
-  throw new InvalidRequestError(`The table does not have the index "${IndexName}"`);
+  if (isIndexName(IndexName)) return IndexName;
+  throw new InvalidDynamoRequestError(`The table does not have the index "${IndexName}"`);
 }
 
-function page(request: Request, found: readonly Fields[]): Fields {
+function page(request: Request, found: readonly ItemAttributes[]): ItemAttributes {
   const { Limit = Number.POSITIVE_INFINITY, ExclusiveStartKey: start, ScanIndexForward = true } = request;
   const index = indexOf(request);
-  const forward = comparing(index);
+  const forward = itemComparatorFor(index);
   const order: typeof forward = (one, other) =>
     ScanIndexForward ? forward(one, other) : forward(other, one);
-  const shown: Fields[] = [];
+  const shown: ItemAttributes[] = [];
   let bytes = 0;
   for (const item of [...found].sort(order)) {
     if (start && order(item, start) <= 0) continue;
-    if (shown.length >= Limit || bytes >= LARGEST_PAGE) break;
+    if (shown.length >= Limit || bytes >= MAX_DYNAMO_PAGE_BYTES) break;
     shown.push(item);
-    bytes += itemSize(item);
+    bytes += itemSizeBytes(item);
   }
   const last = shown.at(-1);
-  const isFull = shown.length >= Limit || bytes >= LARGEST_PAGE;
+  const isFull = shown.length >= Limit || bytes >= MAX_DYNAMO_PAGE_BYTES;
   const { projected } = meant(request);
   return {
     Items: shown.map(projected),
     Count: shown.length,
     ScannedCount: shown.length,
-    ...(last && isFull && { LastEvaluatedKey: positionOf(last, index) }),
+    ...(last && isFull && { LastEvaluatedKey: pagingKeyOf(last, index) }),
     ...read(request, bytes),
   };
 }
 
-const read = ({ TableName, ConsistentRead }: Request, bytes: number): Fields => ({
+const read = ({ TableName, ConsistentRead }: Request, bytes: number): ItemAttributes => ({
   ConsumedCapacity: {
     TableName,
     CapacityUnits: Math.max(1, Math.ceil(bytes / 4096)) * (ConsistentRead ? 1 : 0.5),
@@ -204,9 +207,9 @@ const read = ({ TableName, ConsistentRead }: Request, bytes: number): Fields => 
 });
 
 /** A write is charged for the larger of the old and the new item. */
-const writeUnits = (items: readonly (Fields | undefined)[]): number =>
-  Math.max(1, ...items.map((item) => (item ? Math.ceil(itemSize(item) / 1024) : 1)));
+const writeUnits = (items: readonly (ItemAttributes | undefined)[]): number =>
+  Math.max(1, ...items.map((item) => (item ? Math.ceil(itemSizeBytes(item) / 1024) : 1)));
 
-const wrote = ({ TableName }: Request, items: readonly (Fields | undefined)[]): Fields => ({
+const wrote = ({ TableName }: Request, items: readonly (ItemAttributes | undefined)[]): ItemAttributes => ({
   ConsumedCapacity: { TableName, CapacityUnits: writeUnits(items) },
 });

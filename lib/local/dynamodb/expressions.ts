@@ -1,33 +1,33 @@
 import { isDeepStrictEqual } from 'node:util';
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type ItemAttributes = Readonly<Record<string, unknown>>;
 
 /** The values of a request's placeholders. */
-export interface Placeholders {
+export interface ExpressionPlaceholders {
   readonly names: Readonly<Record<string, string>>;
-  readonly values: Fields;
+  readonly values: ItemAttributes;
 }
 
 /** A request that DynamoDB refuses by a `ValidationException`. */
-export class InvalidRequestError extends Error {
+export class InvalidDynamoRequestError extends Error {
   constructor(message: string) {
     super(message);
     this.name = 'InvalidRequest';
   }
 }
 
-type Value = (item: Fields, given: Placeholders) => unknown;
-export type Condition = (item: Fields, given: Placeholders) => boolean;
+type Value = (item: ItemAttributes, given: ExpressionPlaceholders) => unknown;
+export type ItemPredicate = (item: ItemAttributes, given: ExpressionPlaceholders) => boolean;
 /** @returns the item as it is after the update. */
-export type Update = (item: Fields, given: Placeholders) => Fields;
+export type ItemUpdate = (item: ItemAttributes, given: ExpressionPlaceholders) => ItemAttributes;
 
-export interface Parsed<Meaning> {
+export interface ParsedExpression<Meaning> {
   readonly mean: Meaning;
   /** Placeholders that the text names, `#` and `:` included. */
   readonly uses: ReadonlySet<string>;
 }
 
-type Name = (given: Placeholders) => string;
+type Name = (given: ExpressionPlaceholders) => string;
 
 const NAME = /^[#a-z_]/i;
 const TOKEN = /\s*([#:]?\w+|<>|<=|>=|[=<>(),.+-])\s*/y;
@@ -48,7 +48,7 @@ class Reader {
     for (let end = 0; end < text.length; end = TOKEN.lastIndex) {
       const [, token] = TOKEN.exec(text) ?? [];
       if (token === undefined)
-        throw new InvalidRequestError(`Invalid expression: "${text.slice(end)}" in "${text}"`);
+        throw new InvalidDynamoRequestError(`Invalid expression: "${text.slice(end)}" in "${text}"`);
       this.#tokens.push(token);
     }
   }
@@ -101,16 +101,18 @@ class Reader {
     return parts;
   }
 
-  #unexpected(): InvalidRequestError {
-    return new InvalidRequestError(
+  #unexpected(): InvalidDynamoRequestError {
+    return new InvalidDynamoRequestError(
       `Invalid expression: unexpected "${this.#tokens[this.#next] ?? ''}" in "${this.#text}"`,
     );
   }
 }
 
 /** Caches parsed expressions, because the same few recur in every call. */
-const remembered = <Meaning>(parse: (reader: Reader) => Meaning): ((text: string) => Parsed<Meaning>) => {
-  const known = new Map<string, Parsed<Meaning>>();
+const remembered = <Meaning>(
+  parse: (reader: Reader) => Meaning,
+): ((text: string) => ParsedExpression<Meaning>) => {
+  const known = new Map<string, ParsedExpression<Meaning>>();
   return (text) => {
     const before = known.get(text);
     if (before) return before;
@@ -141,7 +143,7 @@ function compared(left: unknown, right: unknown): number {
   return left < right ? -1 : 1;
 }
 
-type Path = (given: Placeholders) => readonly string[];
+type Path = (given: ExpressionPlaceholders) => readonly string[];
 
 function steps(reader: Reader): Path {
   const names = [reader.name()];
@@ -160,19 +162,19 @@ function operand(reader: Reader): Value {
   return (_, { values }) => values[name];
 }
 
-function either(reader: Reader): Condition {
+function either(reader: Reader): ItemPredicate {
   const parts = [both(reader)];
   while (reader.take('OR') !== undefined) parts.push(both(reader));
   return (item, given) => parts.some((holds) => holds(item, given));
 }
 
-function both(reader: Reader): Condition {
+function both(reader: Reader): ItemPredicate {
   const parts = [claim(reader)];
   while (reader.take('AND') !== undefined) parts.push(claim(reader));
   return (item, given) => parts.every((holds) => holds(item, given));
 }
 
-function claim(reader: Reader): Condition {
+function claim(reader: Reader): ItemPredicate {
   if (reader.take('(') !== undefined) {
     const inner = either(reader);
     reader.expect(')');
@@ -193,12 +195,12 @@ function claim(reader: Reader): Condition {
   return (item, given) => compares?.(left(item, given), right(item, given)) ?? false;
 }
 
-function exists(reader: Reader, wanted: boolean): Condition {
+function exists(reader: Reader, wanted: boolean): ItemPredicate {
   const value = path(reader);
   return (item, given) => (value(item, given) !== undefined) === wanted;
 }
 
-function begins(reader: Reader): Condition {
+function begins(reader: Reader): ItemPredicate {
   const value = path(reader);
   reader.expect(',');
   const prefix = operand(reader);
@@ -208,7 +210,7 @@ function begins(reader: Reader): Condition {
   };
 }
 
-function between(reader: Reader, value: Value): Condition {
+function between(reader: Reader, value: Value): ItemPredicate {
   const from = operand(reader);
   reader.expect('AND');
   const to = operand(reader);
@@ -217,7 +219,10 @@ function between(reader: Reader, value: Value): Condition {
     compared(value(item, given), to(item, given)) <= 0;
 }
 
-type Assignment = (item: Fields, given: Placeholders) => readonly [attribute: string, value: unknown];
+type Assignment = (
+  item: ItemAttributes,
+  given: ExpressionPlaceholders,
+) => readonly [attribute: string, value: unknown];
 
 function assigned(reader: Reader): Assignment {
   const name = reader.name();
@@ -226,7 +231,7 @@ function assigned(reader: Reader): Assignment {
   return (item, given) => {
     const result = value(item, given);
     if (result === undefined) {
-      throw new InvalidRequestError(
+      throw new InvalidDynamoRequestError(
         'The provided expression refers to an attribute that does not exist in the item',
       );
     }
@@ -250,15 +255,15 @@ function sum(reader: Reader): Value {
   return (item, given) => {
     const [one, other] = [left(item, given), right(item, given)];
     if (typeof one === 'number' && typeof other === 'number') return one + other;
-    throw new InvalidRequestError('An operand in the update expression has an incorrect data type');
+    throw new InvalidDynamoRequestError('An operand in the update expression has an incorrect data type');
   };
 }
 
 /** Parses the subset of conditions, key conditions and filters that Holdfast uses. */
-export const conditionOf = remembered<Condition>(either);
+export const parseConditionExpression = remembered<ItemPredicate>(either);
 
 /** Parses `SET` of top-level attributes, and `REMOVE` of any path. */
-export const updateOf = remembered<Update>((reader) => {
+export const parseUpdateExpression = remembered<ItemUpdate>((reader) => {
   const sets = reader.take('SET') === undefined ? [] : reader.separated(() => assigned(reader));
   const removes = reader.take('REMOVE') === undefined ? [] : reader.separated(() => steps(reader));
   return (item, given) => {
@@ -266,18 +271,20 @@ export const updateOf = remembered<Update>((reader) => {
     const removed = removes.map((way) => way(given));
     const touched = [...set.map(([attribute]) => attribute), ...removed.map((way) => way.join('.'))];
     if (new Set(touched).size < touched.length) {
-      throw new InvalidRequestError(`Two document paths overlap with each other: ${touched.join(', ')}`);
+      throw new InvalidDynamoRequestError(
+        `Two document paths overlap with each other: ${touched.join(', ')}`,
+      );
     }
     return { ...removed.reduce(without, item), ...Object.fromEntries(set) };
   };
 });
 
-function without(item: Fields, [step = '', ...inside]: readonly string[]): Fields {
+function without(item: ItemAttributes, [step = '', ...inside]: readonly string[]): ItemAttributes {
   const { [step]: value, ...others } = item;
   return inside.length === 0 ? others : { ...item, [step]: without(Object(value), inside) };
 }
 
-export const projectionOf = remembered<Update>((reader) => {
+export const parseProjectionExpression = remembered<ItemUpdate>((reader) => {
   const shown = reader.separated(() => reader.name());
   return (item, given) => {
     const wanted = new Set(shown.map((name) => name(given)));

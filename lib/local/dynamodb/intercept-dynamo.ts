@@ -1,14 +1,19 @@
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import type { Answer, Interceptor } from '../route-client.js';
-import { isWrite, measuredInput, unitsOf, unmeasuredOutput } from './capacity.js';
-import type { Line } from './one-at-a-time.js';
+import type { SdkCallInterceptor, SdkOperationHandler } from '../route-client.js';
+import {
+  consumedCapacityUnits,
+  isDynamoWriteOperation,
+  withCapacityRequested,
+  withoutCapacityFields,
+} from './capacity.js';
+import type { SerialQueue } from './one-at-a-time.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 interface Called {
   readonly input: Fields;
 }
 
-export type CountUnits = (
+export type CapacityUnitRecorder = (
   operation: string,
   units: { readonly read: number; readonly write: number },
 ) => void;
@@ -19,10 +24,10 @@ export type CountUnits = (
  */
 export function interceptDynamo(
   client: DynamoDBDocumentClient,
-  interceptors: readonly Interceptor[],
-  count: CountUnits,
-  line: Line,
-  answer: Answer,
+  interceptors: readonly SdkCallInterceptor[],
+  count: CapacityUnitRecorder,
+  line: SerialQueue,
+  answer: SdkOperationHandler,
 ): DynamoDBDocumentClient {
   const middleware =
     (_send: unknown, context: { readonly commandName?: string }) =>
@@ -31,14 +36,14 @@ export function interceptDynamo(
       const asked = async () => {
         let output: Fields;
         try {
-          output = (await line(() => answer(operation, measuredInput(operation, input)))) as Fields;
+          output = (await line(() => answer(operation, withCapacityRequested(operation, input)))) as Fields;
         } catch (error) {
           const refused = error instanceof Error && error.name === 'ConditionalCheckFailedException';
-          if (refused && isWrite(operation)) count(operation, { read: 0, write: 1 });
+          if (refused && isDynamoWriteOperation(operation)) count(operation, { read: 0, write: 1 });
           throw error;
         }
-        count(operation, unitsOf(operation, input, output));
-        return unmeasuredOutput(operation, input, output);
+        count(operation, consumedCapacityUnits(operation, input, output));
+        return withoutCapacityFields(operation, input, output);
       };
       const call = { service: 'DynamoDB', operation, input };
       const next = interceptors.reduceRight<() => Promise<unknown>>(
@@ -82,7 +87,7 @@ const SDK_ATTEMPTS = 3;
  * Emulates the SDK's retry after a lost response, with which a conditional write can conflict with itself. The SDK's
  * own retries are never reached, so this retries at once.
  */
-export const repeatLostAnswers: Interceptor = async (_call, next) => {
+export const retryAfterLostResponse: SdkCallInterceptor = async (_call, next) => {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await next();

@@ -1,6 +1,6 @@
 import { TABLE_KEYS } from '../../core/deployment.js';
 import { frozenCopy } from '../frozen-copy.js';
-import { type Fields, InvalidRequestError } from './expressions.js';
+import { InvalidDynamoRequestError, type ItemAttributes } from './expressions.js';
 
 /** The table's own keys, and those of its indexes by their names. */
 const KEYS = {
@@ -11,40 +11,40 @@ const KEYS = {
 
 export type IndexName = keyof typeof KEYS;
 
-export const isIndex = (name: string): name is IndexName => name in KEYS;
+export const isIndexName = (name: string): name is IndexName => name in KEYS;
 
 /** The key attributes that mark a reader's position in the table or an index. */
-export const positionOf = (item: Fields, index: IndexName): Fields =>
+export const pagingKeyOf = (item: ItemAttributes, index: IndexName): ItemAttributes =>
   Object.fromEntries([...KEYS.table, ...KEYS[index]].map((name) => [name, item[name]]));
 
 /** Compares by the index's keys, then by the table's. */
-export const comparing =
+export const itemComparatorFor =
   (index: IndexName) =>
-  (one: Fields, other: Fields): number => {
+  (one: ItemAttributes, other: ItemAttributes): number => {
     const names = [...KEYS[index], ...KEYS.table];
     const differing = names.find((name) => one[name] !== other[name]);
     if (differing === undefined) return 0;
     return String(one[differing]) < String(other[differing]) ? -1 : 1;
   };
 
-export type Change = { readonly put: Fields } | { readonly delete: Fields };
+export type ItemChange = { readonly put: ItemAttributes } | { readonly delete: ItemAttributes };
 
 /** Items of one table and its indexes. Items are frozen, so a reader cannot change what is stored. */
 export class ItemMap {
   /** The items, by partition key value and then by their full key. */
-  readonly #partitions = new Map<string, Map<string, Fields>>();
-  readonly #write: (change: Change) => void;
+  readonly #partitions = new Map<string, Map<string, ItemAttributes>>();
+  readonly #write: (change: ItemChange) => void;
 
   /** `write` is called before each change; if it throws, the change is not made. */
-  constructor(write: (change: Change) => void = () => {}) {
+  constructor(write: (change: ItemChange) => void = () => {}) {
     this.#write = write;
   }
 
-  get(key: Fields): Fields | undefined {
+  get(key: ItemAttributes): ItemAttributes | undefined {
     return this.#partition('table', key).get(keyOf(key));
   }
 
-  put(given: Fields): Fields {
+  put(given: ItemAttributes): ItemAttributes {
     const item = frozenCopy(given);
     const key = keyOf(item);
     this.#write({ put: item });
@@ -53,7 +53,7 @@ export class ItemMap {
     return item;
   }
 
-  delete(key: Fields): void {
+  delete(key: ItemAttributes): void {
     const before = this.get(key);
     if (before === undefined) return;
     this.#write({ delete: key });
@@ -68,37 +68,37 @@ export class ItemMap {
     }
   }
 
-  all(): readonly Fields[] {
+  all(): readonly ItemAttributes[] {
     const tables = [...this.#partitions].filter(([name]) => name.startsWith('table '));
     return tables.flatMap(([, items]) => [...items.values()]);
   }
 
-  partition(index: IndexName, value: unknown): readonly Fields[] {
+  partition(index: IndexName, value: unknown): readonly ItemAttributes[] {
     return [...(this.#partitions.get(`${index} ${value}`)?.values() ?? [])];
   }
 
-  #remove(item: Fields | undefined): void {
+  #remove(item: ItemAttributes | undefined): void {
     if (item === undefined) return;
     for (const index of indexesOf(item)) this.#partition(index, item).delete(keyOf(item));
   }
 
-  #partition(index: IndexName, item: Fields): Map<string, Fields> {
+  #partition(index: IndexName, item: ItemAttributes): Map<string, ItemAttributes> {
     const name = `${index} ${item[KEYS[index][0]]}`;
     const present = this.#partitions.get(name);
     if (present) return present;
-    const made = new Map<string, Fields>();
+    const made = new Map<string, ItemAttributes>();
     this.#partitions.set(name, made);
     return made;
   }
 }
 
-function keyOf(item: Fields): string {
+function keyOf(item: ItemAttributes): string {
   const values = KEYS.table.map((name) => item[name]);
   if (values.every((value) => typeof value === 'string' && value !== '')) return JSON.stringify(values);
-  throw new InvalidRequestError(`The key ${JSON.stringify(values)} must be two non-empty strings`);
+  throw new InvalidDynamoRequestError(`The key ${JSON.stringify(values)} must be two non-empty strings`);
 }
 
-const indexesOf = (item: Fields): readonly IndexName[] =>
+const indexesOf = (item: ItemAttributes): readonly IndexName[] =>
   Object.keys(KEYS)
-    .filter(isIndex)
+    .filter(isIndexName)
     .filter((index) => KEYS[index].every((name) => item[name] !== undefined));

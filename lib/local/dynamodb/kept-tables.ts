@@ -1,8 +1,8 @@
 import { TABLE_KEYS } from '../../core/deployment.js';
-import { forgetful, type Persistence } from '../disk/persist.js';
-import { type Change, ItemMap } from './item-map.js';
+import { noPersistence, type StatePersistence } from '../disk/persist.js';
+import { type ItemChange, ItemMap } from './item-map.js';
 
-export interface Tables {
+export interface LocalTables {
   get(name: string): ItemMap | undefined;
   /** Does nothing if the table exists. */
   create(name: string): void;
@@ -10,10 +10,10 @@ export interface Tables {
 }
 
 /** A change to a table. An entry with only `table` creates it. */
-export type TableChange = { readonly table: string } & (Change | object);
+export type TableChange = { readonly table: string } & (ItemChange | object);
 
-export interface KeptTablesOptions {
-  readonly persistence?: Persistence;
+export interface PersistentTablesOptions {
+  readonly persistence?: StatePersistence;
   /** The time for expiring items, in Unix milliseconds. */
   readonly now?: () => number;
   /** The data that an earlier release stored in another format. */
@@ -21,7 +21,11 @@ export interface KeptTablesOptions {
 }
 
 /** Each change is logged before it is applied. */
-export function keptTables({ persistence = forgetful, now, earlier = [] }: KeptTablesOptions = {}): Tables {
+export function persistentTables({
+  persistence = noPersistence,
+  now,
+  earlier = [],
+}: PersistentTablesOptions = {}): LocalTables {
   const tables = new Map<string, ItemMap>();
   let write = (_change: TableChange): void => {};
   const create = (table: string): ItemMap => {

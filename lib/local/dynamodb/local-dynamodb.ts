@@ -1,16 +1,16 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../ports/clock.js';
-import { forgetful, type Persistence } from '../disk/persist.js';
-import type { Answer } from '../route-client.js';
+import { noPersistence, type StatePersistence } from '../disk/persist.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import { failureOf } from '../service-errors.js';
 import { dynaliteTables, isDynaliteFolder } from './dynalite-folder.js';
 import { dynamoInProcess } from './dynamo-in-process.js';
-import { keptTables } from './kept-tables.js';
+import { persistentTables } from './kept-tables.js';
 
 export interface LocalDynamoDb {
   /** Takes and gives plain values, as document clients do. */
-  readonly answer: Answer;
+  readonly answer: SdkOperationHandler;
   readonly tableName: string;
   /** Creates the table of another control plane in the same account, unless it exists. */
   createTable(name: string): Promise<void>;
@@ -18,16 +18,16 @@ export interface LocalDynamoDb {
   stop(): Promise<void>;
 }
 
-export const TABLE_NAME = 'holdfast';
+export const LOCAL_TABLE_NAME = 'holdfast';
 
-const unavailable: Answer = async (operation) => {
+const unavailable: SdkOperationHandler = async (operation) => {
   throw failureOf('DynamoDB')('outage', operation);
 };
 
 /** Every call fails. */
-export const noTable: LocalDynamoDb = {
+export const unavailableDynamoDb: LocalDynamoDb = {
   answer: unavailable,
-  tableName: TABLE_NAME,
+  tableName: LOCAL_TABLE_NAME,
   createTable: async () => {},
   stop: async () => {},
 };
@@ -35,12 +35,12 @@ export const noTable: LocalDynamoDb = {
 /** An in-process table, persisted if there is a folder. It imports the data of an earlier release. */
 export function localDynamoDb(
   clock: Clock,
-  persistence: Persistence = forgetful,
+  persistence: StatePersistence = noPersistence,
   directory?: string,
 ): LocalDynamoDb {
   const before = directory === undefined ? undefined : join(directory, 'dynamodb');
   const isEarlier = before !== undefined && isDynaliteFolder(before) && !existsSync(`${before}.jsonl`);
-  const tables = keptTables({
+  const tables = persistentTables({
     persistence,
     now: () => clock.now(),
     ...(isEarlier && { earlier: dynaliteTables(before) }),
@@ -48,11 +48,11 @@ export function localDynamoDb(
   // The items are in the new file now.
   if (isEarlier) rmSync(before, { recursive: true });
   const { answer } = dynamoInProcess(tables);
-  tables.create(TABLE_NAME);
+  tables.create(LOCAL_TABLE_NAME);
   let current = answer;
   return {
     answer: (operation, input) => current(operation, input),
-    tableName: TABLE_NAME,
+    tableName: LOCAL_TABLE_NAME,
     createTable: async (name) => tables.create(name),
     stop: async () => {
       current = unavailable;

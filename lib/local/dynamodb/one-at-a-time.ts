@@ -1,18 +1,18 @@
-import { currentInvocation, KilledError } from '../lambda/invocation.js';
+import { currentInvocation, InvocationKilledError } from '../lambda/invocation.js';
 
 /** Runs tasks one at a time, in the order of submission. */
-export type Line = <Result>(task: () => Promise<Result>) => Promise<Result>;
+export type SerialQueue = <Result>(task: () => Promise<Result>) => Promise<Result>;
 
 /**
  * With one request in flight, the order of writes does not depend on the machine's speed, so a run in virtual time is
  * repeatable. A request whose invocation was killed while it waited is not sent.
  */
-export function oneAtATime(): Line {
+export function serialRequestQueue(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const invocation = currentInvocation();
     const result = last.then(() => {
-      if (invocation?.killed !== undefined) throw new KilledError(invocation);
+      if (invocation?.killed !== undefined) throw new InvocationKilledError(invocation);
       return task();
     });
     last = result.catch(() => {});

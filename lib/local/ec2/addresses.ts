@@ -1,16 +1,16 @@
 /** An IPv4 range. */
-export interface Range {
+export interface Ipv4Range {
   readonly first: number;
   readonly size: number;
 }
 
-export const rangeOf = (cidr: string): Range => {
+export const parseCidr = (cidr: string): Ipv4Range => {
   const [base = '', bits = '32'] = cidr.split('/');
-  return { first: numberOf(base) ?? 0, size: 2 ** (32 - Number(bits)) };
+  return { first: ipv4ToNumber(base) ?? 0, size: 2 ** (32 - Number(bits)) };
 };
 
 /** @returns `undefined` if the text is not an IPv4 address. */
-export const numberOf = (address: string): number | undefined => {
+export const ipv4ToNumber = (address: string): number | undefined => {
   const parts = address.split('.');
   if (parts.length !== 4) return undefined;
   let value = 0;
@@ -21,33 +21,34 @@ export const numberOf = (address: string): number | undefined => {
   return value;
 };
 
-export const textOf = (address: number): string =>
+export const numberToIpv4 = (address: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 
 /** VPC User Guide, Subnet CIDR blocks: the first four addresses and the last one of a subnet are reserved. */
 const RESERVED_FIRST = 4;
 const RESERVED_LAST = 1;
 
-export const isInside = (range: Range, address: number): boolean =>
+export const rangeContainsAddress = (range: Ipv4Range, address: number): boolean =>
   address >= range.first && address < range.first + range.size;
 
-export const isReserved = (range: Range, address: number): boolean =>
+export const isReservedInSubnet = (range: Ipv4Range, address: number): boolean =>
   address < range.first + RESERVED_FIRST || address >= range.first + range.size - RESERVED_LAST;
 
 /** The number of assignable addresses in a range. */
-export const usable = (range: Range): number => Math.max(0, range.size - RESERVED_FIRST - RESERVED_LAST);
+export const usableAddressCount = (range: Ipv4Range): number =>
+  Math.max(0, range.size - RESERVED_FIRST - RESERVED_LAST);
 
 /** Allocates the private addresses of each subnet. */
-export interface Addresses {
+export interface AddressAllocator {
   isTaken(subnet: string, address: string): boolean;
-  free(subnet: string, range: Range): number;
+  free(subnet: string, range: Ipv4Range): number;
   /** The next free address. Recently released addresses are used last. */
-  next(subnet: string, range: Range): string | undefined;
+  next(subnet: string, range: Ipv4Range): string | undefined;
   take(subnet: string, address: string): void;
   release(subnet: string, address: string): void;
 }
 
-export function newAddresses(): Addresses {
+export function newAddressAllocator(): AddressAllocator {
   const taken = new Map<string, Set<string>>();
   const lastGiven = new Map<string, number>();
   const of = (subnet: string): Set<string> => {
@@ -57,13 +58,13 @@ export function newAddresses(): Addresses {
   };
   return {
     isTaken: (subnet, address) => of(subnet).has(address),
-    free: (subnet, range) => usable(range) - of(subnet).size,
+    free: (subnet, range) => usableAddressCount(range) - of(subnet).size,
     next: (subnet, range) => {
-      const count = usable(range);
+      const count = usableAddressCount(range);
       const from = lastGiven.get(subnet) ?? -1;
       for (let step = 1; step <= count; step++) {
         const offset = (from + step) % count;
-        const address = textOf(range.first + RESERVED_FIRST + offset);
+        const address = numberToIpv4(range.first + RESERVED_FIRST + offset);
         if (of(subnet).has(address)) continue;
         lastGiven.set(subnet, offset);
         return address;

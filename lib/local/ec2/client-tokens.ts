@@ -1,7 +1,7 @@
 import { refusal } from './errors.js';
 
 /** A launch that succeeded under a token. Plain JSON. */
-export interface TokenUse {
+export interface ClientTokenUse {
   readonly token: string;
   /** The zone, or `region` when the request named neither subnet nor zone. */
   readonly scope: string;
@@ -20,20 +20,20 @@ export interface ClientTokens {
    * @returns the launch that this request repeats, or `undefined` when it is new.
    * @throws `IdempotentParameterMismatch` when the token was used there with other parameters.
    */
-  repeated(token: string, scope: string, parameters: string): TokenUse | undefined;
-  bind(use: TokenUse): void;
-  all(): readonly TokenUse[];
+  repeated(token: string, scope: string, parameters: string): ClientTokenUse | undefined;
+  bind(use: ClientTokenUse): void;
+  all(): readonly ClientTokenUse[];
 }
 
 /** EC2 API Reference, RunInstances: up to 64 ASCII characters. */
-const LONGEST_TOKEN = 64;
+const MAX_CLIENT_TOKEN_LENGTH = 64;
 
-export function clientTokens(kept: readonly TokenUse[] = []): ClientTokens {
+export function clientTokens(kept: readonly ClientTokenUse[] = []): ClientTokens {
   const key = (token: string, scope: string) => `${scope} ${token}`;
   const uses = new Map(kept.map((use) => [key(use.token, use.scope), use]));
   return {
     repeated: (token, scope, parameters) => {
-      if (token.length > LONGEST_TOKEN || !/^[\x20-\x7e]*$/.test(token)) {
+      if (token.length > MAX_CLIENT_TOKEN_LENGTH || !/^[\x20-\x7e]*$/.test(token)) {
         throw refusal('InvalidParameterValue', 'Client token must be at most 64 ASCII characters long.');
       }
       const use = uses.get(key(token, scope));
@@ -53,13 +53,13 @@ export function clientTokens(kept: readonly TokenUse[] = []): ClientTokens {
 }
 
 /** Serializes parameters regardless of key order, and omits `undefined`. */
-export function canonical(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
+export function canonicalParameters(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(canonicalParameters).join(',')}]`;
   if (typeof value !== 'object' || value === null || value instanceof Date)
     return JSON.stringify(value) ?? 'null';
   const fields = Object.entries(value)
     .filter(([, inner]) => inner !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, inner]) => `${JSON.stringify(name)}:${canonical(inner)}`);
+    .map(([name, inner]) => `${JSON.stringify(name)}:${canonicalParameters(inner)}`);
   return `{${fields.join(',')}}`;
 }

@@ -1,12 +1,12 @@
-import type { Random } from '../../ports/random.js';
-import type { Faults } from '../faults/faults.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { FaultInjector } from '../faults/faults.js';
 import type { LocalClock } from '../time/clock.js';
 import type { ClientTokens } from './client-tokens.js';
-import type { WritableBooks } from './ground-truth.js';
-import type { Lifecycle } from './lifecycle.js';
+import type { WritableGroundTruth } from './ground-truth.js';
+import type { InstanceLifecycle } from './lifecycle.js';
 import type { Ec2State } from './state.js';
-import type { VolumeRack } from './volumes/volume-store.js';
-import type { Timing, World } from './world.js';
+import type { LocalVolumeStore } from './volumes/volume-store.js';
+import type { Ec2AccountResources, Ec2Delays } from './world.js';
 
 /** How many items a page holds. */
 export interface PageSizes {
@@ -19,17 +19,17 @@ export interface PageSizes {
 /** The state and dependencies that all operations share. */
 export interface Ec2Context {
   readonly clock: LocalClock;
-  readonly faults: Faults;
-  readonly random: Random;
-  readonly timing: Timing;
+  readonly faults: FaultInjector;
+  readonly random: RandomSource;
+  readonly timing: Ec2Delays;
   readonly pages: PageSizes;
   readonly state: Ec2State;
-  readonly books: WritableBooks;
-  readonly lifecycle: Lifecycle;
+  readonly books: WritableGroundTruth;
+  readonly lifecycle: InstanceLifecycle;
   /** Volumes that outlive instances. */
-  readonly volumes: VolumeRack;
+  readonly volumes: LocalVolumeStore;
   readonly tokens: () => ClientTokens;
-  readonly world: () => World;
+  readonly world: () => Ec2AccountResources;
   /** The value of an SSM parameter, for `resolve:ssm:` images. */
   readonly resolveParameter: (name: string) => Promise<string | undefined>;
   /** Creates an ID such as `i-…`. IDs are not ordered. */

@@ -7,14 +7,14 @@ import type {
 } from '@aws-sdk/client-ec2';
 import type { Instant } from '../../core/base/ids.js';
 import type { Ec2Context } from './context.js';
-import { invalidCombination, invalidValue, wouldSucceed } from './errors.js';
-import { named, sights } from './filter-instances.js';
-import { type FilterFacets, matching } from './filters.js';
-import type { CheckStatus, InstanceSnapshot } from './instance-item.js';
-import { stateOf } from './instance-shape.js';
-import { page, unpaged } from './paging.js';
+import { dryRunSucceededError, invalidCombinationError, invalidValueError } from './errors.js';
+import { instancesAsOf, instancesByIds } from './filter-instances.js';
+import { filterPredicate, type SupportedFilters } from './filters.js';
+import type { CheckStatus, InstanceAtVersion } from './instance-item.js';
+import { toSdkInstanceState } from './instance-shape.js';
+import { allMatchingResults, pageOfResults } from './paging.js';
 
-const FILTERS: FilterFacets<InstanceSnapshot> = {
+const FILTERS: SupportedFilters<InstanceAtVersion> = {
   by: {
     'instance-status.status': ({ version }) => [version.checks.instance],
     'system-status.status': ({ version }) => [version.checks.system],
@@ -31,7 +31,7 @@ const FILTERS: FilterFacets<InstanceSnapshot> = {
  * This check fails by itself, while the other two pass (EC2 User Guide, "Status checks for Amazon EC2 instances", "Attached EBS status
  * checks"; EC2 API Reference, EbsStatusSummary and EbsStatusDetails).
  */
-const ebsStatus = ({ system, ebsImpairedSince }: InstanceSnapshot['version']['checks']): CheckStatus => {
+const ebsStatus = ({ system, ebsImpairedSince }: InstanceAtVersion['version']['checks']): CheckStatus => {
   if (ebsImpairedSince !== undefined) return 'impaired';
   return system === 'impaired' ? 'ok' : system;
 };
@@ -45,7 +45,7 @@ const REACHABILITY: Readonly<Record<CheckStatus, string>> = {
 };
 
 /** EC2 API Reference, DescribeInstanceStatus: at most 100 explicitly specified ids. */
-const MOST_IDS = 100;
+const MAX_STATUS_REQUEST_IDS = 100;
 
 /**
  * The status checks of running instances, or of all with `IncludeAllInstances` (EC2 API Reference,
@@ -55,22 +55,26 @@ export const describeInstanceStatus =
   (context: Ec2Context) =>
   async (input: DescribeInstanceStatusRequest): Promise<DescribeInstanceStatusResult> => {
     const { clock, faults, pages, state } = context;
-    const fits = matching(input.Filters, FILTERS);
-    const matches = (sight: InstanceSnapshot) =>
-      (input.IncludeAllInstances === true || sight.version.state === 'running') && fits(sight);
+    const fits = filterPredicate(input.Filters, FILTERS);
+    const matches = (reading: InstanceAtVersion) =>
+      (input.IncludeAllInstances === true || reading.version.state === 'running') && fits(reading);
     const ids = input.InstanceIds ?? [];
     if (ids.length > 0 && (input.MaxResults !== undefined || input.NextToken !== undefined)) {
-      throw invalidCombination('The parameter instanceIdsSet cannot be used with the parameter maxResults');
+      throw invalidCombinationError(
+        'The parameter instanceIdsSet cannot be used with the parameter maxResults',
+      );
     }
-    if (ids.length > MOST_IDS)
-      throw invalidValue('instanceIdsSet', `${ids.length} ids`, `At most ${MOST_IDS}.`);
-    if (input.DryRun) throw wouldSucceed();
+    if (ids.length > MAX_STATUS_REQUEST_IDS)
+      throw invalidValueError('instanceIdsSet', `${ids.length} ids`, `At most ${MAX_STATUS_REQUEST_IDS}.`);
+    if (input.DryRun) throw dryRunSucceededError();
     const time = clock.now() - faults.readAge('DescribeInstanceStatus');
     if (ids.length > 0) {
-      return { InstanceStatuses: unpaged(named(context, ids, time), matches).map(statusOf) };
+      return {
+        InstanceStatuses: allMatchingResults(instancesByIds(context, ids, time), matches).map(statusOf),
+      };
     }
-    const { things, next } = page(
-      sights(state.all(), time),
+    const { things, next } = pageOfResults(
+      instancesAsOf(state.all(), time),
       ({ facts }) => facts.sequence,
       matches,
       input,
@@ -83,10 +87,10 @@ export const describeInstanceStatus =
     };
   };
 
-const statusOf = ({ facts, version }: InstanceSnapshot): InstanceStatus => ({
+const statusOf = ({ facts, version }: InstanceAtVersion): InstanceStatus => ({
   InstanceId: facts.id,
   AvailabilityZone: facts.zone,
-  InstanceState: stateOf(version.state),
+  InstanceState: toSdkInstanceState(version.state),
   InstanceStatus: summary(version.checks.instance, version.impairedSince),
   SystemStatus: summary(version.checks.system, version.impairedSince),
   AttachedEbsStatus: summary(ebsStatus(version.checks), version.checks.ebsImpairedSince),

@@ -4,21 +4,21 @@ import type {
   NetworkInterface,
 } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
-import { notFound, wouldSucceed } from './errors.js';
-import { type FilterFacets, matching } from './filters.js';
-import { type InstanceItem, truth } from './instance-item.js';
-import { attachmentOf, macOf, tagList } from './instance-shape.js';
-import { page } from './paging.js';
+import { dryRunSucceededError, ec2NotFoundError } from './errors.js';
+import { filterPredicate, type SupportedFilters } from './filters.js';
+import { currentInstanceVersion, type StoredInstance } from './instance-item.js';
+import { macAddressOf, primaryInterfaceAttachment, toSdkTagList } from './instance-shape.js';
+import { pageOfResults } from './paging.js';
 import type { Ec2State } from './state.js';
-import type { World } from './world.js';
+import type { Ec2AccountResources } from './world.js';
 
 /** The instance that holds this interface. No other can launch on it until the address is released. */
-export const holderOf = (state: Ec2State, id: string): InstanceItem | undefined => {
+export const instanceHoldingInterface = (state: Ec2State, id: string): StoredInstance | undefined => {
   for (const item of state.all()) if (item.facts.networkInterface === id && item.holdsAddress) return item;
   return undefined;
 };
 
-const FILTERS: FilterFacets<NetworkInterface> = {
+const FILTERS: SupportedFilters<NetworkInterface> = {
   by: {
     'network-interface-id': ({ NetworkInterfaceId: id = '' }) => [id],
     'subnet-id': ({ SubnetId: id = '' }) => [id],
@@ -34,15 +34,16 @@ export const describeNetworkInterfaces =
   (context: Ec2Context) =>
   async (input: DescribeNetworkInterfacesRequest): Promise<DescribeNetworkInterfacesResult> => {
     const { world, state, pages, faults } = context;
-    const matches = matching(input.Filters, FILTERS);
+    const matches = filterPredicate(input.Filters, FILTERS);
     const all = shapes(world(), state);
     const ids = input.NetworkInterfaceIds ?? [];
     const unknown = ids.filter((id) => !all.some((one) => one.NetworkInterfaceId === id));
-    if (unknown.length > 0) throw notFound('InvalidNetworkInterfaceID.NotFound', 'networkInterface', unknown);
-    if (input.DryRun) throw wouldSucceed();
+    if (unknown.length > 0)
+      throw ec2NotFoundError('InvalidNetworkInterfaceID.NotFound', 'networkInterface', unknown);
+    if (input.DryRun) throw dryRunSucceededError();
     const wanted = ids.length === 0 ? all : all.filter((one) => ids.includes(one.NetworkInterfaceId ?? ''));
     const places = new Map(all.map((one, index) => [one, index]));
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       wanted,
       (one) => places.get(one) ?? 0,
       matches,
@@ -53,7 +54,7 @@ export const describeNetworkInterfaces =
     return { NetworkInterfaces: [...things], ...(next === undefined ? {} : { NextToken: next }) };
   };
 
-const shapes = (world: World, state: Ec2State): readonly NetworkInterface[] => {
+const shapes = (world: Ec2AccountResources, state: Ec2State): readonly NetworkInterface[] => {
   const { interfaces = [], subnets } = world;
   const inPlace = (subnet: string): NetworkInterface => {
     const { zone, vpc } = subnets.find(({ id }) => id === subnet) ?? {};
@@ -66,32 +67,34 @@ const shapes = (world: World, state: Ec2State): readonly NetworkInterface[] => {
     };
   };
   const made = interfaces.map(({ id, subnet, address, publicIp, securityGroups = [] }): NetworkInterface => {
-    const holder = holderOf(state, id);
+    const holder = instanceHoldingInterface(state, id);
     return {
       ...inPlace(subnet),
       NetworkInterfaceId: id,
       PrivateIpAddress: address,
-      MacAddress: macOf(id),
+      MacAddress: macAddressOf(id),
       Groups: securityGroups.map((GroupId) => ({ GroupId })),
       Status: holder === undefined ? 'available' : 'in-use',
       ...(holder === undefined
         ? {}
-        : { Attachment: { ...attachmentOf(holder.facts), InstanceId: holder.facts.id } }),
+        : { Attachment: { ...primaryInterfaceAttachment(holder.facts), InstanceId: holder.facts.id } }),
       ...(publicIp === undefined ? {} : { Association: { PublicIp: publicIp } }),
     };
   });
   const others = [...state.all()]
-    .filter((item) => item.facts.keepsInterface !== true && truth(item).state !== 'terminated')
+    .filter(
+      (item) => item.facts.keepsInterface !== true && currentInstanceVersion(item).state !== 'terminated',
+    )
     .map((item): NetworkInterface => {
       const { facts } = item;
       return {
         ...inPlace(facts.subnet),
         NetworkInterfaceId: facts.networkInterface,
         PrivateIpAddress: facts.privateIp,
-        MacAddress: macOf(facts.networkInterface),
+        MacAddress: macAddressOf(facts.networkInterface),
         Status: 'in-use',
-        Attachment: { ...attachmentOf(facts), InstanceId: facts.id },
-        TagSet: tagList(truth(item).interfaceTags),
+        Attachment: { ...primaryInterfaceAttachment(facts), InstanceId: facts.id },
+        TagSet: toSdkTagList(currentInstanceVersion(item).interfaceTags),
       };
     });
   return [...made, ...others];

@@ -12,12 +12,12 @@ import type {
   DescribeVpcsRequest,
   DescribeVpcsResult,
 } from '@aws-sdk/client-ec2';
-import { rangeOf } from './addresses.js';
+import { parseCidr } from './addresses.js';
 import type { Ec2Context } from './context.js';
-import { notFound, refusal, wouldSucceed } from './errors.js';
-import { type FilterFacets, matching } from './filters.js';
-import { page } from './paging.js';
-import type { ImagePlace, SubnetPlace, World } from './world.js';
+import { dryRunSucceededError, ec2NotFoundError, refusal } from './errors.js';
+import { filterPredicate, type SupportedFilters } from './filters.js';
+import { pageOfResults } from './paging.js';
+import type { Ec2AccountResources, LocalImage, LocalSubnet } from './world.js';
 
 /** Selects resources by ID, or all of them. An unknown ID throws EC2's error. */
 function chosen<Thing extends { readonly id: string }>(
@@ -31,7 +31,7 @@ function chosen<Thing extends { readonly id: string }>(
   return things.filter(({ id }) => ids.includes(id));
 }
 
-const SUBNET_FILTERS: FilterFacets<SubnetPlace> = {
+const SUBNET_FILTERS: SupportedFilters<LocalSubnet> = {
   by: {
     'subnet-id': ({ id }) => [id],
     'vpc-id': ({ vpc }) => [vpc],
@@ -46,12 +46,12 @@ export const describeSubnets =
   async (input: DescribeSubnetsRequest): Promise<DescribeSubnetsResult> => {
     const { world, pages, faults, state } = context;
     const { subnets, account } = world();
-    const matches = matching(input.Filters, SUBNET_FILTERS);
+    const matches = filterPredicate(input.Filters, SUBNET_FILTERS);
     const wanted = chosen(subnets, input.SubnetIds, (ids) =>
-      notFound('InvalidSubnetID.NotFound', 'subnet', ids),
+      ec2NotFoundError('InvalidSubnetID.NotFound', 'subnet', ids),
     );
-    if (input.DryRun) throw wouldSucceed();
-    const { things, next } = page(
+    if (input.DryRun) throw dryRunSucceededError();
+    const { things, next } = pageOfResults(
       wanted,
       (subnet) => subnets.indexOf(subnet),
       matches,
@@ -66,7 +66,7 @@ export const describeSubnets =
         AvailabilityZone: subnet.zone,
         AvailabilityZoneId: zoneId(world(), subnet.zone),
         CidrBlock: subnet.cidr,
-        AvailableIpAddressCount: state.addresses.free(subnet.id, rangeOf(subnet.cidr)),
+        AvailableIpAddressCount: state.addresses.free(subnet.id, parseCidr(subnet.cidr)),
         DefaultForAz: subnet.defaultForZone,
         ...(subnet.outpost && { OutpostArn: subnet.outpost }),
         OwnerId: subnet.owner ?? account,
@@ -77,22 +77,23 @@ export const describeSubnets =
     };
   };
 
-const zoneId = (world: World, name: string) => world.zones.find((zone) => zone.name === name)?.id;
+const zoneId = (world: Ec2AccountResources, name: string) =>
+  world.zones.find((zone) => zone.name === name)?.id;
 
 export const describeVpcs =
   ({ world, pages, faults }: Ec2Context) =>
   async (input: DescribeVpcsRequest): Promise<DescribeVpcsResult> => {
     const { vpcs, account } = world();
-    const matches = matching<World['vpcs'][number]>(input.Filters, {
+    const matches = filterPredicate<Ec2AccountResources['vpcs'][number]>(input.Filters, {
       by: {
         'vpc-id': ({ id }) => [id],
         'is-default': ({ isDefault }) => [String(isDefault)],
         cidr: ({ cidr }) => [cidr],
       },
     });
-    const wanted = chosen(vpcs, input.VpcIds, (ids) => notFound('InvalidVpcID.NotFound', 'vpc', ids));
-    if (input.DryRun) throw wouldSucceed();
-    const { things, next } = page(
+    const wanted = chosen(vpcs, input.VpcIds, (ids) => ec2NotFoundError('InvalidVpcID.NotFound', 'vpc', ids));
+    if (input.DryRun) throw dryRunSucceededError();
+    const { things, next } = pageOfResults(
       wanted,
       (vpc) => vpcs.indexOf(vpc),
       matches,
@@ -113,7 +114,7 @@ export const describeVpcs =
     };
   };
 
-const IMAGE_FILTERS: FilterFacets<ImagePlace> = {
+const IMAGE_FILTERS: SupportedFilters<LocalImage> = {
   by: {
     'image-id': ({ id }) => [id],
     name: ({ name }) => [name],
@@ -126,12 +127,12 @@ export const describeImages =
   ({ world, pages, faults }: Ec2Context) =>
   async (input: DescribeImagesRequest): Promise<DescribeImagesResult> => {
     const { images } = world();
-    const matches = matching(input.Filters, IMAGE_FILTERS);
+    const matches = filterPredicate(input.Filters, IMAGE_FILTERS);
     const wanted = chosen(images, input.ImageIds, (ids) =>
       refusal('InvalidAMIID.NotFound', `The image id '[${ids.join(', ')}]' does not exist`),
     );
-    if (input.DryRun) throw wouldSucceed();
-    const { things, next } = page(
+    if (input.DryRun) throw dryRunSucceededError();
+    const { things, next } = pageOfResults(
       wanted,
       (image) => images.indexOf(image),
       matches,
@@ -173,20 +174,20 @@ export const describeImages =
     };
   };
 
-type Group = World['securityGroups'][number];
+type Group = Ec2AccountResources['securityGroups'][number];
 
 export const describeSecurityGroups =
   ({ world, pages, faults }: Ec2Context) =>
   async (input: DescribeSecurityGroupsRequest): Promise<DescribeSecurityGroupsResult> => {
     const { securityGroups, account } = world();
-    const matches = matching<Group>(input.Filters, {
+    const matches = filterPredicate<Group>(input.Filters, {
       by: { 'group-id': ({ id }) => [id], 'group-name': ({ name }) => [name], 'vpc-id': ({ vpc }) => [vpc] },
     });
     const wanted = chosen(securityGroups, input.GroupIds, ([id]) =>
       refusal('InvalidGroup.NotFound', `The security group '${id}' does not exist`),
     );
-    if (input.DryRun) throw wouldSucceed();
-    const { things, next } = page(
+    if (input.DryRun) throw dryRunSucceededError();
+    const { things, next } = pageOfResults(
       wanted,
       (group) => securityGroups.indexOf(group),
       matches,
@@ -210,12 +211,12 @@ export const describeKeyPairs =
   ({ world }: Ec2Context) =>
   async (input: DescribeKeyPairsRequest): Promise<DescribeKeyPairsResult> => {
     const { keyPairs } = world();
-    const matches = matching<string>(input.Filters, { by: { 'key-name': (name) => [name] } });
+    const matches = filterPredicate<string>(input.Filters, { by: { 'key-name': (name) => [name] } });
     const missing = input.KeyNames?.find((name) => !keyPairs.includes(name));
     if (missing !== undefined) {
       throw refusal('InvalidKeyPair.NotFound', `The key pair '${missing}' does not exist`);
     }
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const wanted = keyPairs.filter((name) => matches(name) && (input.KeyNames?.includes(name) ?? true));
     return { KeyPairs: wanted.map((KeyName) => ({ KeyName })) };
   };
@@ -225,7 +226,7 @@ export const describeAvailabilityZones =
   ({ world }: Ec2Context) =>
   async (input: DescribeAvailabilityZonesRequest): Promise<DescribeAvailabilityZonesResult> => {
     const { zones, region } = world();
-    const matches = matching<World['zones'][number]>(input.Filters, {
+    const matches = filterPredicate<Ec2AccountResources['zones'][number]>(input.Filters, {
       by: {
         'zone-name': ({ name }) => [name],
         'zone-id': ({ id }) => [id],
@@ -236,7 +237,7 @@ export const describeAvailabilityZones =
     const unknown = input.ZoneNames?.find((name) => !zones.some((zone) => zone.name === name));
     if (unknown !== undefined)
       throw refusal('InvalidParameterValue', `Invalid availability zone: [${unknown}]`);
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     return {
       AvailabilityZones: zones
         .filter((zone) => (input.ZoneNames?.includes(zone.name) ?? true) && matches(zone))

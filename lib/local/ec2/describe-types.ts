@@ -7,11 +7,16 @@ import type {
   SpotPrice,
 } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
-import { refusal, wouldSucceed } from './errors.js';
-import { bootOf, INSTANCE_TYPES, type InstanceTypeFacts, isPreviousGeneration } from './instance-types.js';
-import { page } from './paging.js';
+import { dryRunSucceededError, refusal } from './errors.js';
+import {
+  bootRequirementsOf,
+  INSTANCE_TYPES,
+  type InstanceTypeHardware,
+  isPreviousGeneration,
+} from './instance-types.js';
+import { pageOfResults } from './paging.js';
 
-const known = (asked: readonly string[] = []): readonly (readonly [string, InstanceTypeFacts])[] => {
+const known = (asked: readonly string[] = []): readonly (readonly [string, InstanceTypeHardware])[] => {
   const unknown = asked.filter((name) => INSTANCE_TYPES.get(name) === undefined);
   if (unknown.length > 0)
     throw refusal(
@@ -29,9 +34,9 @@ export const describeInstanceTypes =
   ({ pages, faults }: Ec2Context) =>
   async (input: DescribeInstanceTypesRequest): Promise<DescribeInstanceTypesResult> => {
     const types = known(input.InstanceTypes);
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const empty = faults.emptyPage('DescribeInstanceTypes');
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       types,
       (type) => types.indexOf(type),
       () => true,
@@ -42,7 +47,7 @@ export const describeInstanceTypes =
     return {
       InstanceTypes: things.map(([name, facts]): InstanceTypeInfo => {
         const { vcpus, memoryMib, architecture } = facts;
-        const { modes, needsEna } = bootOf(name, facts);
+        const { modes, needsEna } = bootRequirementsOf(name, facts);
         return {
           InstanceType: name as NonNullable<InstanceTypeInfo['InstanceType']>,
           CurrentGeneration: !isPreviousGeneration(name),
@@ -60,7 +65,7 @@ export const describeInstanceTypes =
 const GIB = 1024;
 
 /** An invented price, which rises slightly from zone to zone. */
-const priceOf = ({ vcpus, memoryMib = 0 }: InstanceTypeFacts, zone: number): number =>
+const priceOf = ({ vcpus, memoryMib = 0 }: InstanceTypeHardware, zone: number): number =>
   (vcpus * 0.002 + (memoryMib / GIB) * 0.0012) * (1 + zone / 10);
 
 /** Returns one constant price for each type and zone, because Holdfast reads only current prices. */
@@ -68,7 +73,7 @@ export const describeSpotPriceHistory =
   ({ pages, faults, world, clock }: Ec2Context) =>
   async (input: DescribeSpotPriceHistoryRequest): Promise<DescribeSpotPriceHistoryResult> => {
     const types = known(input.InstanceTypes);
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const prices = types.flatMap(([name, facts]) =>
       world().zones.map(
         (zone, index): SpotPrice => ({
@@ -81,7 +86,7 @@ export const describeSpotPriceHistory =
       ),
     );
     const empty = faults.emptyPage('DescribeSpotPriceHistory');
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       prices,
       (price) => prices.indexOf(price),
       () => true,

@@ -1,5 +1,5 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
-import type { ServiceFailure } from '../faults/faults.js';
+import type { ServiceErrorFactory } from '../faults/faults.js';
 
 /** An EC2 error as the SDK's exception class, with the code as its `name` (EC2 API Reference, "Error codes"). */
 export const refusal = (code: string, message: string, status = 400): EC2ServiceException =>
@@ -11,7 +11,7 @@ export const refusal = (code: string, message: string, status = 400): EC2Service
   });
 
 /** EC2's error for IDs that do not exist. */
-export const notFound = (code: string, what: string, ids: readonly string[]): EC2ServiceException =>
+export const ec2NotFoundError = (code: string, what: string, ids: readonly string[]): EC2ServiceException =>
   refusal(
     code,
     ids.length === 1
@@ -19,21 +19,21 @@ export const notFound = (code: string, what: string, ids: readonly string[]): EC
       : `The ${what} IDs '${ids.join(', ')}' do not exist`,
   );
 
-export const invalidValue = (parameter: string, value: unknown, because = ''): EC2ServiceException =>
+export const invalidValueError = (parameter: string, value: unknown, because = ''): EC2ServiceException =>
   refusal(
     'InvalidParameterValue',
     `Value (${String(value)}) for parameter ${parameter} is invalid.${because ? ` ${because}` : ''}`,
   );
 
-export const invalidCombination = (message: string): EC2ServiceException =>
+export const invalidCombinationError = (message: string): EC2ServiceException =>
   refusal('InvalidParameterCombination', message);
 
 /** The answer to a dry run that would have succeeded. EC2 API Reference, RunInstances: `DryRun`. */
-export const wouldSucceed = (): EC2ServiceException =>
+export const dryRunSucceededError = (): EC2ServiceException =>
   refusal('DryRunOperation', 'Request would have succeeded, but DryRun flag is set.', 412);
 
 /** EC2 API Reference, Error codes: `RequestLimitExceeded` (client) and `Unavailable` (server). */
-export const serviceFailure: ServiceFailure = (fault) =>
+export const ec2FaultError: ServiceErrorFactory = (fault) =>
   fault === 'throttle'
     ? refusal('RequestLimitExceeded', 'Request limit exceeded.', 503)
     : refusal('ServiceUnavailable', 'The service is unavailable. Please try again shortly.', 503);

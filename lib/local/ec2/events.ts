@@ -2,7 +2,7 @@ import type { Instant } from '../../core/base/ids.js';
 import type { InstanceState } from '../../core/member/instance.js';
 
 /** An event as EventBridge delivers it. Plain JSON. EventBridge User Guide, "Events structure". */
-export interface CloudEvent {
+export interface Ec2BusEvent {
   readonly version: '0';
   readonly id: string;
   readonly 'detail-type': string;
@@ -15,31 +15,31 @@ export interface CloudEvent {
   readonly detail: Readonly<Record<string, unknown>>;
 }
 
-interface Happening {
+interface Ec2EventType {
   readonly detailType: string;
   readonly detail: (instance: string) => Readonly<Record<string, unknown>>;
 }
 
 /** EC2 User Guide, "State change events for your instances". */
-export const stateChange = (state: InstanceState): Happening => ({
+export const instanceStateChangeEvent = (state: InstanceState): Ec2EventType => ({
   detailType: 'EC2 Instance State-change Notification',
   detail: (instance) => ({ 'instance-id': instance, state }),
 });
 
 /** EC2 User Guide, "Spot Instance interruption notices": two minutes before. */
-export const spotInterruption: Happening = {
+export const spotInterruptionEvent: Ec2EventType = {
   detailType: 'EC2 Spot Instance Interruption Warning',
   detail: (instance) => ({ 'instance-id': instance, 'instance-action': 'terminate' }),
 };
 
 /** EC2 User Guide, "EC2 instance rebalance recommendations". */
-export const rebalance: Happening = {
+export const rebalanceRecommendationEvent: Ec2EventType = {
   detailType: 'EC2 Instance Rebalance Recommendation',
   detail: (instance) => ({ 'instance-id': instance }),
 };
 
-export const cloudEvent = (
-  { detailType, detail }: Happening,
+export const buildEc2Event = (
+  { detailType, detail }: Ec2EventType,
   about: {
     readonly instance: string;
     readonly id: string;
@@ -47,7 +47,7 @@ export const cloudEvent = (
     readonly account: string;
     readonly region: string;
   },
-): CloudEvent => ({
+): Ec2BusEvent => ({
   version: '0',
   id: about.id,
   'detail-type': detailType,
@@ -59,4 +59,4 @@ export const cloudEvent = (
   detail: detail(about.instance),
 });
 
-export type { Happening };
+export type { Ec2EventType };

@@ -1,18 +1,23 @@
 import type { InstanceMetadataOptionsRequest } from '@aws-sdk/client-ec2';
-import { rangeOf } from './addresses.js';
+import { parseCidr } from './addresses.js';
 import type { Ec2Context } from './context.js';
-import { type InstanceItem, type InstanceVersion, type Tags, truth } from './instance-item.js';
+import {
+  currentInstanceVersion,
+  type Ec2TagMap,
+  type InstanceVersion,
+  type StoredInstance,
+} from './instance-item.js';
 import { INSTANCE_TYPES } from './instance-types.js';
-import { launch } from './launch.js';
+import { createLocalInstance } from './launch.js';
 import { metadataOptionsOf } from './metadata-options.js';
 import { setDeleteOnTermination } from './volumes/delete-on-termination.js';
 import { takeSnapshot } from './volumes/snapshots.js';
-import { volumeTruth } from './volumes/volume-item.js';
+import { currentVolumeVersion } from './volumes/volume-item.js';
 
 /**
  * Changes by other users of the account, or by EC2 itself. They apply at once, and bypass lag, faults and protection.
  */
-export interface SomebodyElse {
+export interface ExternalEc2Changes {
   /** Terminates an instance, as a user or another tool would. */
   terminate(id: string): void;
   stop(id: string): void;
@@ -36,14 +41,14 @@ export interface SomebodyElse {
   schedule(id: string, events: InstanceVersion['scheduled']): void;
   /** Turns termination protection on or off. */
   protect(id: string, on?: boolean): void;
-  tag(id: string, tags: Tags): void;
+  tag(id: string, tags: Ec2TagMap): void;
   untag(id: string, keys: readonly string[]): void;
   /**
    * Launches an unmanaged instance with any tags, including reserved ones.
    * @returns its ID.
    */
   launchForeign(launch: {
-    readonly tags: Tags;
+    readonly tags: Ec2TagMap;
     readonly subnet?: string;
     readonly instanceType?: string;
     readonly imageId?: string;
@@ -66,27 +71,28 @@ export interface SomebodyElse {
   /** Takes a snapshot with the volume's tags, as Data Lifecycle Manager does with `CopyTags`. @returns its ID. */
   snapshotVolume(id: string): string;
   /** Replaces all tags of a volume. */
-  tagVolume(id: string, tags: Tags): void;
+  tagVolume(id: string, tags: Ec2TagMap): void;
 }
 
-export function somebodyElse(context: Ec2Context): SomebodyElse {
+export function externalEc2Changes(context: Ec2Context): ExternalEc2Changes {
   const { clock, lifecycle, state } = context;
 
-  const known = (id: string): InstanceItem => {
+  const known = (id: string): StoredInstance => {
     const item = state.get(id);
     if (!item) throw new Error(`no instance "${id}"; list the instances with "holdfast cloud ls"`);
     return item;
   };
-  const inState = (id: string, wanted: string, verb: string): InstanceItem => {
+  const inState = (id: string, wanted: string, verb: string): StoredInstance => {
     const item = known(id);
-    const { state: now } = truth(item);
+    const { state: now } = currentInstanceVersion(item);
     if (now !== wanted) throw new Error(`instance "${id}" is ${now}: only a ${wanted} one can be ${verb}`);
     return item;
   };
 
   const volume = (id: string) => {
     const item = context.volumes.get(id);
-    if (item === undefined || volumeTruth(item).state === 'deleted') throw new Error(`no volume "${id}"`);
+    if (item === undefined || currentVolumeVersion(item).state === 'deleted')
+      throw new Error(`no volume "${id}"`);
     return item;
   };
 
@@ -98,7 +104,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
     deleteOnTermination: (id) => setDeleteOnTermination(context, id, { isDeleted: true }),
     detachVolume: (id) => context.volumes.release(volume(id)),
     writeVolume: (id, holds) => void Object.assign(volume(id), { holds }),
-    snapshotVolume: (id) => takeSnapshot(context, id, volumeTruth(volume(id)).tags).id,
+    snapshotVolume: (id) => takeSnapshot(context, id, currentVolumeVersion(volume(id)).tags).id,
     tagVolume: (id, tags) => context.volumes.change(volume(id), { tags }),
     terminate: (id) => lifecycle.end(known(id), 'somebody'),
     stop: (id) => lifecycle.stop(inState(id, 'running', 'stopped')),
@@ -110,7 +116,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
     },
     impair: (id, check = 'instance') => {
       const item = inState(id, 'running', 'impaired');
-      const before = truth(item).checks;
+      const before = currentInstanceVersion(item).checks;
       if (check === 'ebs') {
         state.change(item, clock.now(), { checks: { ...before, ebsImpairedSince: clock.now() } });
         return;
@@ -147,23 +153,23 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
     protect: (id, on = true) => state.change(known(id), clock.now(), { protected: on }),
     tag: (id, tags) => {
       const item = known(id);
-      state.change(item, clock.now(), { tags: { ...truth(item).tags, ...tags } });
+      state.change(item, clock.now(), { tags: { ...currentInstanceVersion(item).tags, ...tags } });
     },
     untag: (id, keys) => {
       const item = known(id);
-      const left = Object.entries(truth(item).tags).filter(([key]) => !keys.includes(key));
+      const left = Object.entries(currentInstanceVersion(item).tags).filter(([key]) => !keys.includes(key));
       state.change(item, clock.now(), { tags: Object.fromEntries(left) });
     },
     launchForeign: (wanted) => {
       const world = context.world();
       const subnet = world.subnets.find(({ id }) => id === (wanted.subnet ?? world.subnets[0]?.id));
       if (!subnet) throw new Error(`no subnet "${wanted.subnet}"`);
-      const privateIp = wanted.privateIp ?? state.addresses.next(subnet.id, rangeOf(subnet.cidr));
+      const privateIp = wanted.privateIp ?? state.addresses.next(subnet.id, parseCidr(subnet.cidr));
       if (privateIp === undefined) throw new Error(`no free address in subnet "${subnet.id}"`);
       if (state.addresses.isTaken(subnet.id, privateIp)) throw new Error(`address "${privateIp}" is in use`);
       const instanceType = wanted.instanceType ?? 't3.micro';
       const image = world.images.find(({ id }) => id === wanted.imageId) ?? world.images[0];
-      return launch(context, {
+      return createLocalInstance(context, {
         reservation: context.newId('r'),
         launchIndex: 0,
         zone: subnet.zone,

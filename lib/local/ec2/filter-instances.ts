@@ -1,13 +1,13 @@
 import type { Filter } from '@aws-sdk/client-ec2';
 import type { Instant } from '../../core/base/ids.js';
 import type { Ec2Context } from './context.js';
-import { notFound, refusal } from './errors.js';
-import { exactValues, type FilterFacets } from './filters.js';
-import { asOf, type InstanceItem, type InstanceSnapshot } from './instance-item.js';
-import { placeAfter } from './launch-order.js';
+import { ec2NotFoundError, refusal } from './errors.js';
+import { exactFilterValues, type SupportedFilters } from './filters.js';
+import { type InstanceAtVersion, instanceVersionAsOf, type StoredInstance } from './instance-item.js';
+import { indexAfterSequence } from './launch-order.js';
 
 /** The DescribeInstances filters for the attributes that the emulator models. */
-export const INSTANCE_FILTERS: FilterFacets<InstanceSnapshot> = {
+export const INSTANCE_FILTERS: SupportedFilters<InstanceAtVersion> = {
   by: {
     'instance-id': ({ facts }) => [facts.id],
     'client-token': ({ facts }) => (facts.token === undefined ? [] : [facts.token]),
@@ -29,9 +29,9 @@ export const INSTANCE_FILTERS: FilterFacets<InstanceSnapshot> = {
 };
 
 /** The instances as they were at `time`, in launch order. */
-export function* sights(items: Iterable<InstanceItem>, time: Instant): Iterable<InstanceSnapshot> {
+export function* instancesAsOf(items: Iterable<StoredInstance>, time: Instant): Iterable<InstanceAtVersion> {
   for (const item of items) {
-    const version = asOf(item, time);
+    const version = instanceVersionAsOf(item, time);
     if (version) yield { item, facts: item.facts, version };
   }
 }
@@ -40,22 +40,22 @@ export function* sights(items: Iterable<InstanceItem>, time: Instant): Iterable<
  * Narrows the instances with an index, if a filter has exact IDs, tokens or tags. The result is in launch order.
  * @param after omits instances up to and including this sequence number.
  */
-export function candidates(
+export function candidatesFromIndex(
   { state }: Ec2Context,
   filters: readonly Filter[] | undefined,
   after: number,
-): Iterable<InstanceItem> {
-  const lists: (readonly InstanceItem[])[] = [];
-  const ids = exactValues(filters, 'instance-id');
+): Iterable<StoredInstance> {
+  const lists: (readonly StoredInstance[])[] = [];
+  const ids = exactFilterValues(filters, 'instance-id');
   if (ids) lists.push(union(ids.map((id) => [state.get(id)].filter((item) => item !== undefined))));
-  const tokens = exactValues(filters, 'client-token');
+  const tokens = exactFilterValues(filters, 'client-token');
   if (tokens) lists.push(union(tokens.map((token) => state.launchedBy(token))));
   for (const { Name: name = '' } of filters ?? []) {
-    const values = name.startsWith('tag:') ? exactValues(filters, name) : undefined;
+    const values = name.startsWith('tag:') ? exactFilterValues(filters, name) : undefined;
     if (values) lists.push(union(values.map((value) => state.everTagged(name.slice(4), value))));
   }
   const shortest = lists.sort((a, b) => a.length - b.length)[0];
-  return shortest ? from(shortest, placeAfter(shortest, after)) : state.all();
+  return shortest ? from(shortest, indexAfterSequence(shortest, after)) : state.all();
 }
 
 function* from<T>(list: readonly T[], start: number): Iterable<T> {
@@ -65,7 +65,7 @@ function* from<T>(list: readonly T[], start: number): Iterable<T> {
   }
 }
 
-const union = (lists: readonly (readonly InstanceItem[])[]): readonly InstanceItem[] => {
+const union = (lists: readonly (readonly StoredInstance[])[]): readonly StoredInstance[] => {
   const [only] = lists;
   if (lists.length === 1 && only) return only;
   return [...new Set(lists.flat())].sort((a, b) => a.facts.sequence - b.facts.sequence);
@@ -77,23 +77,23 @@ const INSTANCE_ID = /^i-([0-9a-f]{8}|[0-9a-f]{17})$/;
  * The instances of these ids, in that order; one unknown id fails the whole call. EC2 API Reference, Error codes.
  * Under lag a new instance is unknown at first. EC2 Developer Guide, "Eventual consistency".
  */
-export function named(
+export function instancesByIds(
   { state }: Ec2Context,
   ids: readonly string[],
   time: Instant,
-): readonly InstanceSnapshot[] {
+): readonly InstanceAtVersion[] {
   const malformed = ids.find((id) => !INSTANCE_ID.test(id));
   if (malformed !== undefined) {
     throw refusal('InvalidInstanceID.Malformed', `Invalid id: "${malformed}"`);
   }
   const unknown: string[] = [];
-  const found: InstanceSnapshot[] = [];
+  const found: InstanceAtVersion[] = [];
   for (const id of new Set(ids)) {
     const item = state.get(id);
-    const version = item && asOf(item, time);
+    const version = item && instanceVersionAsOf(item, time);
     if (item && version) found.push({ item, facts: item.facts, version });
     else unknown.push(id);
   }
-  if (unknown.length > 0) throw notFound('InvalidInstanceID.NotFound', 'instance', unknown);
+  if (unknown.length > 0) throw ec2NotFoundError('InvalidInstanceID.NotFound', 'instance', unknown);
   return found;
 }

@@ -1,18 +1,18 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { InstanceState } from '../../core/member/instance.js';
-import type { Tags } from './instance-item.js';
+import type { Ec2TagMap } from './instance-item.js';
 
 /** The cause of a termination: an API call, an external change (`somebody`), a shutdown from within, or EC2. */
-export type EndedBy = 'api' | 'somebody' | 'itself' | 'spot' | 'failed-launch';
+export type TerminationCause = 'api' | 'somebody' | 'itself' | 'spot' | 'failed-launch';
 
 /** The true history of one instance. It is kept even after EC2 stops describing the instance. */
-export interface BookEntry {
+export interface InstanceHistory {
   readonly id: string;
   readonly token?: string;
   readonly launchIndex: number;
   /** The instance was launched by an external change, not by RunInstances. */
   readonly foreign: boolean;
-  readonly tagsAtLaunch: Tags;
+  readonly tagsAtLaunch: Ec2TagMap;
   readonly zone: string;
   readonly subnet: string;
   readonly instanceType: string;
@@ -24,41 +24,41 @@ export interface BookEntry {
   readonly ranAt?: Instant;
   /** The time at which its termination began. */
   readonly endedAt?: Instant;
-  readonly endedBy?: EndedBy;
+  readonly endedBy?: TerminationCause;
   /** The time at which EC2 first accepted `SkipOsShutdown` for it. */
   readonly poweredOffAt?: Instant;
   readonly terminatedAt?: Instant;
 }
 
 /** The ground truth for tests' invariants, free of lag and faults. */
-export interface Books {
+export interface InstanceGroundTruth {
   /** Every instance that has ever existed, in launch order. */
-  all(): readonly BookEntry[];
+  all(): readonly InstanceHistory[];
   /** The instances that are pending, running, stopping or stopped. */
-  live(): readonly BookEntry[];
-  get(id: string): BookEntry | undefined;
-  byToken(token: string): readonly BookEntry[];
+  live(): readonly InstanceHistory[];
+  get(id: string): InstanceHistory | undefined;
+  byToken(token: string): readonly InstanceHistory[];
   /** The instances that were launched with this tag. */
-  launchedWith(key: string, value: string): readonly BookEntry[];
+  launchedWith(key: string, value: string): readonly InstanceHistory[];
   /**
    * The listener runs synchronously for each new or changed entry. Its exceptions reach the caller that made the
    * change.
    */
-  onChange(listener: (entry: BookEntry, before: BookEntry | undefined) => void): void;
+  onChange(listener: (entry: InstanceHistory, before: InstanceHistory | undefined) => void): void;
 }
 
-export interface WritableBooks extends Books {
-  write(id: string, change: Partial<BookEntry>): void;
-  open(entry: BookEntry): void;
-  restore(entries: readonly BookEntry[]): void;
+export interface WritableGroundTruth extends InstanceGroundTruth {
+  write(id: string, change: Partial<InstanceHistory>): void;
+  open(entry: InstanceHistory): void;
+  restore(entries: readonly InstanceHistory[]): void;
 }
 
 const ENDING: readonly InstanceState[] = ['shutting-down', 'terminated'];
 
-export function newBooks(): WritableBooks {
-  const entries = new Map<string, BookEntry>();
-  const listeners: ((entry: BookEntry, before: BookEntry | undefined) => void)[] = [];
-  const put = (entry: BookEntry, before?: BookEntry) => {
+export function newGroundTruth(): WritableGroundTruth {
+  const entries = new Map<string, InstanceHistory>();
+  const listeners: ((entry: InstanceHistory, before: InstanceHistory | undefined) => void)[] = [];
+  const put = (entry: InstanceHistory, before?: InstanceHistory) => {
     entries.set(entry.id, entry);
     for (const listener of listeners) listener(entry, before);
   };

@@ -4,10 +4,10 @@ import type { InstanceState } from '../../core/member/instance.js';
 
 export type CheckStatus = 'ok' | 'impaired' | 'initializing' | 'insufficient-data' | 'not-applicable';
 
-export type Tags = Readonly<Record<string, string>>;
+export type Ec2TagMap = Readonly<Record<string, string>>;
 
 /** The immutable facts of an instance, as plain JSON. */
-export interface LaunchFacts {
+export interface InstanceLaunchFacts {
   readonly id: string;
   /** The launch's number in the whole cloud, by which descriptions are sorted. */
   readonly sequence: number;
@@ -50,9 +50,9 @@ export interface InstanceVersion {
   readonly since: Instant;
   readonly state: InstanceState;
   readonly launchedAt: Instant;
-  readonly tags: Tags;
-  readonly volumeTags: Tags;
-  readonly interfaceTags: Tags;
+  readonly tags: Ec2TagMap;
+  readonly volumeTags: Ec2TagMap;
+  readonly interfaceTags: Ec2TagMap;
   readonly checks: {
     readonly instance: CheckStatus;
     readonly system: CheckStatus;
@@ -86,8 +86,8 @@ export interface InstanceVersion {
 }
 
 /** One instance with its recent past. */
-export interface InstanceItem {
-  readonly facts: LaunchFacts;
+export interface StoredInstance {
+  readonly facts: InstanceLaunchFacts;
   /** The versions, oldest first. The last is the current state, and always exists. */
   versions: InstanceVersion[];
   /** Whether the instance still holds its private address. */
@@ -97,14 +97,17 @@ export interface InstanceItem {
 }
 
 /** The instance's current state, without lag. */
-export const truth = ({ versions }: InstanceItem): InstanceVersion => {
+export const currentInstanceVersion = ({ versions }: StoredInstance): InstanceVersion => {
   const last = versions.at(-1);
   if (!last) throw new Error('an instance without a version');
   return last;
 };
 
 /** The instance as it was at a time; `undefined` before it was launched. */
-export const asOf = ({ versions }: InstanceItem, time: Instant): InstanceVersion | undefined => {
+export const instanceVersionAsOf = (
+  { versions }: StoredInstance,
+  time: Instant,
+): InstanceVersion | undefined => {
   for (let index = versions.length - 1; index >= 0; index--) {
     const version = versions[index];
     if (version && version.since <= time) return version;
@@ -113,8 +116,8 @@ export const asOf = ({ versions }: InstanceItem, time: Instant): InstanceVersion
 };
 
 /** One consistent view of an instance, from which a read is answered. */
-export interface InstanceSnapshot {
-  readonly item: InstanceItem;
-  readonly facts: LaunchFacts;
+export interface InstanceAtVersion {
+  readonly item: StoredInstance;
+  readonly facts: InstanceLaunchFacts;
   readonly version: InstanceVersion;
 }

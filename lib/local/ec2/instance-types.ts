@@ -1,12 +1,12 @@
 import { _InstanceType, type BootModeType } from '@aws-sdk/client-ec2';
 
-export type Architecture = 'x86_64' | 'arm64' | 'x86_64_mac' | 'arm64_mac';
+export type CpuArchitecture = 'x86_64' | 'arm64' | 'x86_64_mac' | 'arm64_mac';
 
-export interface InstanceTypeFacts {
+export interface InstanceTypeHardware {
   readonly vcpus: number;
   /** Absent if neither a rule nor the tables below give it. */
   readonly memoryMib?: number;
-  readonly architecture: Architecture;
+  readonly architecture: CpuArchitecture;
 }
 
 /**
@@ -101,7 +101,7 @@ function vcpusOf(size: string): number | undefined {
   return { nano: 1, micro: 1, small: 1, medium: 1, large: 2, xlarge: 4 }[size];
 }
 
-function architectureOf(family: string): Architecture {
+function architectureOf(family: string): CpuArchitecture {
   if (family === 'mac1') return 'x86_64_mac';
   if (family.startsWith('mac')) return 'arm64_mac';
   // A `g` after the generation stands for Graviton. EC2 Instance Types Guide, "Naming conventions".
@@ -112,7 +112,7 @@ const memoryPerVcpu = new Map(
   MIB_PER_VCPU.flatMap(([mib, families]) => families.split(' ').map((family) => [family, mib] as const)),
 );
 
-function factsOf(name: string, all: readonly string[]): InstanceTypeFacts {
+function factsOf(name: string, all: readonly string[]): InstanceTypeHardware {
   const [family = '', size = ''] = name.split('.');
   const architecture = architectureOf(family);
   const odd = ODD[name];
@@ -133,30 +133,30 @@ function factsOf(name: string, all: readonly string[]): InstanceTypeFacts {
 export const isPreviousGeneration = (name: string): boolean =>
   /^(?:[cmr][1-4]|a1|t1|i2|g[23]s?|p[23])\./.test(name);
 
-export const isXen = (name: string): boolean =>
+export const isXenInstanceType = (name: string): boolean =>
   /^(?:[cmr][1-4]|t[12]|d2|f1|g[23]s?|h1|i[23]|p[23]|x1e?)\./.test(name);
 
 /**
  * How a type boots. Xen types have only a BIOS and need no ENA driver, and Graviton types have only UEFI (EC2 User Guide,
  * "Instance launch behavior with Amazon EC2 boot modes").
  */
-export const bootOf = (
+export const bootRequirementsOf = (
   name: string,
-  { architecture }: InstanceTypeFacts,
+  { architecture }: InstanceTypeHardware,
 ): { readonly modes: BootModeType[]; readonly needsEna: boolean } => {
-  if (isXen(name)) return { modes: ['legacy-bios'], needsEna: false };
+  if (isXenInstanceType(name)) return { modes: ['legacy-bios'], needsEna: false };
   return { modes: architecture === 'arm64' ? ['uefi'] : ['legacy-bios', 'uefi'], needsEna: true };
 };
 
 const NAMES: readonly string[] = Object.values(_InstanceType);
-const known = new Map<string, InstanceTypeFacts>();
+const known = new Map<string, InstanceTypeHardware>();
 
 /**
  * Every instance type that the SDK knows, so updating the SDK adds new ones. A type's facts are computed on first use.
  */
 export const INSTANCE_TYPES = {
   names: NAMES,
-  get: (name: string): InstanceTypeFacts | undefined => {
+  get: (name: string): InstanceTypeHardware | undefined => {
     const before = known.get(name);
     if (before !== undefined || !NAMES.includes(name)) return before;
     const facts = factsOf(name, NAMES);

@@ -1,15 +1,15 @@
-import type { InstanceItem } from './instance-item.js';
+import type { StoredInstance } from './instance-item.js';
 
 /** Instances by key, in launch order. Insertion is fast, because new instances nearly always come last. */
-export interface OrderedIndex {
-  of(key: string): readonly InstanceItem[];
+export interface LaunchOrderIndex {
+  of(key: string): readonly StoredInstance[];
   /** Does nothing if the item is present. */
-  put(key: string, item: InstanceItem): void;
-  drop(key: string, item: InstanceItem): void;
+  put(key: string, item: StoredInstance): void;
+  drop(key: string, item: StoredInstance): void;
 }
 
-export function orderedIndex(): OrderedIndex {
-  const lists = new Map<string, InstanceItem[]>();
+export function launchOrderIndex(): LaunchOrderIndex {
+  const lists = new Map<string, StoredInstance[]>();
   return {
     of: (key) => lists.get(key) ?? [],
     put: (key, item) => {
@@ -18,12 +18,12 @@ export function orderedIndex(): OrderedIndex {
         lists.set(key, [item]);
         return;
       }
-      const place = placeAfter(list, item.facts.sequence);
+      const place = indexAfterSequence(list, item.facts.sequence);
       if (list[place - 1] !== item) list.splice(place, 0, item);
     },
     drop: (key, item) => {
       const list = lists.get(key);
-      const place = list === undefined ? 0 : placeAfter(list, item.facts.sequence) - 1;
+      const place = list === undefined ? 0 : indexAfterSequence(list, item.facts.sequence) - 1;
       if (list?.[place] === item) list.splice(place, 1);
       if (list?.length === 0) lists.delete(key);
     },
@@ -31,7 +31,7 @@ export function orderedIndex(): OrderedIndex {
 }
 
 /** The index of the first instance that was launched after `sequence`. */
-export const placeAfter = (list: readonly InstanceItem[], sequence: number): number => {
+export const indexAfterSequence = (list: readonly StoredInstance[], sequence: number): number => {
   let [low, high] = [0, list.length];
   if ((list[high - 1]?.facts.sequence ?? -1) <= sequence) return high;
   while (low < high) {

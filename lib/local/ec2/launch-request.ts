@@ -3,32 +3,32 @@ import type {
   RunInstancesRequest,
   TagSpecification,
 } from '@aws-sdk/client-ec2';
-import { isInside, isReserved, numberOf, rangeOf } from './addresses.js';
+import { ipv4ToNumber, isReservedInSubnet, parseCidr, rangeContainsAddress } from './addresses.js';
 import type { Ec2Context } from './context.js';
-import { invalidCombination, invalidValue, notFound, refusal } from './errors.js';
-import type { Tags } from './instance-item.js';
-import { bootOf, INSTANCE_TYPES, type InstanceTypeFacts } from './instance-types.js';
-import { templateVersion, underneath } from './launch-templates.js';
-import { checkedTags } from './tag-rules.js';
-import type { ImagePlace, InterfacePlace, SubnetPlace, World } from './world.js';
+import { ec2NotFoundError, invalidCombinationError, invalidValueError, refusal } from './errors.js';
+import type { Ec2TagMap } from './instance-item.js';
+import { bootRequirementsOf, INSTANCE_TYPES, type InstanceTypeHardware } from './instance-types.js';
+import { mergeWithTemplateData, resolveLaunchTemplateVersion } from './launch-templates.js';
+import { validateEc2Tags } from './tag-rules.js';
+import type { Ec2AccountResources, LocalImage, LocalNetworkInterface, LocalSubnet } from './world.js';
 
 /** A RunInstances request whose references all exist. */
-export interface LaunchPlan {
+export interface ValidatedLaunch {
   readonly input: RunInstancesRequest;
   readonly least: number;
   readonly most: number;
-  readonly image: ImagePlace;
+  readonly image: LocalImage;
   readonly typeName: string;
-  readonly type: InstanceTypeFacts;
+  readonly type: InstanceTypeHardware;
   /** The requested subnet, or the candidates from which EC2 may choose. */
-  readonly subnets: readonly SubnetPlace[];
+  readonly subnets: readonly LocalSubnet[];
   /** The client token's scope: a zone, or `region`. */
   readonly scope: string;
   readonly address?: string;
   /** An existing interface; none is created. */
-  readonly onInterface?: InterfacePlace;
+  readonly onInterface?: LocalNetworkInterface;
   readonly securityGroups: readonly { readonly id: string; readonly name: string }[];
-  readonly tags: Readonly<Record<'instance' | 'volume' | 'network-interface', Tags>>;
+  readonly tags: Readonly<Record<'instance' | 'volume' | 'network-interface', Ec2TagMap>>;
 }
 
 /** EC2 User Guide, "Instance user data": 16 KB in raw form, before it is encoded. */
@@ -38,13 +38,18 @@ const USER_DATA_BYTES = 16_384;
 const DEFAULT_TYPE = 'm1.small';
 
 /** Validates a request, with EC2's errors. It launches nothing. */
-export async function launchPlan(context: Ec2Context, given: RunInstancesRequest): Promise<LaunchPlan> {
+export async function validateLaunchRequest(
+  context: Ec2Context,
+  given: RunInstancesRequest,
+): Promise<ValidatedLaunch> {
   const world = context.world();
-  const base = given.LaunchTemplate && templateVersion(world, given.LaunchTemplate);
-  const input = base ? underneath(given, base.data) : given;
+  const base = given.LaunchTemplate && resolveLaunchTemplateVersion(world, given.LaunchTemplate);
+  const input = base ? mergeWithTemplateData(given, base.data) : given;
   // EC2 API Reference, RequestLaunchTemplateData: "with the RunInstances API … you can't specify InstanceRequirements".
   if ('InstanceRequirements' in input)
-    throw invalidCombination('A launch template with InstanceRequirements cannot be used with RunInstances');
+    throw invalidCombinationError(
+      'A launch template with InstanceRequirements cannot be used with RunInstances',
+    );
   const { least, most } = counts(given);
   const image = await findImage(context, world, input.ImageId);
   const typeName = input.InstanceType ?? DEFAULT_TYPE;
@@ -56,7 +61,7 @@ export async function launchPlan(context: Ec2Context, given: RunInstancesRequest
       `The architecture '${type.architecture}' of the specified instance type does not match the architecture '${image.architecture}' of the specified AMI.`,
     );
   }
-  const { modes, needsEna } = bootOf(typeName, type);
+  const { modes, needsEna } = bootRequirementsOf(typeName, type);
   if (image.bootMode !== undefined && image.bootMode !== 'uefi-preferred' && !modes.includes(image.bootMode))
     throw refusal(
       'InvalidParameterValue',
@@ -107,21 +112,25 @@ function counts({ MinCount, MaxCount }: RunInstancesRequest): { least: number; m
       `The request must contain the parameter ${MinCount === undefined ? 'MinCount' : 'MaxCount'}`,
     );
   }
-  if (!Number.isInteger(MinCount) || MinCount < 1) throw invalidValue('minCount', MinCount);
-  if (!Number.isInteger(MaxCount) || MaxCount < MinCount) throw invalidValue('maxCount', MaxCount);
+  if (!Number.isInteger(MinCount) || MinCount < 1) throw invalidValueError('minCount', MinCount);
+  if (!Number.isInteger(MaxCount) || MaxCount < MinCount) throw invalidValueError('maxCount', MaxCount);
   return { least: MinCount, most: MaxCount };
 }
 
 const ALIAS = /^resolve:ssm:(.+)$/;
 
-async function findImage(context: Ec2Context, world: World, wanted: string | undefined): Promise<ImagePlace> {
+async function findImage(
+  context: Ec2Context,
+  world: Ec2AccountResources,
+  wanted: string | undefined,
+): Promise<LocalImage> {
   if (wanted === undefined) {
     throw refusal('MissingParameter', 'The request must contain the parameter ImageId');
   }
   const [, parameter] = ALIAS.exec(wanted) ?? [];
   const id = parameter === undefined ? wanted : await context.resolveParameter(parameter);
   if (id === undefined) {
-    throw invalidValue('ImageId', wanted, 'The Systems Manager parameter does not exist.');
+    throw invalidValueError('ImageId', wanted, 'The Systems Manager parameter does not exist.');
   }
   const image = world.images.find((known) => known.id === id);
   if (image) return image;
@@ -134,19 +143,19 @@ interface Network {
   readonly subnet: string | undefined;
   readonly address: string | undefined;
   readonly groups: readonly string[] | undefined;
-  readonly onInterface?: InterfacePlace;
+  readonly onInterface?: LocalNetworkInterface;
 }
 
 /**
  * Subnet, address and security groups are set on the request or on its primary interface (device index 0), never on
  * both (EC2 API Reference, InstanceNetworkInterfaceSpecification). Further interfaces are accepted, but not emulated.
  */
-function networkOf(world: World, input: RunInstancesRequest, most: number): Network {
+function networkOf(world: Ec2AccountResources, input: RunInstancesRequest, most: number): Network {
   const interfaces = input.NetworkInterfaces ?? [];
   if (interfaces.length === 0) {
     // Many users quote this error.
     if (input.SubnetId !== undefined && input.SecurityGroups?.length)
-      throw invalidCombination('The parameter groupName cannot be used with the parameter subnet');
+      throw invalidCombinationError('The parameter groupName cannot be used with the parameter subnet');
     return { subnet: input.SubnetId, address: input.PrivateIpAddress, groups: input.SecurityGroupIds };
   }
   const first = interfaces.find(
@@ -160,7 +169,7 @@ function networkOf(world: World, input: RunInstancesRequest, most: number): Netw
   ];
   for (const [what, value] of twice) {
     if (value !== undefined) {
-      throw invalidCombination(
+      throw invalidCombinationError(
         `Network interfaces and an instance-level ${what} may not be specified on the same request`,
       );
     }
@@ -175,20 +184,22 @@ function networkOf(world: World, input: RunInstancesRequest, most: number): Netw
  * github.com/kubernetes-sigs/cluster-api-provider-aws, issue 5594).
  */
 function onInterface(
-  { interfaces = [] }: World,
+  { interfaces = [] }: Ec2AccountResources,
   { TagSpecifications = [] }: RunInstancesRequest,
   { NetworkInterfaceId: id = '', ...said }: InstanceNetworkInterfaceSpecification,
   most: number,
 ): Network {
   const found = interfaces.find((one) => one.id === id);
-  if (!found) throw notFound('InvalidNetworkInterfaceID.NotFound', 'networkInterface', [id]);
+  if (!found) throw ec2NotFoundError('InvalidNetworkInterfaceID.NotFound', 'networkInterface', [id]);
   if (said.SubnetId ?? said.PrivateIpAddress ?? said.Groups)
-    throw invalidCombination('A network interface may not specify both a network interface ID and a subnet');
+    throw invalidCombinationError(
+      'A network interface may not specify both a network interface ID and a subnet',
+    );
   if (said.DeleteOnTermination) {
     const message = 'deleteOnTermination can only be true for a network interface that the launch creates';
     throw refusal('InvalidParameterValue', message);
   }
-  if (most > 1) throw invalidCombination('A network interface may be specified only for one instance');
+  if (most > 1) throw invalidCombinationError('A network interface may be specified only for one instance');
   if (TagSpecifications.some(({ ResourceType }) => ResourceType === 'network-interface')) {
     throw refusal(
       'InvalidParameterValue',
@@ -200,19 +211,19 @@ function onInterface(
 
 /** EC2 Developer Guide, "RunInstances idempotency": a subnet names its zone. */
 function findSubnets(
-  world: World,
+  world: Ec2AccountResources,
   input: RunInstancesRequest,
   subnet: string | undefined,
-): { subnets: readonly SubnetPlace[]; scope: string } {
+): { subnets: readonly LocalSubnet[]; scope: string } {
   const zone = input.Placement?.AvailabilityZone;
   if (zone !== undefined && !world.zones.some(({ name }) => name === zone)) {
     throw refusal('InvalidParameterValue', `Invalid availability zone: [${zone}]`);
   }
   if (subnet !== undefined) {
     const known = world.subnets.find(({ id }) => id === subnet);
-    if (!known) throw notFound('InvalidSubnetID.NotFound', 'subnet', [subnet]);
+    if (!known) throw ec2NotFoundError('InvalidSubnetID.NotFound', 'subnet', [subnet]);
     if (zone !== undefined && zone !== known.zone) {
-      throw invalidValue('availabilityZone', zone, `The subnet '${subnet}' is in ${known.zone}.`);
+      throw invalidValueError('availabilityZone', zone, `The subnet '${subnet}' is in ${known.zone}.`);
     }
     return { subnets: [known], scope: known.zone };
   }
@@ -226,28 +237,29 @@ function findSubnets(
 
 function checkedAddress(
   address: string | undefined,
-  subnets: readonly SubnetPlace[],
+  subnets: readonly LocalSubnet[],
   most: number,
   namedSubnet: string | undefined,
 ): string | undefined {
   if (address === undefined) return undefined;
   // EC2 API Reference, RunInstances, PrivateIpAddress: not when launching more than one instance.
   if (most > 1)
-    throw invalidCombination('A private IP address may be specified only when launching one instance');
+    throw invalidCombinationError('A private IP address may be specified only when launching one instance');
   const [subnet] = subnets;
   if (namedSubnet === undefined || !subnet) {
-    throw invalidCombination('A private IP address may be specified only together with a subnet');
+    throw invalidCombinationError('A private IP address may be specified only together with a subnet');
   }
-  const number = numberOf(address);
-  if (number === undefined) throw invalidValue('privateIpAddress', address, 'It is not an IPv4 address.');
-  const range = rangeOf(subnet.cidr);
-  if (!isInside(range, number)) {
+  const number = ipv4ToNumber(address);
+  if (number === undefined)
+    throw invalidValueError('privateIpAddress', address, 'It is not an IPv4 address.');
+  const range = parseCidr(subnet.cidr);
+  if (!rangeContainsAddress(range, number)) {
     throw refusal(
       'InvalidParameterValue',
       `Address ${address} does not fall within the subnet's address range`,
     );
   }
-  if (isReserved(range, number)) {
+  if (isReservedInSubnet(range, number)) {
     throw refusal('InvalidParameterValue', `Address ${address} is in subnet's reserved address range`);
   }
   return address;
@@ -263,11 +275,14 @@ function checkUserData(userData: string | undefined): void {
   }
 }
 
-function checkProfile(world: World, { IamInstanceProfile: profile }: RunInstancesRequest): void {
+function checkProfile(
+  world: Ec2AccountResources,
+  { IamInstanceProfile: profile }: RunInstancesRequest,
+): void {
   if (!profile) return;
   const { Arn: arn, Name: name } = profile;
   if (arn !== undefined && name !== undefined) {
-    throw invalidCombination(
+    throw invalidCombinationError(
       'The parameter iamInstanceProfile.name cannot be used with iamInstanceProfile.arn',
     );
   }
@@ -276,7 +291,7 @@ function checkProfile(world: World, { IamInstanceProfile: profile }: RunInstance
   const known = called !== undefined && (world.instanceProfiles?.includes(called) ?? true);
   if (!known) {
     const field = arn === undefined ? 'name' : 'arn';
-    throw invalidValue(
+    throw invalidValueError(
       `iamInstanceProfile.${field}`,
       arn ?? name,
       `Invalid IAM Instance Profile ${field === 'arn' ? 'ARN' : 'name'}`,
@@ -285,7 +300,7 @@ function checkProfile(world: World, { IamInstanceProfile: profile }: RunInstance
 }
 
 /** The message is that of aws/containers-roadmap issue 1602. The code is an assumption, so nothing may depend on it. */
-function checkSharedSubnet(subnet: SubnetPlace | undefined, groups: LaunchPlan['securityGroups']): void {
+function checkSharedSubnet(subnet: LocalSubnet | undefined, groups: ValidatedLaunch['securityGroups']): void {
   if (subnet?.owner !== undefined && groups.some(({ name }) => name === 'default'))
     throw refusal(
       'InvalidGroup.NotFound',
@@ -294,7 +309,7 @@ function checkSharedSubnet(subnet: SubnetPlace | undefined, groups: LaunchPlan['
 }
 
 function findGroups(
-  world: World,
+  world: Ec2AccountResources,
   ids: readonly string[] | undefined,
   names: readonly string[] | undefined,
   vpc: string | undefined,
@@ -315,8 +330,8 @@ function findGroups(
   });
 }
 
-function tagsByResource(specifications: readonly TagSpecification[] | undefined): LaunchPlan['tags'] {
-  const found: Record<string, Tags> = {};
+function tagsByResource(specifications: readonly TagSpecification[] | undefined): ValidatedLaunch['tags'] {
+  const found: Record<string, Ec2TagMap> = {};
   for (const { ResourceType: type = '', Tags: tags } of specifications ?? []) {
     if (!['instance', 'volume', 'network-interface', 'spot-instances-request'].includes(type)) {
       throw refusal(
@@ -327,7 +342,7 @@ function tagsByResource(specifications: readonly TagSpecification[] | undefined)
     if (found[type]) {
       throw refusal('InvalidParameterValue', `Tag specification resource type '${type}' must be unique.`);
     }
-    found[type] = checkedTags(tags ?? []);
+    found[type] = validateEc2Tags(tags ?? []);
   }
   return {
     instance: found.instance ?? {},

@@ -6,16 +6,16 @@ import type {
   RunInstancesRequest,
 } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
-import { invalidCombination, refusal } from './errors.js';
-import { page } from './paging.js';
-import type { LaunchTemplatePlace, World } from './world.js';
+import { invalidCombinationError, refusal } from './errors.js';
+import { pageOfResults } from './paging.js';
+import type { Ec2AccountResources, LocalLaunchTemplate } from './world.js';
 
 /** Resolves a template and version, by default its default version (EC2 API Reference, LaunchTemplateSpecification). */
-export function templateVersion(
-  world: World,
+export function resolveLaunchTemplateVersion(
+  world: Ec2AccountResources,
   wanted: LaunchTemplateSpecification,
 ): {
-  readonly template: LaunchTemplatePlace;
+  readonly template: LocalLaunchTemplate;
   readonly version: number;
   readonly data: RequestLaunchTemplateData;
 } {
@@ -32,15 +32,15 @@ export function templateVersion(
 }
 
 function findTemplate(
-  world: World,
+  world: Ec2AccountResources,
   wanted: {
     readonly LaunchTemplateId?: string | undefined;
     readonly LaunchTemplateName?: string | undefined;
   },
-): LaunchTemplatePlace {
+): LocalLaunchTemplate {
   const { LaunchTemplateId: id, LaunchTemplateName: name } = wanted;
   if ((id === undefined) === (name === undefined)) {
-    throw invalidCombination(
+    throw invalidCombinationError(
       'Either a launch template ID or a launch template name must be specified, not both.',
     );
   }
@@ -59,14 +59,14 @@ function findTemplate(
       );
 }
 
-const versionNumber = (template: LaunchTemplatePlace, wanted: string | undefined): number => {
+const versionNumber = (template: LocalLaunchTemplate, wanted: string | undefined): number => {
   if (wanted === undefined || wanted === '$Default') return template.defaultVersion;
   if (wanted === '$Latest') return template.versions.length;
   return Number(wanted);
 };
 
 /** Parameters of the request win over those of the template. EC2 User Guide, "Launch from a launch template". */
-export const underneath = (
+export const mergeWithTemplateData = (
   input: RunInstancesRequest,
   data: RequestLaunchTemplateData,
 ): RunInstancesRequest => {
@@ -80,10 +80,10 @@ export const describeLaunchTemplateVersions =
   async (input: DescribeLaunchTemplateVersionsRequest): Promise<DescribeLaunchTemplateVersionsResult> => {
     const template = findTemplate(world(), input);
     const wanted = input.Versions?.map(
-      (version) => templateVersion(world(), { ...named(template), Version: version }).version,
+      (version) => resolveLaunchTemplateVersion(world(), { ...named(template), Version: version }).version,
     );
     const numbers = template.versions.map((_data, index) => index + 1);
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       numbers,
       (number) => number,
       (number) => wanted?.includes(number) ?? true,
@@ -103,4 +103,4 @@ export const describeLaunchTemplateVersions =
     };
   };
 
-const named = (template: LaunchTemplatePlace) => ({ LaunchTemplateId: template.id });
+const named = (template: LocalLaunchTemplate) => ({ LaunchTemplateId: template.id });

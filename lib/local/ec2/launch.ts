@@ -1,20 +1,20 @@
 import type { Ec2Context } from './context.js';
-import type { InstanceItem, LaunchFacts, Tags } from './instance-item.js';
-import type { InterfacePlace } from './world.js';
+import type { Ec2TagMap, InstanceLaunchFacts, StoredInstance } from './instance-item.js';
+import type { LocalNetworkInterface } from './world.js';
 
 /** A new instance's facts, without those that the cloud assigns. */
 export type NewInstance = Omit<
-  LaunchFacts,
+  InstanceLaunchFacts,
   'id' | 'sequence' | 'networkInterface' | 'keepsInterface' | 'publicIp' | 'volumes' | 'checksEndAs'
 > & {
   /** The existing interface to launch on. Without it, one is created. */
-  readonly onInterface?: InterfacePlace;
+  readonly onInterface?: LocalNetworkInterface;
   readonly devices: readonly string[];
   /** The devices whose disks outlive the instance. */
   readonly keptDevices?: readonly string[];
-  readonly tags: Tags;
-  readonly volumeTags: Tags;
-  readonly interfaceTags: Tags;
+  readonly tags: Ec2TagMap;
+  readonly volumeTags: Ec2TagMap;
+  readonly interfaceTags: Ec2TagMap;
   readonly protected: boolean | 'stop';
   readonly foreign: boolean;
   /** The instance terminates by itself right after its launch. */
@@ -22,12 +22,12 @@ export type NewInstance = Omit<
 };
 
 /** Creates an instance: reserves its address, records it in the ground truth and starts its lifecycle. */
-export function launch(context: Ec2Context, wanted: NewInstance): InstanceItem {
+export function createLocalInstance(context: Ec2Context, wanted: NewInstance): StoredInstance {
   const { clock, faults, timing, state, books, lifecycle, newId } = context;
   const { devices, tags, volumeTags, interfaceTags, protected: isProtected, foreign, ...rest } = wanted;
   const { onInterface, keptDevices = [], death: certainDeath, ...asked } = rest;
   const now = clock.now();
-  const facts: LaunchFacts = {
+  const facts: InstanceLaunchFacts = {
     ...asked,
     id: newId('i'),
     sequence: context.nextSequence(),
@@ -69,5 +69,5 @@ export function launch(context: Ec2Context, wanted: NewInstance): InstanceItem {
   return item;
 }
 
-const imageOf = ({ world }: Ec2Context, { imageId }: Pick<LaunchFacts, 'imageId'>) =>
+const imageOf = ({ world }: Ec2Context, { imageId }: Pick<InstanceLaunchFacts, 'imageId'>) =>
   world().images.find(({ id }) => id === imageId);

@@ -1,20 +1,20 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { InstanceState } from '../../core/member/instance.js';
-import type { Random } from '../../ports/random.js';
-import type { Faults } from '../faults/faults.js';
-import type { LocalClock, Timer } from '../time/clock.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { FaultInjector } from '../faults/faults.js';
+import type { ClockTimer, LocalClock } from '../time/clock.js';
 import {
-  type CloudEvent,
-  cloudEvent,
-  type Happening,
-  rebalance,
-  spotInterruption,
-  stateChange,
+  buildEc2Event,
+  type Ec2BusEvent,
+  type Ec2EventType,
+  instanceStateChangeEvent,
+  rebalanceRecommendationEvent,
+  spotInterruptionEvent,
 } from './events.js';
-import type { EndedBy, WritableBooks } from './ground-truth.js';
-import { type InstanceItem, type InstanceVersion, truth } from './instance-item.js';
+import type { TerminationCause, WritableGroundTruth } from './ground-truth.js';
+import { currentInstanceVersion, type InstanceVersion, type StoredInstance } from './instance-item.js';
 import type { Ec2State } from './state.js';
-import type { Timing, World } from './world.js';
+import type { Ec2AccountResources, Ec2Delays } from './world.js';
 
 type Step =
   | 'boot'
@@ -34,7 +34,7 @@ interface Reason {
 }
 
 /** A scheduled state change or event. It is plain JSON, so that it survives a restart. */
-export type DueTask =
+export type ScheduledEc2Task =
   | {
       readonly kind: 'step';
       readonly at: Instant;
@@ -44,39 +44,39 @@ export type DueTask =
       readonly epoch?: number;
       readonly reason?: Reason;
     }
-  | { readonly kind: 'deliver'; readonly at: Instant; readonly event: CloudEvent };
+  | { readonly kind: 'deliver'; readonly at: Instant; readonly event: Ec2BusEvent };
 
 /** EC2's state machine. EC2 User Guide, "Amazon EC2 instance state changes". */
-export interface Lifecycle {
+export interface InstanceLifecycle {
   /** Starts the lifecycle of a pending instance. */
-  begin(item: InstanceItem, faults: { bootMs: number; death?: Reason & { afterMs: number } }): void;
+  begin(item: StoredInstance, faults: { bootMs: number; death?: Reason & { afterMs: number } }): void;
   /** Moves an instance to shutting-down, unless it is already terminating. */
-  end(item: InstanceItem, by: EndedBy, reason?: Reason): void;
+  end(item: StoredInstance, by: TerminationCause, reason?: Reason): void;
   /** Applies the parameters of TerminateInstances to an instance that is shutting down. */
-  hasten(item: InstanceItem, parameters: { readonly force: boolean; readonly skipsOs: boolean }): void;
+  hasten(item: StoredInstance, parameters: { readonly force: boolean; readonly skipsOs: boolean }): void;
   /** The machine of a running instance dies. Its status check fails after `deadCheckMs`. */
-  crash(item: InstanceItem, check: 'instance' | 'system'): void;
-  stop(item: InstanceItem): void;
+  crash(item: StoredInstance, check: 'instance' | 'system'): void;
+  stop(item: StoredInstance): void;
   /** A shutdown by the operating system (EC2 User Guide, "Instance initiated shutdown behavior"). */
-  shutDown(item: InstanceItem): void;
+  shutDown(item: StoredInstance): void;
   /** Starts a stopped instance, which resets its LaunchTime (EC2 User Guide, Start). */
-  start(item: InstanceItem): void;
+  start(item: StoredInstance): void;
   /**
    * Sends the warning, and terminates the instance two minutes later (EC2 User Guide, "Spot Instance interruptions").
    */
-  interrupt(item: InstanceItem): void;
-  recommendRebalance(item: InstanceItem): void;
-  due(): readonly DueTask[];
-  restore(tasks: readonly DueTask[]): void;
+  interrupt(item: StoredInstance): void;
+  recommendRebalance(item: StoredInstance): void;
+  due(): readonly ScheduledEc2Task[];
+  restore(tasks: readonly ScheduledEc2Task[]): void;
   onBoot(listener: InstanceListener): void;
-  onCrash(listener: (item: InstanceItem) => void): void;
-  onHalt(listener: (item: InstanceItem) => void): void;
+  onCrash(listener: (item: StoredInstance) => void): void;
+  onHalt(listener: (item: StoredInstance) => void): void;
   onEnd(listener: InstanceListener): void;
 }
 
-export type InstanceListener = (item: InstanceItem) => void | Promise<void>;
+export type InstanceListener = (item: StoredInstance) => void | Promise<void>;
 
-export const USER_INITIATED: Reason = {
+export const USER_INITIATED_REASON: Reason = {
   code: 'Client.UserInitiatedShutdown',
   message: 'Client.UserInitiatedShutdown: User initiated shutdown',
 };
@@ -95,26 +95,26 @@ const SPOT_NOTICE_MS = 120_000;
 const INITIALIZING = { instance: 'initializing', system: 'initializing' } as const;
 const NOT_APPLICABLE = { instance: 'not-applicable', system: 'not-applicable' } as const;
 
-export interface LifecycleParts {
+export interface LifecycleDependencies {
   readonly clock: LocalClock;
-  readonly faults: Faults;
-  readonly random: Random;
-  readonly timing: Timing;
+  readonly faults: FaultInjector;
+  readonly random: RandomSource;
+  readonly timing: Ec2Delays;
   readonly state: Ec2State;
-  readonly books: WritableBooks;
-  readonly world: () => World;
-  readonly emit: (event: CloudEvent) => void | Promise<void>;
+  readonly books: WritableGroundTruth;
+  readonly world: () => Ec2AccountResources;
+  readonly emit: (event: Ec2BusEvent) => void | Promise<void>;
 }
 
-export function lifecycle(parts: LifecycleParts): Lifecycle {
+export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecycle {
   const { clock, faults, random, timing, state, books } = parts;
-  const tasks = new Map<DueTask, Timer>();
+  const tasks = new Map<ScheduledEc2Task, ClockTimer>();
   const bootListeners: InstanceListener[] = [];
-  const crashListeners: ((item: InstanceItem) => void)[] = [];
-  const haltListeners: ((item: InstanceItem) => void)[] = [];
+  const crashListeners: ((item: StoredInstance) => void)[] = [];
+  const haltListeners: ((item: StoredInstance) => void)[] = [];
   const endListeners: InstanceListener[] = [];
 
-  const schedule = (task: DueTask) => {
+  const schedule = (task: ScheduledEc2Task) => {
     const timer = clock.at(task.at, async () => {
       tasks.delete(task);
       if (task.kind === 'deliver') await parts.emit(task.event);
@@ -122,7 +122,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     });
     tasks.set(task, timer);
   };
-  const later = (item: InstanceItem, ms: number, step: Step, always = false, reason?: Reason) =>
+  const later = (item: StoredInstance, ms: number, step: Step, always = false, reason?: Reason) =>
     schedule({
       kind: 'step',
       at: clock.now() + ms,
@@ -132,10 +132,10 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
       ...(reason ? { reason } : {}),
     });
 
-  const tell = (item: InstanceItem, happening: Happening) => {
+  const tell = (item: StoredInstance, happening: Ec2EventType) => {
     const { account, region } = parts.world();
     const now = clock.now();
-    const event = cloudEvent(happening, {
+    const event = buildEc2Event(happening, {
       instance: item.facts.id,
       id: random.id(),
       at: now,
@@ -147,10 +147,10 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     }
   };
 
-  const enter = (item: InstanceItem, next: InstanceState, change: Partial<InstanceVersion> = {}) => {
+  const enter = (item: StoredInstance, next: InstanceState, change: Partial<InstanceVersion> = {}) => {
     state.change(item, clock.now(), { ...change, state: next });
     books.write(item.facts.id, { state: next });
-    tell(item, stateChange(next));
+    tell(item, instanceStateChangeEvent(next));
     if (next === 'stopping' || next === 'shutting-down') for (const listener of haltListeners) listener(item);
   };
 
@@ -158,21 +158,21 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
   const userInitiated = () =>
     `User initiated (${new Date(clock.now()).toISOString().slice(0, 19).replace('T', ' ')} GMT)`;
 
-  const boot = (item: InstanceItem, bootMs: number) => {
-    tell(item, stateChange('pending'));
+  const boot = (item: StoredInstance, bootMs: number) => {
+    tell(item, instanceStateChangeEvent('pending'));
     later(item, bootMs, 'boot');
   };
 
-  const run = async (item: InstanceItem) => {
+  const run = async (item: StoredInstance) => {
     enter(item, 'running', { checks: INITIALIZING, stateReason: undefined });
     if (books.get(item.facts.id)?.ranAt === undefined) books.write(item.facts.id, { ranAt: clock.now() });
     if (item.facts.checksEndAs !== 'initializing') later(item, timing.checksMs, 'check');
     for (const listener of bootListeners) await listener(item);
   };
 
-  const endChecks = (item: InstanceItem) => {
+  const endChecks = (item: StoredInstance) => {
     // A status that an external change has set in the meantime is kept.
-    if (truth(item).checks.instance !== 'initializing') return;
+    if (currentInstanceVersion(item).checks.instance !== 'initializing') return;
     const { checksEndAs: instance } = item.facts;
     state.change(item, clock.now(), {
       checks: { instance, system: 'ok' },
@@ -181,8 +181,8 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
   };
 
   /** A failed host fails the instance's check too. A machine that was healed in the meantime fails none. */
-  const failChecks = (item: InstanceItem) => {
-    const { crashed, checks } = truth(item);
+  const failChecks = (item: StoredInstance) => {
+    const { crashed, checks } = currentInstanceVersion(item);
     if (crashed === undefined) return;
     state.change(item, clock.now(), {
       checks: { ...checks, instance: 'impaired', system: crashed === 'system' ? 'impaired' : 'ok' },
@@ -190,10 +190,10 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     });
   };
 
-  const haltMs = (item: InstanceItem, usualMs: number) =>
-    truth(item).crashed ? Math.max(usualMs, timing.deadShutdownMs) : usualMs;
+  const haltMs = (item: StoredInstance, usualMs: number) =>
+    currentInstanceVersion(item).crashed ? Math.max(usualMs, timing.deadShutdownMs) : usualMs;
 
-  const finish = async (item: InstanceItem) => {
+  const finish = async (item: StoredInstance) => {
     enter(item, 'terminated', { checks: NOT_APPLICABLE });
     books.write(item.facts.id, { terminatedAt: clock.now() });
     later(item, faults.addressReleaseMs() ?? timing.addressReleaseMs, 'release', true);
@@ -202,14 +202,14 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     for (const listener of endListeners) await listener(item);
   };
 
-  const end = (item: InstanceItem, by: EndedBy, reason: Reason = USER_INITIATED) => {
-    const { state: now } = truth(item);
+  const end = (item: StoredInstance, by: TerminationCause, reason: Reason = USER_INITIATED_REASON) => {
+    const { state: now } = currentInstanceVersion(item);
     if (now === 'shutting-down' || now === 'terminated') return;
     const delay = faults.shutdownDelay();
     enter(item, 'shutting-down', {
       ...(delay && { shutdown: delay.kind }),
       stateReason: reason,
-      transition: reason === USER_INITIATED ? userInitiated() : reason.code,
+      transition: reason === USER_INITIATED_REASON ? userInitiated() : reason.code,
       checks: NOT_APPLICABLE,
       impairedSince: undefined,
     });
@@ -221,8 +221,8 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
    * `Force` still waits for the operating system (EC2 User Guide, "Methods for terminating an instance"). That a second call shortens
    * a shutdown is an assumption. The earliest timer terminates the instance, and cancels the others.
    */
-  const hasten: Lifecycle['hasten'] = (item, { force, skipsOs }) => {
-    const { state: now, shutdown } = truth(item);
+  const hasten: InstanceLifecycle['hasten'] = (item, { force, skipsOs }) => {
+    const { state: now, shutdown } = currentInstanceVersion(item);
     if (now !== 'shutting-down' || !(force || skipsOs)) return;
     const { id } = item.facts;
     if (skipsOs) books.write(id, { poweredOffAt: books.get(id)?.poweredOffAt ?? clock.now() });
@@ -231,7 +231,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     later(item, skipsOs ? Math.min(ms, timing.powerOffMs) : ms, 'terminated');
   };
 
-  const perform = async (task: Extract<DueTask, { kind: 'step' }>): Promise<void> => {
+  const perform = async (task: Extract<ScheduledEc2Task, { kind: 'step' }>): Promise<void> => {
     const item = state.get(task.instance);
     if (!item || (task.epoch !== undefined && task.epoch !== item.epoch)) return;
     switch (task.step) {
@@ -264,10 +264,10 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     }
   };
 
-  const stop = (item: InstanceItem, reason: Reason = USER_INITIATED) => {
+  const stop = (item: StoredInstance, reason: Reason = USER_INITIATED_REASON) => {
     enter(item, 'stopping', {
       stateReason: reason,
-      transition: reason === USER_INITIATED ? userInitiated() : '',
+      transition: reason === USER_INITIATED_REASON ? userInitiated() : '',
       checks: NOT_APPLICABLE,
       impairedSince: undefined,
     });
@@ -277,7 +277,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
   return {
     begin: (item, { bootMs, death }) => {
       if (death) {
-        tell(item, stateChange('pending'));
+        tell(item, instanceStateChangeEvent('pending'));
         later(item, death.afterMs, 'die', false, { code: death.code, message: death.message });
       } else boot(item, bootMs);
     },
@@ -310,10 +310,10 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
       boot(item, faults.bootMs() ?? timing.bootMs);
     },
     interrupt: (item) => {
-      tell(item, spotInterruption);
+      tell(item, spotInterruptionEvent);
       later(item, SPOT_NOTICE_MS, 'reclaim', true);
     },
-    recommendRebalance: (item) => tell(item, rebalance),
+    recommendRebalance: (item) => tell(item, rebalanceRecommendationEvent),
     due: () => [...tasks.keys()],
     restore: (kept) => {
       for (const task of kept) schedule(task);

@@ -7,10 +7,10 @@ import type {
   InstanceTypeOffering,
 } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
-import { refusal, wouldSucceed } from './errors.js';
-import { anyOf, type FilterFacets, matching } from './filters.js';
-import { INSTANCE_TYPES, type InstanceTypeFacts, isPreviousGeneration } from './instance-types.js';
-import { page } from './paging.js';
+import { dryRunSucceededError, refusal } from './errors.js';
+import { filterPredicate, matchesAnyFilterValue, type SupportedFilters } from './filters.js';
+import { INSTANCE_TYPES, type InstanceTypeHardware, isPreviousGeneration } from './instance-types.js';
+import { pageOfResults } from './paging.js';
 
 const ACCELERATORS: Readonly<Record<string, string>> = {
   g: 'gpu',
@@ -24,7 +24,7 @@ const ACCELERATORS: Readonly<Record<string, string>> = {
 };
 
 /** The traits that a type's name encodes (EC2 Instance Types Guide, "Naming conventions"). */
-const traitsOf = (name: string, { architecture }: InstanceTypeFacts) => {
+const traitsOf = (name: string, { architecture }: InstanceTypeHardware) => {
   const [, series = '', options = ''] = /^([a-z]+)\d*([a-z]*)/.exec(name) ?? [];
   const accelerator = ACCELERATORS[series];
   return {
@@ -50,12 +50,13 @@ const isAmong = (value: string | undefined, wanted: readonly string[] | undefine
 
 /** The local cloud knows no prices, bandwidths, disk sizes or models of accelerators, so requirements of those exclude nothing. */
 const meets = (wanted: InstanceRequirementsRequest) => {
-  const patterns = (texts: readonly string[]) => anyOf(texts.map((text) => text.replace(/\*+/g, '*')));
+  const patterns = (texts: readonly string[]) =>
+    matchesAnyFilterValue(texts.map((text) => text.replace(/\*+/g, '*')));
   const [isAllowed, isExcluded] = [
     patterns(wanted.AllowedInstanceTypes ?? ['*']),
     patterns(wanted.ExcludedInstanceTypes ?? []),
   ];
-  return (name: string, facts: InstanceTypeFacts): boolean => {
+  return (name: string, facts: InstanceTypeHardware): boolean => {
     const { vcpus, memoryMib } = facts;
     const traits = traitsOf(name, facts);
     const { Min: least = 0, Max: most = 1 } = wanted.AcceleratorCount ?? {};
@@ -99,9 +100,9 @@ export const getInstanceTypesFromInstanceRequirements =
       undefined
     )
       throw refusal('InvalidParameterValue', 'A maximum percentage over the lowest price is not supported');
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const fits = meets(wanted);
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       INSTANCE_TYPES.names.entries(),
       ([position]) => position,
       ([, name]) => {
@@ -118,7 +119,7 @@ export const getInstanceTypesFromInstanceRequirements =
     };
   };
 
-const OFFERING_FILTERS: FilterFacets<readonly [number, InstanceTypeOffering]> = {
+const OFFERING_FILTERS: SupportedFilters<readonly [number, InstanceTypeOffering]> = {
   by: {
     'instance-type': ([, { InstanceType = '' }]) => [InstanceType],
     location: ([, { Location = '' }]) => [Location],
@@ -132,17 +133,17 @@ export const describeInstanceTypeOfferings =
     const { LocationType } = input;
     if (LocationType !== 'availability-zone')
       throw refusal('InvalidParameterValue', 'The local cloud knows offerings by availability-zone only');
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const { zones, unoffered = [] } = world();
     const offerings = INSTANCE_TYPES.names.flatMap((name) =>
       zones
         .filter((zone) => !unoffered.some((it) => it.instanceType === name && it.zone === zone.name))
         .map((zone) => ({ InstanceType: name, LocationType, Location: zone.name }) as InstanceTypeOffering),
     );
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       offerings.entries(),
       ([position]) => position,
-      matching(input.Filters, OFFERING_FILTERS),
+      filterPredicate(input.Filters, OFFERING_FILTERS),
       input,
       pages,
       faults.emptyPage('DescribeInstanceTypeOfferings'),

@@ -1,13 +1,13 @@
 import type { InstanceMetadataOptionsRequest } from '@aws-sdk/client-ec2';
-import type { ImagePlace, World } from './world.js';
+import type { Ec2AccountResources, LocalImage } from './world.js';
 
 /**
  * The metadata options of a new instance. The launch decides, then the account's default, then the image's `ImdsSupport` (EC2 API
  * Reference, `InstanceMetadataOptionsRequest.HttpTokens` and `RegisterImage`).
  */
 export const metadataOptionsOf = (
-  { metadataDefaults }: World,
-  image: ImagePlace | undefined,
+  { metadataDefaults }: Ec2AccountResources,
+  image: LocalImage | undefined,
   launch: InstanceMetadataOptionsRequest | undefined,
 ): InstanceMetadataOptionsRequest => ({
   HttpEndpoint: 'enabled',

@@ -1,7 +1,7 @@
 import type { PageSizes } from './context.js';
-import { invalidValue, refusal } from './errors.js';
+import { invalidValueError, refusal } from './errors.js';
 
-export interface Page<Thing> {
+export interface ResultPage<Thing> {
   readonly things: readonly Thing[];
   readonly next?: string;
 }
@@ -20,31 +20,35 @@ const decode = (token: string): number => {
 };
 
 /** The position of the previous page's last item, or -1 for the first page. */
-export const positionBefore = ({ NextToken: token }: PageRequest): number =>
+export const positionInPageToken = ({ NextToken: token }: PageRequest): number =>
   token === undefined ? -1 : decode(token);
 
 /** EC2 API Reference, DescribeInstances: MaxResults is between 5 and 1000. */
-const LEAST = 5;
-const MOST = 1_000;
+const MIN_PAGE_RESULTS = 5;
+const MAX_PAGE_RESULTS = 1_000;
 
 /**
  * Returns one page of items in ascending order of `position`. As in EC2, each page is a separate read, so a change
  * between two pages may be seen only in part.
  * @param empty returns no items, and a token for the requested page.
  */
-export function page<Thing>(
+export function pageOfResults<Thing>(
   things: Iterable<Thing>,
   position: (thing: Thing) => number,
   matches: (thing: Thing) => boolean,
   request: PageRequest,
   sizes: PageSizes,
   empty: boolean,
-): Page<Thing> {
+): ResultPage<Thing> {
   const { MaxResults: asked } = request;
-  if (asked !== undefined && (asked < LEAST || asked > MOST)) {
-    throw invalidValue('maxResults', asked, `Expecting a value from ${LEAST} to ${MOST}.`);
+  if (asked !== undefined && (asked < MIN_PAGE_RESULTS || asked > MAX_PAGE_RESULTS)) {
+    throw invalidValueError(
+      'maxResults',
+      asked,
+      `Expecting a value from ${MIN_PAGE_RESULTS} to ${MAX_PAGE_RESULTS}.`,
+    );
   }
-  const after = positionBefore(request);
+  const after = positionInPageToken(request);
   if (empty) return { things: [], next: encode(after) };
   const size = Math.min(asked ?? sizes.byDefault, sizes.atMost);
   const found: Thing[] = [];
@@ -59,7 +63,7 @@ export function page<Thing>(
   return { things: found };
 }
 
-export const unpaged = <Thing>(
+export const allMatchingResults = <Thing>(
   things: Iterable<Thing>,
   matches: (thing: Thing) => boolean,
 ): readonly Thing[] => [...things].filter(matches);

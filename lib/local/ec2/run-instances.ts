@@ -1,18 +1,18 @@
 import type { Reservation, RunInstancesRequest } from '@aws-sdk/client-ec2';
-import type { Market } from '../../core/spec/group-spec.js';
-import { rangeOf } from './addresses.js';
-import { canonical } from './client-tokens.js';
+import type { PurchaseMarket } from '../../core/spec/group-spec.js';
+import { parseCidr } from './addresses.js';
+import { canonicalParameters } from './client-tokens.js';
 import type { Ec2Context } from './context.js';
-import { deathByDeletedKey, refuseDeletedProfile } from './deleted-resources.js';
-import { holderOf } from './describe-interfaces.js';
-import { refusal, wouldSucceed } from './errors.js';
-import { type InstanceItem, truth } from './instance-item.js';
-import { reservationOf } from './instance-shape.js';
+import { deletedKeyTerminationReason, refuseDeletedProfile } from './deleted-resources.js';
+import { instanceHoldingInterface } from './describe-interfaces.js';
+import { dryRunSucceededError, refusal } from './errors.js';
+import { currentInstanceVersion, type StoredInstance } from './instance-item.js';
+import { toSdkReservation } from './instance-shape.js';
 import { INSTANCE_TYPES } from './instance-types.js';
-import { launch } from './launch.js';
-import { type LaunchPlan, launchPlan } from './launch-request.js';
+import { createLocalInstance } from './launch.js';
+import { type ValidatedLaunch, validateLaunchRequest } from './launch-request.js';
 import { metadataOptionsOf } from './metadata-options.js';
-import type { SubnetPlace } from './world.js';
+import type { LocalSubnet } from './world.js';
 
 /**
  * Launches as many instances as possible between MinCount and MaxCount, or fails (EC2 API Reference, RunInstances).
@@ -21,12 +21,12 @@ import type { SubnetPlace } from './world.js';
 export const runInstances =
   (context: Ec2Context) =>
   async (input: RunInstancesRequest): Promise<Reservation> => {
-    const plan = await launchPlan(context, input);
+    const plan = await validateLaunchRequest(context, input);
     refuseDeletedProfile(plan.input, context.faults.deleted());
     // Assumption: a dry run checks that the interface is free.
-    if (input.DryRun) throw interfaceInUse(context, plan) ?? wouldSucceed();
+    if (input.DryRun) throw interfaceInUse(context, plan) ?? dryRunSucceededError();
     const token = input.ClientToken || undefined;
-    const parameters = canonical({ ...input, ClientToken: undefined });
+    const parameters = canonicalParameters({ ...input, ClientToken: undefined });
     if (token !== undefined) {
       const earlier = context.tokens().repeated(token, plan.scope, parameters);
       if (earlier) return repeatedAnswer(context, earlier.instances, earlier.reservation);
@@ -49,10 +49,14 @@ export const runInstances =
       const instances = items.map(({ facts }) => facts.id);
       context.tokens().bind({ token, scope: plan.scope, parameters, reservation, instances });
     }
-    return reservationOf(context, reservation, items.map(sightOf));
+    return toSdkReservation(context, reservation, items.map(instanceAtCurrentVersion));
   };
 
-const sightOf = (item: InstanceItem) => ({ item, facts: item.facts, version: truth(item) });
+const instanceAtCurrentVersion = (item: StoredInstance) => ({
+  item,
+  facts: item.facts,
+  version: currentInstanceVersion(item),
+});
 
 /**
  * Assumption: `IdempotentInstanceTerminated` (EC2 API Reference, Error codes) is returned once all instances of the
@@ -60,36 +64,36 @@ const sightOf = (item: InstanceItem) => ({ item, facts: item.facts, version: tru
  */
 function repeatedAnswer(context: Ec2Context, instances: readonly string[], reservation: string): Reservation {
   const items = instances.flatMap((id) => context.state.get(id) ?? []);
-  if (items.every((item) => truth(item).state === 'terminated')) {
+  if (items.every((item) => currentInstanceVersion(item).state === 'terminated')) {
     throw refusal(
       'IdempotentInstanceTerminated',
       'The client token you have provided is associated with a previous request for which the instance has been terminated.',
     );
   }
-  return reservationOf(context, reservation, items.map(sightOf));
+  return toSdkReservation(context, reservation, items.map(instanceAtCurrentVersion));
 }
 
 /**
  * The first subnet with capacity for MinCount, and the number to launch there. If there is none, it throws the last
  * error.
  */
-function choose(context: Ec2Context, plan: LaunchPlan): { subnet: SubnetPlace; count: number } {
+function choose(context: Ec2Context, plan: ValidatedLaunch): { subnet: LocalSubnet; count: number } {
   const quota = withinQuota(context, plan);
   let reason: Error | undefined;
   for (const subnet of plan.subnets) {
-    const room = roomIn(context, plan, subnet, quota);
+    const room = capacityInSubnet(context, plan, subnet, quota);
     if (typeof room === 'number') return { subnet, count: room };
     reason = room;
   }
   throw reason ?? refusal('MissingInput', 'No subnet to launch in.');
 }
 
-const interfaceInUse = ({ state }: Ec2Context, { onInterface }: LaunchPlan): Error | undefined =>
-  onInterface !== undefined && holderOf(state, onInterface.id) !== undefined
+const interfaceInUse = ({ state }: Ec2Context, { onInterface }: ValidatedLaunch): Error | undefined =>
+  onInterface !== undefined && instanceHoldingInterface(state, onInterface.id) !== undefined
     ? refusal('InvalidNetworkInterface.InUse', `Interface: [${onInterface.id}] in use.`)
     : undefined;
 
-const marketOf = ({ input }: LaunchPlan): Market =>
+const marketOf = ({ input }: ValidatedLaunch): PurchaseMarket =>
   input.InstanceMarketOptions?.MarketType === 'spot' ? 'spot' : 'on-demand';
 
 /**
@@ -97,14 +101,14 @@ const marketOf = ({ input }: LaunchPlan): Market =>
  * and Spot has its own ("Spot Instance quotas"). Assumption: as with capacity, a launch gets the remainder if that
  * covers MinCount.
  */
-function withinQuota({ faults, state }: Ec2Context, plan: LaunchPlan): number {
+function withinQuota({ faults, state }: Ec2Context, plan: ValidatedLaunch): number {
   const market = marketOf(plan);
   const rule = faults.vcpuQuota(market, plan.typeName);
   if (rule === undefined) return plan.most;
   const quota = rule.vcpus;
   let used = 0;
   for (const item of state.all()) {
-    const { state: now } = truth(item);
+    const { state: now } = currentInstanceVersion(item);
     const sold = item.facts.spotRequest === undefined ? 'on-demand' : 'spot';
     if ((rule.market ?? sold) !== sold || !item.facts.instanceType.startsWith(rule.family ?? '')) continue;
     if (now === 'pending' || now === 'running')
@@ -120,7 +124,12 @@ function withinQuota({ faults, state }: Ec2Context, plan: LaunchPlan): number {
 }
 
 /** The number of instances that fit into a subnet, or the error if MinCount does not fit. */
-function roomIn(context: Ec2Context, plan: LaunchPlan, subnet: SubnetPlace, quota: number): number | Error {
+function capacityInSubnet(
+  context: Ec2Context,
+  plan: ValidatedLaunch,
+  subnet: LocalSubnet,
+  quota: number,
+): number | Error {
   const { faults, state } = context;
   const inUse = interfaceInUse(context, plan);
   if (inUse !== undefined) return inUse;
@@ -133,7 +142,7 @@ function roomIn(context: Ec2Context, plan: LaunchPlan, subnet: SubnetPlace, quot
   if (plan.address !== undefined && state.addresses.isTaken(subnet.id, plan.address)) {
     return refusal('InvalidIPAddress.InUse', `Address ${plan.address} is in use.`);
   }
-  const free = plan.onInterface ? 1 : state.addresses.free(subnet.id, rangeOf(subnet.cidr));
+  const free = plan.onInterface ? 1 : state.addresses.free(subnet.id, parseCidr(subnet.cidr));
   if (free < plan.least) {
     return refusal(
       'InsufficientFreeAddressesInSubnet',
@@ -158,14 +167,14 @@ function roomIn(context: Ec2Context, plan: LaunchPlan, subnet: SubnetPlace, quot
 
 function start(
   context: Ec2Context,
-  plan: LaunchPlan,
-  subnet: SubnetPlace,
+  plan: ValidatedLaunch,
+  subnet: LocalSubnet,
   by: { readonly reservation: string; readonly token: string | undefined; readonly index: number },
-): InstanceItem {
+): StoredInstance {
   const { input, image } = plan;
   const { addresses } = context.state;
   const privateIp =
-    plan.onInterface?.address ?? plan.address ?? addresses.next(subnet.id, rangeOf(subnet.cidr));
+    plan.onInterface?.address ?? plan.address ?? addresses.next(subnet.id, parseCidr(subnet.cidr));
   if (privateIp === undefined) throw new Error(`no free address in ${subnet.id}, though one was counted`);
   const profile = input.IamInstanceProfile;
   const instanceProfile =
@@ -177,7 +186,7 @@ function start(
   const imageDevices = (image.devices ?? []).filter(
     (device) => !input.BlockDeviceMappings?.some(({ DeviceName }) => DeviceName === device),
   );
-  return launch(context, {
+  return createLocalInstance(context, {
     reservation: by.reservation,
     ...(by.token === undefined ? {} : { token: by.token }),
     launchIndex: by.index,
@@ -211,6 +220,6 @@ function start(
     interfaceTags: plan.tags['network-interface'],
     protected: input.DisableApiTermination || (input.DisableApiStop ? 'stop' : false),
     foreign: false,
-    death: deathByDeletedKey(input, context.faults.deleted()),
+    death: deletedKeyTerminationReason(input, context.faults.deleted()),
   });
 }

@@ -1,38 +1,43 @@
 import type { Instant } from '../../core/base/ids.js';
-import { OLDEST_READ_MS } from '../faults/fault-rule.js';
-import { type Addresses, newAddresses } from './addresses.js';
-import { type InstanceItem, type InstanceVersion, type LaunchFacts, truth } from './instance-item.js';
-import { orderedIndex } from './launch-order.js';
+import { MAX_INJECTED_READ_LAG_MS } from '../faults/fault-rule.js';
+import { type AddressAllocator, newAddressAllocator } from './addresses.js';
+import {
+  currentInstanceVersion,
+  type InstanceLaunchFacts,
+  type InstanceVersion,
+  type StoredInstance,
+} from './instance-item.js';
+import { launchOrderIndex } from './launch-order.js';
 
 /** All instances that EC2 describes, with indexes that keep large fleets quick. */
 export interface InstanceTable {
   /** All instances, in launch order. */
-  all(): Iterable<InstanceItem>;
-  get(id: string): InstanceItem | undefined;
+  all(): Iterable<StoredInstance>;
+  get(id: string): StoredInstance | undefined;
   /** The instances that have ever had this tag, in launch order. */
-  everTagged(key: string, value: string): readonly InstanceItem[];
+  everTagged(key: string, value: string): readonly StoredInstance[];
   /** The instances of a client token, in launch order. */
-  launchedBy(token: string): readonly InstanceItem[];
-  add(facts: LaunchFacts, first: InstanceVersion): InstanceItem;
+  launchedBy(token: string): readonly StoredInstance[];
+  add(facts: InstanceLaunchFacts, first: InstanceVersion): StoredInstance;
   /** Adds a version; a change of state raises the epoch. */
-  change(item: InstanceItem, now: Instant, change: Partial<InstanceVersion>): void;
-  releaseAddress(item: InstanceItem): void;
-  forget(item: InstanceItem): void;
-  restore(items: readonly InstanceItem[]): void;
+  change(item: StoredInstance, now: Instant, change: Partial<InstanceVersion>): void;
+  releaseAddress(item: StoredInstance): void;
+  forget(item: StoredInstance): void;
+  restore(items: readonly StoredInstance[]): void;
 }
 
-export type Ec2State = InstanceTable & { readonly addresses: Addresses };
+export type Ec2State = InstanceTable & { readonly addresses: AddressAllocator };
 
 /** @param isKept whether an address belongs to an interface that outlives instances. */
-export function newState(isKept: (subnet: string, address: string) => boolean = () => false): Ec2State {
-  const items = new Map<string, InstanceItem>();
-  const tagged = orderedIndex();
-  const byToken = orderedIndex();
-  const indexedUnder = new Map<InstanceItem, Set<string>>();
-  const addresses = newAddresses();
+export function newEc2State(isKept: (subnet: string, address: string) => boolean = () => false): Ec2State {
+  const items = new Map<string, StoredInstance>();
+  const tagged = launchOrderIndex();
+  const byToken = launchOrderIndex();
+  const indexedUnder = new Map<StoredInstance, Set<string>>();
+  const addresses = newAddressAllocator();
 
   const tagKey = (key: string, value: string) => `${key}\n${value}`;
-  const indexTags = (item: InstanceItem, tags: Readonly<Record<string, string>>) => {
+  const indexTags = (item: StoredInstance, tags: Readonly<Record<string, string>>) => {
     const keys = indexedUnder.get(item) ?? new Set();
     indexedUnder.set(item, keys);
     for (const [key, value] of Object.entries(tags)) {
@@ -40,7 +45,7 @@ export function newState(isKept: (subnet: string, address: string) => boolean = 
       tagged.put(tagKey(key, value), item);
     }
   };
-  const insert = (item: InstanceItem) => {
+  const insert = (item: StoredInstance) => {
     const { facts } = item;
     items.set(facts.id, item);
     for (const version of item.versions) indexTags(item, version.tags);
@@ -55,17 +60,17 @@ export function newState(isKept: (subnet: string, address: string) => boolean = 
     everTagged: (key, value) => tagged.of(tagKey(key, value)),
     launchedBy: (token) => byToken.of(token),
     add: (facts, first) => {
-      const item: InstanceItem = { facts, versions: [first], holdsAddress: true, epoch: 0 };
+      const item: StoredInstance = { facts, versions: [first], holdsAddress: true, epoch: 0 };
       insert(item);
       return item;
     },
     change: (item, now, change) => {
-      const before = truth(item);
+      const before = currentInstanceVersion(item);
       if (change.state !== undefined && change.state !== before.state) item.epoch += 1;
       const after: InstanceVersion = { ...before, ...change, since: now };
       if (change.tags) indexTags(item, after.tags);
       item.versions.push(after);
-      const oldest = now - OLDEST_READ_MS;
+      const oldest = now - MAX_INJECTED_READ_LAG_MS;
       while (item.versions.length > 1 && (item.versions[1]?.since ?? now) < oldest) item.versions.shift();
     },
     releaseAddress: (item) => {

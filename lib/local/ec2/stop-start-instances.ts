@@ -7,10 +7,10 @@ import type {
 } from '@aws-sdk/client-ec2';
 import type { InstanceState } from '../../core/member/instance.js';
 import type { Ec2Context } from './context.js';
-import { refusal, wouldSucceed } from './errors.js';
-import { named } from './filter-instances.js';
-import { type InstanceItem, truth } from './instance-item.js';
-import { stateOf } from './instance-shape.js';
+import { dryRunSucceededError, refusal } from './errors.js';
+import { instancesByIds } from './filter-instances.js';
+import { currentInstanceVersion, type StoredInstance } from './instance-item.js';
+import { toSdkInstanceState } from './instance-shape.js';
 
 /** Stops all instances or none, and accepts stopped ones (EC2 API Reference, StopInstances). */
 export const stopInstances =
@@ -30,11 +30,11 @@ export const stopInstances =
         `You can't stop the Spot Instance '${spot.facts.id}' because it is associated with a one-time Spot Instance request.`,
       );
     }
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     return {
       StoppingInstances: items.map((item) =>
         changed(item, () => {
-          if (truth(item).state === 'running') context.lifecycle.stop(item);
+          if (currentInstanceVersion(item).state === 'running') context.lifecycle.stop(item);
         }),
       ),
     };
@@ -51,8 +51,10 @@ export const startInstances =
       ['stopped', 'pending', 'running'],
       'started',
     );
-    if (input.DryRun) throw wouldSucceed();
-    const homeless = items.find((item) => truth(item).state === 'stopped' && !hasRoom(context, item));
+    if (input.DryRun) throw dryRunSucceededError();
+    const homeless = items.find(
+      (item) => currentInstanceVersion(item).state === 'stopped' && !hasCapacityToStart(context, item),
+    );
     if (homeless) {
       const { instanceType, zone } = homeless.facts;
       throw refusal(
@@ -64,14 +66,14 @@ export const startInstances =
     return {
       StartingInstances: items.map((item) =>
         changed(item, () => {
-          if (truth(item).state === 'stopped') context.lifecycle.start(item);
+          if (currentInstanceVersion(item).state === 'stopped') context.lifecycle.start(item);
         }),
       ),
     };
   };
 
 /** A stopped instance has released its capacity (EC2 User Guide, "Start an instance"). */
-const hasRoom = ({ faults }: Ec2Context, { facts }: InstanceItem): boolean =>
+const hasCapacityToStart = ({ faults }: Ec2Context, { facts }: StoredInstance): boolean =>
   !faults.noCapacity({
     zone: facts.zone,
     subnet: facts.subnet,
@@ -85,13 +87,13 @@ function inStates(
   ids: readonly string[] | undefined,
   states: readonly InstanceState[],
   participle: string,
-): readonly InstanceItem[] {
+): readonly StoredInstance[] {
   if (!ids || ids.length === 0) {
     throw refusal('MissingParameter', 'The request must contain the parameter InstanceId');
   }
   const time = context.clock.now() - context.faults.readAge(operation);
-  const items = named(context, ids, time).map(({ item }) => item);
-  const wrong = items.find((item) => !states.includes(truth(item).state));
+  const items = instancesByIds(context, ids, time).map(({ item }) => item);
+  const wrong = items.find((item) => !states.includes(currentInstanceVersion(item).state));
   if (wrong) {
     throw refusal(
       'IncorrectInstanceState',
@@ -101,12 +103,12 @@ function inStates(
   return items;
 }
 
-const changed = (item: InstanceItem, change: () => void): InstanceStateChange => {
-  const before = truth(item).state;
+const changed = (item: StoredInstance, change: () => void): InstanceStateChange => {
+  const before = currentInstanceVersion(item).state;
   change();
   return {
     InstanceId: item.facts.id,
-    PreviousState: stateOf(before),
-    CurrentState: stateOf(truth(item).state),
+    PreviousState: toSdkInstanceState(before),
+    CurrentState: toSdkInstanceState(currentInstanceVersion(item).state),
   };
 };

@@ -7,20 +7,26 @@ import type {
 } from '@aws-sdk/client-ec2';
 import type { Instant } from '../../core/base/ids.js';
 import type { Ec2Context } from './context.js';
-import { notFound, refusal, wouldSucceed } from './errors.js';
-import { sights } from './filter-instances.js';
-import { type FilterFacets, matching } from './filters.js';
-import { asOf, type InstanceItem, type InstanceVersion, type Tags, truth } from './instance-item.js';
-import { page } from './paging.js';
-import { checkedTags, isReservedKey, withinLimit } from './tag-rules.js';
-import { volumeAsOf, volumeTruth } from './volumes/volume-item.js';
+import { dryRunSucceededError, ec2NotFoundError, refusal } from './errors.js';
+import { instancesAsOf } from './filter-instances.js';
+import { filterPredicate, type SupportedFilters } from './filters.js';
+import {
+  currentInstanceVersion,
+  type Ec2TagMap,
+  type InstanceVersion,
+  instanceVersionAsOf,
+  type StoredInstance,
+} from './instance-item.js';
+import { pageOfResults } from './paging.js';
+import { isAwsReservedTagKey, requireTagCountWithinLimit, validateEc2Tags } from './tag-rules.js';
+import { currentVolumeVersion, volumeVersionAsOf } from './volumes/volume-item.js';
 
 type TagsField = 'tags' | 'volumeTags' | 'interfaceTags';
 
 /** A taggable resource: an instance, its own volumes or interface, or a standalone volume. */
 interface Tagged {
-  readonly tags: Tags;
-  write(tags: Tags): void;
+  readonly tags: Ec2TagMap;
+  write(tags: Ec2TagMap): void;
 }
 
 const UNKNOWN: readonly (readonly [prefix: string, code: string, what: string])[] = [
@@ -33,13 +39,16 @@ const UNKNOWN: readonly (readonly [prefix: string, code: string, what: string])[
 export const createTags =
   (context: Ec2Context) =>
   async (input: CreateTagsRequest): Promise<object> => {
-    const tags = checkedTags(input.Tags ?? []);
+    const tags = validateEc2Tags(input.Tags ?? []);
     if (Object.keys(tags).length === 0) {
       throw refusal('MissingParameter', 'The request must contain the parameter Tags');
     }
     const targets = find(context, 'CreateTags', input.Resources ?? []);
-    const changes = targets.map((target) => ({ target, next: withinLimit({ ...target.tags, ...tags }) }));
-    if (input.DryRun) throw wouldSucceed();
+    const changes = targets.map((target) => ({
+      target,
+      next: requireTagCountWithinLimit({ ...target.tags, ...tags }),
+    }));
+    if (input.DryRun) throw dryRunSucceededError();
     for (const { target, next } of changes) target.write(next);
     return {};
   };
@@ -52,10 +61,10 @@ export const deleteTags =
   (context: Ec2Context) =>
   async (input: DeleteTagsRequest): Promise<object> => {
     const targets = find(context, 'DeleteTags', input.Resources ?? []);
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     const goes = (key: string, value: string): boolean =>
       input.Tags === undefined || input.Tags.length === 0
-        ? !isReservedKey(key)
+        ? !isAwsReservedTagKey(key)
         : input.Tags.some((tag) => tag.Key === key && (tag.Value === undefined || tag.Value === value));
     for (const target of targets)
       target.write(
@@ -73,14 +82,14 @@ function find(context: Ec2Context, operation: string, ids: readonly string[]): r
     if (tagged) return tagged;
     const [, code, what] = UNKNOWN.find(([prefix]) => id.startsWith(prefix)) ?? [];
     if (code === undefined || what === undefined) throw refusal('InvalidID', `The ID '${id}' is not valid`);
-    throw notFound(code, what, [id]);
+    throw ec2NotFoundError(code, what, [id]);
   });
 }
 
 function findOne({ clock, state, volumes }: Ec2Context, id: string, time: Instant): Tagged | undefined {
-  const part = (item: InstanceItem, field: TagsField): Tagged | undefined =>
-    asOf(item, time) && {
-      tags: truth(item)[field],
+  const part = (item: StoredInstance, field: TagsField): Tagged | undefined =>
+    instanceVersionAsOf(item, time) && {
+      tags: currentInstanceVersion(item)[field],
       write: (tags) => state.change(item, clock.now(), { [field]: tags }),
     };
   const item = state.get(id);
@@ -89,13 +98,13 @@ function findOne({ clock, state, volumes }: Ec2Context, id: string, time: Instan
   const volume = volumes.get(id);
   if (volume !== undefined)
     return (
-      volumeAsOf(volume, time) && {
-        tags: volumeTruth(volume).tags,
+      volumeVersionAsOf(volume, time) && {
+        tags: currentVolumeVersion(volume).tags,
         write: (tags) => volumes.change(volume, { tags }),
       }
     );
   for (const candidate of state.all()) {
-    if (truth(candidate).state === 'terminated') continue;
+    if (currentInstanceVersion(candidate).state === 'terminated') continue;
     if (candidate.facts.networkInterface === id) return part(candidate, 'interfaceTags');
     if (candidate.facts.volumes.some((one) => one.id === id)) return part(candidate, 'volumeTags');
   }
@@ -107,7 +116,7 @@ interface PlacedTag {
   readonly tag: TagDescription;
 }
 
-const FILTERS: FilterFacets<PlacedTag> = {
+const FILTERS: SupportedFilters<PlacedTag> = {
   by: {
     'resource-id': ({ tag }) => [tag.ResourceId ?? ''],
     'resource-type': ({ tag }) => [tag.ResourceType ?? ''],
@@ -121,10 +130,10 @@ export const describeTags =
   (context: Ec2Context) =>
   async (input: DescribeTagsRequest): Promise<DescribeTagsResult> => {
     const { clock, faults, pages, state } = context;
-    const matches = matching(input.Filters, FILTERS);
-    if (input.DryRun) throw wouldSucceed();
+    const matches = filterPredicate(input.Filters, FILTERS);
+    if (input.DryRun) throw dryRunSucceededError();
     const time = clock.now() - faults.readAge('DescribeTags');
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       placedTags(state.all(), time),
       ({ position }) => position,
       matches,
@@ -135,9 +144,9 @@ export const describeTags =
     return { Tags: things.map(({ tag }) => tag), ...(next === undefined ? {} : { NextToken: next }) };
   };
 
-function* placedTags(items: Iterable<InstanceItem>, time: Instant): Iterable<PlacedTag> {
-  for (const { facts, version } of sights(items, time)) {
-    let position = facts.sequence * MOST_TAGS_OF_AN_INSTANCE;
+function* placedTags(items: Iterable<StoredInstance>, time: Instant): Iterable<PlacedTag> {
+  for (const { facts, version } of instancesAsOf(items, time)) {
+    let position = facts.sequence * TAG_POSITIONS_PER_INSTANCE;
     for (const [id, type, tags] of resources(facts, version)) {
       for (const [Key, Value] of Object.entries(tags)) {
         yield { position, tag: { ResourceId: id, ResourceType: type, Key, Value } };
@@ -148,11 +157,11 @@ function* placedTags(items: Iterable<InstanceItem>, time: Instant): Iterable<Pla
 }
 
 /** The paging positions reserved for the tags of one instance, its interface and its volumes. */
-const MOST_TAGS_OF_AN_INSTANCE = 10_000;
+const TAG_POSITIONS_PER_INSTANCE = 10_000;
 
-type Resource = readonly [id: string, type: 'instance' | 'network-interface' | 'volume', tags: Tags];
+type Resource = readonly [id: string, type: 'instance' | 'network-interface' | 'volume', tags: Ec2TagMap];
 
-const resources = (facts: InstanceItem['facts'], version: InstanceVersion): readonly Resource[] => [
+const resources = (facts: StoredInstance['facts'], version: InstanceVersion): readonly Resource[] => [
   [facts.id, 'instance', version.tags],
   ...(version.state === 'terminated'
     ? []

@@ -7,27 +7,27 @@ import {
   type TargetDescription,
   TargetGroupNotFoundException,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import type { Kept } from '../disk/persist.js';
-import type { InstanceSight } from '../ec2/index.js';
-import { answerFrom } from '../operations.js';
-import { arnOf } from '../place.js';
-import type { Answer } from '../route-client.js';
+import type { PersistableState } from '../disk/persist.js';
+import type { TrueInstanceState } from '../ec2/index.js';
+import { dispatchOperations } from '../operations.js';
+import { localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { type Target, type TargetGroup, targetHealth } from './target-state.js';
+import { currentTargetHealth, type LocalTargetGroup, type RegisteredTarget } from './target-state.js';
 
-export interface TargetGroupOptions extends Partial<Omit<TargetGroup, 'name'>> {
+export interface TargetGroupOptions extends Partial<Omit<LocalTargetGroup, 'name'>> {
   readonly name: string;
 }
 
-export interface LocalElb extends Kept {
-  readonly answer: Answer;
+export interface LocalElb extends PersistableState {
+  readonly answer: SdkOperationHandler;
   /**
    * Creates a target group, or updates a restored one of this name.
    * @returns its ARN.
    */
   createTargetGroup(options: TargetGroupOptions): string;
   deleteTargetGroup(arn: string): void;
-  targetGroups(): readonly TargetGroup[];
+  targetGroups(): readonly LocalTargetGroup[];
   /** Makes a registered target fail its health checks, for a reason, or pass them again (`undefined`). */
   setTarget(arn: string, id: string, failing: string | undefined): void;
   /** Makes every target fail its health checks while this function returns a reason for its instance. */
@@ -36,10 +36,10 @@ export interface LocalElb extends Kept {
   targets(arn: string): readonly { readonly id: string; readonly state: string }[];
 }
 
-export interface ElbWorld {
+export interface ElbDependencies {
   readonly clock: LocalClock;
   /** An instance's current state, without lag. */
-  readonly instance: (id: string) => InstanceSight | undefined;
+  readonly instance: (id: string) => TrueInstanceState | undefined;
   /** The VPC of target groups that name none. */
   readonly defaultVpc: () => string;
   /** Called after every change, before it is answered. */
@@ -49,8 +49,8 @@ export interface ElbWorld {
   readonly pageSize?: number | undefined;
 }
 
-interface KeptGroup extends TargetGroup {
-  targets: readonly Target[];
+interface StoredTargetGroup extends LocalTargetGroup {
+  targets: readonly RegisteredTarget[];
 }
 
 /** ELB's default for `deregistration_delay.timeout_seconds` (API Reference, ModifyTargetGroupAttributes). */
@@ -62,23 +62,23 @@ const DEFAULT_PAGE_SIZE = 2;
 const client = { $metadata: { httpStatusCode: 400 } } as const;
 
 /** Emulates target groups with instance targets. Load balancers exist only as names. */
-export function localElb(world: ElbWorld): LocalElb {
+export function localElb(world: ElbDependencies): LocalElb {
   const { clock, pageSize = DEFAULT_PAGE_SIZE } = world;
-  const groups = new Map<string, KeptGroup>();
+  const groups = new Map<string, StoredTargetGroup>();
   const changed = () => world.changed?.();
 
-  const find = (arn: string | undefined): KeptGroup => {
+  const find = (arn: string | undefined): StoredTargetGroup => {
     const found = groups.get(arn ?? '');
     if (found && !world.deleted?.().some((id) => id === arn || id === found.name)) return found;
     throw new TargetGroupNotFoundException({ message: `Target groups '${arn}' not found`, ...client });
   };
   let failureOf = (_id: string): string | undefined => undefined;
-  const healthOf = (group: KeptGroup, target: Target) => {
+  const healthOf = (group: StoredTargetGroup, target: RegisteredTarget) => {
     const failing = target.failing ?? failureOf(target.id);
-    return targetHealth(group, { ...target, failing }, world.instance(target.id), clock.now());
+    return currentTargetHealth(group, { ...target, failing }, world.instance(target.id), clock.now());
   };
   /** Drops the targets that are no longer registered, and returns the rest. */
-  const present = (group: KeptGroup): readonly Target[] => {
+  const present = (group: StoredTargetGroup): readonly RegisteredTarget[] => {
     group.targets = group.targets.filter((target) => healthOf(group, target) !== undefined);
     return group.targets;
   };
@@ -160,14 +160,16 @@ export function localElb(world: ElbWorld): LocalElb {
         TargetGroupName: name,
         VpcId: vpc,
         TargetType: type,
-        LoadBalancerArns: attached ? [arnOf('elasticloadbalancing', `loadbalancer/${balancerOf(arn)}`)] : [],
+        LoadBalancerArns: attached
+          ? [localArnOf('elasticloadbalancing', `loadbalancer/${balancerOf(arn)}`)]
+          : [],
       })),
       ...(next < all.length && { NextMarker: String(next) }),
     };
   };
 
   return {
-    answer: answerFrom('Elastic Load Balancing', {
+    answer: dispatchOperations('Elastic Load Balancing', {
       RegisterTargets: register,
       DeregisterTargets: deregister,
       DescribeTargetHealth: describeHealth,
@@ -214,14 +216,14 @@ export function localElb(world: ElbWorld): LocalElb {
     },
     snapshot: () => [...groups.values()],
     restore: (state) => {
-      for (const group of state as readonly KeptGroup[]) groups.set(group.arn, { ...group });
+      for (const group of state as readonly StoredTargetGroup[]) groups.set(group.arn, { ...group });
     },
   };
 }
 
 /** The same name is always the same ARN here; on AWS its last part is random. */
 const targetGroupArn = (name: string): string =>
-  arnOf(
+  localArnOf(
     'elasticloadbalancing',
     `targetgroup/${name}/${Buffer.from(name).toString('hex').padEnd(16, '0').slice(0, 16)}`,
   );
@@ -241,7 +243,7 @@ const idsOf = (targets: readonly TargetDescription[] | undefined): readonly stri
 
 const invalid = (message: string) => new InvalidTargetException({ message, ...client });
 
-const withFailing = (target: Target, failing: string | undefined): Target => {
+const withFailing = (target: RegisteredTarget, failing: string | undefined): RegisteredTarget => {
   const { failing: _, ...passing } = target;
   return failing === undefined ? passing : { ...passing, failing };
 };

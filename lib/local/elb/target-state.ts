@@ -1,9 +1,9 @@
 import type { TargetHealth } from '@aws-sdk/client-elastic-load-balancing-v2';
 import type { Instant } from '../../core/base/ids.js';
-import type { InstanceSight } from '../ec2/index.js';
+import type { TrueInstanceState } from '../ec2/index.js';
 
 /** A target group's settings, as plain JSON. */
-export interface TargetGroup {
+export interface LocalTargetGroup {
   readonly name: string;
   readonly arn: string;
   readonly vpc: string;
@@ -22,7 +22,7 @@ export interface TargetGroup {
 }
 
 /** One registered instance. Plain JSON. */
-export interface Target {
+export interface RegisteredTarget {
   readonly id: string;
   readonly registeredAt: Instant;
   readonly deregisteredAt?: Instant;
@@ -35,10 +35,10 @@ export interface Target {
  * registered. Assumptions: a terminated target is deregistered automatically; one that is shutting down is in an
  * invalid state; connections last for the whole delay; an impaired instance fails its health checks.
  */
-export function targetHealth(
-  group: TargetGroup,
-  target: Target,
-  instance: InstanceSight | undefined,
+export function currentTargetHealth(
+  group: LocalTargetGroup,
+  target: RegisteredTarget,
+  instance: TrueInstanceState | undefined,
   now: Instant,
 ): TargetHealth | undefined {
   if (instance === undefined || instance.state === 'terminated') return undefined;

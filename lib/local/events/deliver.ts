@@ -1,8 +1,8 @@
 import type { LocalClock } from '../time/clock.js';
-import type { CloudEvent } from './event.js';
-import { type InputTransformer, transform } from './input-transformer.js';
+import type { LocalBusEvent } from './event.js';
+import { applyInputTransformer, type InputTransformer } from './input-transformer.js';
 
-export interface RetryPolicy {
+export interface DeliveryRetryPolicy {
   /** EventBridge's default is 185. */
   readonly maximumRetryAttempts?: number;
   /** EventBridge's default is 24 hours. */
@@ -10,8 +10,8 @@ export interface RetryPolicy {
 }
 
 /** A rule's target. An undeliverable event goes to the dead-letter queue, or is lost if there is none. */
-export type Target = {
-  readonly retry?: RetryPolicy;
+export type RuleTarget = {
+  readonly retry?: DeliveryRetryPolicy;
   readonly deadLetterQueue?: string;
 } & (
   | { readonly kind: 'function'; readonly name: string }
@@ -19,9 +19,9 @@ export type Target = {
   | { readonly kind: 'topic'; readonly name: string; readonly transformer?: InputTransformer }
 );
 
-export interface TargetWorld {
+export interface EventDeliveryDependencies {
   readonly clock: LocalClock;
-  readonly invokeLater: (functionName: string, event: CloudEvent) => void;
+  readonly invokeLater: (functionName: string, event: LocalBusEvent) => void;
   readonly sendToQueue: (
     queue: string,
     body: string,
@@ -29,13 +29,13 @@ export interface TargetWorld {
   ) => void;
   readonly publish: (topic: string, message: string) => void;
   /** Receives the events that were lost because the target has no dead-letter queue. */
-  readonly onLost?: (event: CloudEvent, error: unknown) => void;
+  readonly onLost?: (event: LocalBusEvent, error: unknown) => void;
 }
 
-const MOST_RETRIES = 185;
-const LONGEST_AGE_SECONDS = 24 * 3600;
+const DEFAULT_DELIVERY_RETRIES = 185;
+const DEFAULT_MAX_EVENT_AGE_SECONDS = 24 * 3600;
 const FIRST_RETRY_MS = 1_000;
-const LONGEST_RETRY_MS = 300_000;
+const MAX_DELIVERY_RETRY_MS = 300_000;
 /** A missing target or a denied call is not retried (EventBridge User Guide, "Retry policy"). */
 const HOPELESS = new Set([
   'ResourceNotFoundException',
@@ -46,10 +46,15 @@ const HOPELESS = new Set([
 ]);
 
 /** Delivers at least once, with exponential pauses between attempts. */
-export function deliver(target: Target, event: CloudEvent, ruleArn: string, world: TargetWorld): void {
+export function deliverEventToTarget(
+  target: RuleTarget,
+  event: LocalBusEvent,
+  ruleArn: string,
+  world: EventDeliveryDependencies,
+): void {
   const { clock } = world;
-  const until = clock.now() + (target.retry?.maximumEventAgeSeconds ?? LONGEST_AGE_SECONDS) * 1000;
-  const retries = target.retry?.maximumRetryAttempts ?? MOST_RETRIES;
+  const until = clock.now() + (target.retry?.maximumEventAgeSeconds ?? DEFAULT_MAX_EVENT_AGE_SECONDS) * 1000;
+  const retries = target.retry?.maximumRetryAttempts ?? DEFAULT_DELIVERY_RETRIES;
 
   const giveUp = (error: unknown, attempts: number) => {
     if (target.deadLetterQueue === undefined) {
@@ -69,7 +74,7 @@ export function deliver(target: Target, event: CloudEvent, ruleArn: string, worl
     try {
       hand(target, event, world);
     } catch (error) {
-      const pause = Math.min(LONGEST_RETRY_MS, FIRST_RETRY_MS * 2 ** (count - 1));
+      const pause = Math.min(MAX_DELIVERY_RETRY_MS, FIRST_RETRY_MS * 2 ** (count - 1));
       const hopeless = error instanceof Error && HOPELESS.has(error.name);
       if (hopeless || count > retries || clock.now() + pause > until) giveUp(error, count);
       else clock.at(clock.now() + pause, () => attempt(count + 1));
@@ -78,7 +83,7 @@ export function deliver(target: Target, event: CloudEvent, ruleArn: string, worl
   attempt(1);
 }
 
-function hand(target: Target, event: CloudEvent, world: TargetWorld): void {
+function hand(target: RuleTarget, event: LocalBusEvent, world: EventDeliveryDependencies): void {
   switch (target.kind) {
     case 'function':
       world.invokeLater(target.name, event);
@@ -89,7 +94,7 @@ function hand(target: Target, event: CloudEvent, world: TargetWorld): void {
     case 'topic':
       world.publish(
         target.name,
-        target.transformer ? transform(target.transformer, event) : JSON.stringify(event),
+        target.transformer ? applyInputTransformer(target.transformer, event) : JSON.stringify(event),
       );
       break;
   }

@@ -1,5 +1,5 @@
 /** An event on the bus, as EventBridge delivers it. */
-export interface CloudEvent {
+export interface LocalBusEvent {
   readonly version: '0';
   readonly id: string;
   readonly 'detail-type': string;

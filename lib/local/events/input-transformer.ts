@@ -1,4 +1,4 @@
-import type { CloudEvent } from './event.js';
+import type { LocalBusEvent } from './event.js';
 
 /** An input transformer of `PutTargets`, whose output the target receives instead of the event. */
 export interface InputTransformer {
@@ -20,7 +20,7 @@ const valueAt = (event: unknown, path: string): unknown =>
  * transforming input").
  * @throws an error named `INVALID_JSON`.
  */
-export function transform({ paths, template }: InputTransformer, event: CloudEvent): string {
+export function applyInputTransformer({ paths, template }: InputTransformer, event: LocalBusEvent): string {
   const filled = template.replace(/<([\w-]+)>/g, (_, name: string) => {
     const value = valueAt(event, paths[name] ?? '$');
     return typeof value === 'string' ? value : (JSON.stringify(value) ?? '');

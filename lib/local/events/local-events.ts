@@ -1,48 +1,48 @@
 import type { PutEventsCommandInput, PutEventsRequestEntry } from '@aws-sdk/client-eventbridge';
 import { EventBridgeServiceException } from '@aws-sdk/client-eventbridge';
-import type { Random } from '../../ports/random.js';
-import { keptMap, type OpenLog } from '../disk/kept-map.js';
-import { answerFrom } from '../operations.js';
-import { arnOf, LOCAL_ACCOUNT, LOCAL_REGION } from '../place.js';
-import type { Answer } from '../route-client.js';
-import type { Timer } from '../time/clock.js';
-import { deliver, type Target, type TargetWorld } from './deliver.js';
-import type { CloudEvent, EmittedEvent } from './event.js';
-import { matchesPattern } from './matches-pattern.js';
-import { periodOf } from './schedule.js';
+import type { RandomSource } from '../../ports/random.js';
+import { type ChangeLogOpener, persistentMap } from '../disk/kept-map.js';
+import { dispatchOperations } from '../operations.js';
+import { LOCAL_ACCOUNT, LOCAL_REGION, localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
+import type { ClockTimer } from '../time/clock.js';
+import { deliverEventToTarget, type EventDeliveryDependencies, type RuleTarget } from './deliver.js';
+import type { EmittedEvent, LocalBusEvent } from './event.js';
+import { matchesEventPattern } from './matches-pattern.js';
+import { rateExpressionMs } from './schedule.js';
 
-export interface Rule {
+export interface LocalEventRule {
   readonly name: string;
   readonly pattern: unknown;
-  readonly targets: readonly Target[];
+  readonly targets: readonly RuleTarget[];
 }
 
-export interface Schedule {
+export interface LocalEventSchedule {
   readonly name: string;
   /** A rate expression, such as `rate(1 minute)`. */
   readonly expression: string;
-  readonly targets: readonly Target[];
+  readonly targets: readonly RuleTarget[];
 }
 
-export interface LocalEvents {
-  readonly answer: Answer;
+export interface LocalEventBridge {
+  readonly answer: SdkOperationHandler;
   /** A service's event: the bus adds id, account, region and time, and delivers it. */
   emit(event: EmittedEvent): void;
   /** Delivers a complete event unchanged. */
-  deliver(event: CloudEvent): void;
+  deliver(event: LocalBusEvent): void;
   /** Replaces a rule of the same name. @throws {InvalidPatternError} */
-  addRule(rule: Rule): void;
+  addRule(rule: LocalEventRule): void;
   removeRule(name: string): void;
   /** The schedule first fires after one full period. */
-  addSchedule(schedule: Schedule): void;
+  addSchedule(schedule: LocalEventSchedule): void;
   /** Called for every event on the bus, before rules. */
-  onEvent(listener: (event: CloudEvent) => void): void;
+  onEvent(listener: (event: LocalBusEvent) => void): void;
   stop(): void;
 }
 
-export interface EventsWorld extends TargetWorld {
-  readonly openLog: OpenLog;
-  readonly random: Random;
+export interface EventBridgeDependencies extends EventDeliveryDependencies {
+  readonly openLog: ChangeLogOpener;
+  readonly random: RandomSource;
   /** The delay until an event reaches its targets. EventBridge guarantees none. */
   readonly latencyMs?: number | undefined;
   /**
@@ -54,27 +54,30 @@ export interface EventsWorld extends TargetWorld {
 
 const DEFAULT_LATENCY_MS = 100;
 /** The limit for all entries of a call (EventBridge User Guide, "Calculating PutEvents event entry size"). */
-const LARGEST_BYTES = 256 * 1024;
-const MOST_ENTRIES = 10;
+const MAX_PUT_EVENTS_BYTES = 256 * 1024;
+const MAX_PUT_EVENTS_ENTRIES = 10;
 
-export function localEvents(world: EventsWorld): LocalEvents {
+export function localEventBridge(world: EventBridgeDependencies): LocalEventBridge {
   const { clock, random, latencyMs = DEFAULT_LATENCY_MS } = world;
-  const rules = new Map<string, Rule>();
-  const schedules = new Map<string, Timer>();
-  const listeners: ((event: CloudEvent) => void)[] = [];
+  const rules = new Map<string, LocalEventRule>();
+  const schedules = new Map<string, ClockTimer>();
+  const listeners: ((event: LocalBusEvent) => void)[] = [];
   /** Events that a rule has matched and not yet sent. After a restart they are sent when the rule is added. */
-  const matched = keptMap<{ rule: string; event: CloudEvent }>(world.openLog, 'eventbridge-deliveries');
+  const matched = persistentMap<{ rule: string; event: LocalBusEvent }>(
+    world.openLog,
+    'eventbridge-deliveries',
+  );
 
-  const send = (rule: string, targets: readonly Target[], event: CloudEvent) => {
+  const send = (rule: string, targets: readonly RuleTarget[], event: LocalBusEvent) => {
     for (const target of targets)
-      deliver(target, event, arnOf('events', `rule/${rule}`), { ...world, clock });
+      deliverEventToTarget(target, event, localArnOf('events', `rule/${rule}`), { ...world, clock });
   };
-  const put = (event: CloudEvent) => {
+  const put = (event: LocalBusEvent) => {
     for (const listener of listeners) listener(event);
-    const matching = [...rules.values()].filter(({ pattern }) => matchesPattern(pattern, event));
+    const matching = [...rules.values()].filter(({ pattern }) => matchesEventPattern(pattern, event));
     if (matching.length > 0) sendLater(matching, event);
   };
-  const sendLater = (matching: readonly Rule[], event: CloudEvent) => {
+  const sendLater = (matching: readonly LocalEventRule[], event: LocalBusEvent) => {
     for (const { name } of matching) matched.set(`${name} ${event.id}`, { rule: name, event });
     clock.at(clock.now() + latencyMs, () => {
       for (const { name, targets } of matching) {
@@ -83,13 +86,13 @@ export function localEvents(world: EventsWorld): LocalEvents {
       }
     });
   };
-  const spread = (event: CloudEvent, own: boolean) => {
+  const spread = (event: LocalBusEvent, own: boolean) => {
     for (const delay of world.deliveries?.(event['detail-type'], own) ?? [0]) {
       if (delay === 0) put(event);
       else clock.at(clock.now() + delay, () => put(event));
     }
   };
-  const completed = (event: EmittedEvent): CloudEvent => ({
+  const completed = (event: EmittedEvent): LocalBusEvent => ({
     version: '0',
     id: random.id(),
     account: LOCAL_ACCOUNT,
@@ -101,11 +104,11 @@ export function localEvents(world: EventsWorld): LocalEvents {
 
   const putEvents = (input: PutEventsCommandInput) => {
     const entries = input.Entries ?? [];
-    if (entries.length === 0 || entries.length > MOST_ENTRIES) {
-      throw invalid(`${entries.length} entries: use 1 to ${MOST_ENTRIES}`);
+    if (entries.length === 0 || entries.length > MAX_PUT_EVENTS_ENTRIES) {
+      throw invalid(`${entries.length} entries: use 1 to ${MAX_PUT_EVENTS_ENTRIES}`);
     }
     const size = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
-    if (size > LARGEST_BYTES)
+    if (size > MAX_PUT_EVENTS_BYTES)
       throw invalid(`total size of the entries in the request is over the limit: ${size}`);
     const Entries = entries.map((entry) => {
       const accepted = eventOf(entry);
@@ -118,18 +121,18 @@ export function localEvents(world: EventsWorld): LocalEvents {
   };
 
   return {
-    answer: answerFrom('EventBridge', { PutEvents: putEvents }),
+    answer: dispatchOperations('EventBridge', { PutEvents: putEvents }),
     emit: (event) => spread(completed(event), false),
     deliver: put,
     addRule: (rule) => {
-      matchesPattern(rule.pattern, {});
+      matchesEventPattern(rule.pattern, {});
       const restored = rules.has(rule.name) ? [] : [...matched.entries.values()];
       rules.set(rule.name, rule);
       for (const one of restored) if (one.rule === rule.name) sendLater([rule], one.event);
     },
     removeRule: (name) => void rules.delete(name),
     addSchedule: ({ name, expression, targets }) => {
-      const period = periodOf(expression);
+      const period = rateExpressionMs(expression);
       const next = () => {
         schedules.set(
           name,
@@ -137,7 +140,7 @@ export function localEvents(world: EventsWorld): LocalEvents {
             const event: EmittedEvent = {
               source: 'aws.events',
               'detail-type': 'Scheduled Event',
-              resources: [arnOf('events', `rule/${name}`)],
+              resources: [localArnOf('events', `rule/${name}`)],
               detail: {},
             };
             send(name, targets, completed(event));

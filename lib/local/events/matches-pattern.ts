@@ -3,7 +3,7 @@
  * the pattern must match one of its alternatives, and an array in the event matches if any element does.
  * @throws {InvalidPatternError} for a pattern that EventBridge would refuse.
  */
-export function matchesPattern(pattern: unknown, event: unknown): boolean {
+export function matchesEventPattern(pattern: unknown, event: unknown): boolean {
   if (!isObject(pattern)) throw new InvalidPatternError('a pattern is an object', pattern);
   return Object.entries(pattern).every(([key, wanted]) =>
     key === '$or'
@@ -31,7 +31,7 @@ function matchesAny(alternatives: unknown, event: unknown): boolean {
   if (!Array.isArray(alternatives) || alternatives.length === 0) {
     throw new InvalidPatternError('"$or" takes an array of patterns', alternatives);
   }
-  return alternatives.some((alternative) => matchesPattern(alternative, event));
+  return alternatives.some((alternative) => matchesEventPattern(alternative, event));
 }
 
 function matchesField(key: string, wanted: unknown, actual: unknown): boolean {
@@ -44,8 +44,8 @@ function matchesField(key: string, wanted: unknown, actual: unknown): boolean {
   if (!isObject(wanted)) throw new InvalidPatternError(`"${key}" must be an object or an array`, wanted);
   const inner = Array.isArray(actual) ? actual : [actual];
   return inner.length === 0
-    ? matchesPattern(wanted, undefined)
-    : inner.some((element) => matchesPattern(wanted, element));
+    ? matchesEventPattern(wanted, undefined)
+    : inner.some((element) => matchesEventPattern(wanted, element));
 }
 
 /** The comparable values: arrays are flattened, and objects are skipped. */

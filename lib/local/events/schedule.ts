@@ -4,7 +4,7 @@ const UNIT_MS: Readonly<Record<string, number>> = { minute: 60_000, hour: 3_600_
  * The milliseconds of a rate expression such as `rate(5 minutes)`. The unit must be singular for 1, and otherwise
  * plural.
  */
-export function periodOf(expression: string): number {
+export function rateExpressionMs(expression: string): number {
   const [, count = '', unit = '', plural] = /^rate\((\d+) (minute|hour|day)(s?)\)$/.exec(expression) ?? [];
   const length = UNIT_MS[unit];
   if (length === undefined || Number(count) < 1 || (Number(count) === 1) === (plural === 's')) {

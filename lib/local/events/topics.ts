@@ -1,8 +1,8 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
-import { arnOf, nameOf } from '../place.js';
+import { localArnOf, resourceNameOfArn } from '../place.js';
 
-export interface Published {
+export interface PublishedMessage {
   readonly topic: string;
   readonly subject?: string;
   readonly message: string;
@@ -10,38 +10,38 @@ export interface Published {
 }
 
 /** SNS topics without subscriptions. They record messages and notify listeners. */
-export interface Topics {
+export interface LocalSnsTopics {
   createTopic(name: string): string;
   publish(nameOrArn: string, message: string, subject?: string): void;
   /** The last 1,000 messages, oldest first. */
-  published(nameOrArn?: string): readonly Published[];
-  onPublish(listener: (published: Published) => void): void;
+  published(nameOrArn?: string): readonly PublishedMessage[];
+  onPublish(listener: (published: PublishedMessage) => void): void;
 }
 
-const KEPT = 1_000;
+const MAX_RECORDED_MESSAGES = 1_000;
 
-export const topicArn = (name: string): string => arnOf('sns', name);
+export const topicArn = (name: string): string => localArnOf('sns', name);
 
-export function topics(clock: Clock): Topics {
+export function localSnsTopics(clock: Clock): LocalSnsTopics {
   const names = new Set<string>();
-  const listeners: ((published: Published) => void)[] = [];
-  const log: Published[] = [];
+  const listeners: ((published: PublishedMessage) => void)[] = [];
+  const log: PublishedMessage[] = [];
   return {
     createTopic: (name) => {
       names.add(name);
       return topicArn(name);
     },
     publish: (nameOrArn, message, subject) => {
-      const topic = nameOf(nameOrArn);
+      const topic = resourceNameOfArn(nameOrArn);
       if (!names.has(topic))
         throw new Error(`no topic "${topic}"; known: ${[...names].join(', ') || 'none'}`);
       const entry = { topic, message, at: clock.now(), ...(subject !== undefined && { subject }) };
       log.push(entry);
-      if (log.length > KEPT) log.shift();
+      if (log.length > MAX_RECORDED_MESSAGES) log.shift();
       for (const listener of listeners) listener(entry);
     },
     published: (nameOrArn) =>
-      log.filter(({ topic }) => nameOrArn === undefined || topic === nameOf(nameOrArn)),
+      log.filter(({ topic }) => nameOrArn === undefined || topic === resourceNameOfArn(nameOrArn)),
     onPublish: (listener) => void listeners.push(listener),
   };
 }

@@ -1,6 +1,6 @@
-import type { Issue } from '../../core/base/issue.js';
-import { FUNCTIONS, type FunctionName } from '../../core/deployment.js';
-import type { Market } from '../../core/spec/group-spec.js';
+import type { InputIssue } from '../../core/base/issue.js';
+import { FUNCTION_NAMES, type FunctionName } from '../../core/deployment.js';
+import type { PurchaseMarket } from '../../core/spec/group-spec.js';
 
 /** A rule's lifetime. Without limits, it applies until it is removed. */
 interface Limits {
@@ -105,7 +105,7 @@ export type FaultRule = Limits &
     | {
         /** Insufficient capacity in the zone, the subnet, of the type, in the market, or of their combination. */
         readonly kind: 'no-capacity';
-        readonly market?: Market;
+        readonly market?: PurchaseMarket;
         readonly zone?: string;
         readonly subnet?: string;
         readonly instanceType?: string;
@@ -116,7 +116,7 @@ export type FaultRule = Limits &
          * `MaxSpotInstanceCountExceeded` for Spot.
          */
         readonly kind: 'vcpu-quota';
-        readonly market?: Market;
+        readonly market?: PurchaseMarket;
         readonly vcpus: number;
         /** The quota covers only the types whose names begin with this, such as `g` or `inf`. */
         readonly family?: string;
@@ -226,7 +226,7 @@ export type FaultRule = Limits &
         /** The root disk of one instance, or of all, is full, so that its agent cannot start a command. */
         readonly kind: 'root-disk-full';
         /** What the agent sends; `no-space` by default. */
-        readonly reports?: AgentReport;
+        readonly reports?: AgentFailureMode;
         readonly instance?: string;
       }
     | {
@@ -255,10 +255,10 @@ type Field =
 type Shape = Readonly<Record<string, Field & { readonly required: boolean }>>;
 
 const AGENT_REPORTS = ['no-space', 'nothing', 'dead-worker'] as const;
-export type AgentReport = (typeof AGENT_REPORTS)[number];
+export type AgentFailureMode = (typeof AGENT_REPORTS)[number];
 
 /** The maximum read lag. Older states are not kept. */
-export const OLDEST_READ_MS = 600_000;
+export const MAX_INJECTED_READ_LAG_MS = 600_000;
 const DAY_MS = 86_400_000;
 
 const text = { is: 'text', required: false } as const;
@@ -270,12 +270,16 @@ const duration = number(0, DAY_MS, true);
 const calls: Shape = {
   service: { is: 'word', of: SERVICES, required: false },
   operation: text,
-  function: { is: 'word', of: FUNCTIONS, required: false },
+  function: { is: 'word', of: FUNCTION_NAMES, required: false },
 };
 
 const SHAPES: Readonly<Record<FaultKind, Shape>> = {
-  'read-lag': { ms: number(0, OLDEST_READ_MS, true), operation: text },
-  'stale-read': { ms: number(0, OLDEST_READ_MS, true), operation: text, chance: number(0, 1, false, false) },
+  'read-lag': { ms: number(0, MAX_INJECTED_READ_LAG_MS, true), operation: text },
+  'stale-read': {
+    ms: number(0, MAX_INJECTED_READ_LAG_MS, true),
+    operation: text,
+    chance: number(0, 1, false, false),
+  },
   deny: calls,
   hang: calls,
   rate: {
@@ -340,7 +344,7 @@ const isFaultKind = (kind: unknown): kind is FaultKind =>
 /** Reads one rule from JSON. Gives every mistake, not just the first. */
 export function parseFaultRule(
   value: unknown,
-): { readonly rule: FaultRule } | { readonly issues: readonly Issue[] } {
+): { readonly rule: FaultRule } | { readonly issues: readonly InputIssue[] } {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     return { issues: [{ path: '', message: `a fault is an object such as {"kind": "throttle"}` }] };
   }
@@ -350,7 +354,7 @@ export function parseFaultRule(
     return { issues: [{ path: 'kind', message: `no fault "${kind}"; known: ${FAULT_KINDS.join(', ')}` }] };
   }
   const shape: Shape = { ...SHAPES[kind], ...(kind === 'deleted' ? DURATION : LIMITS) };
-  const issues: Issue[] = [];
+  const issues: InputIssue[] = [];
   for (const key of fields.keys()) {
     if (key !== 'kind' && !(key in shape)) {
       issues.push({

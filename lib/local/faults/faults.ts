@@ -1,24 +1,24 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { Market } from '../../core/spec/group-spec.js';
-import type { Random } from '../../ports/random.js';
-import type { Interceptor } from '../route-client.js';
+import type { PurchaseMarket } from '../../core/spec/group-spec.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { SdkCallInterceptor } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import type { AgentReport, CallPattern, FaultKind, FaultRule } from './fault-rule.js';
-import { type BucketSize, tokenBucket } from './token-bucket.js';
+import type { AgentFailureMode, CallPattern, FaultKind, FaultRule } from './fault-rule.js';
+import { type TokenBucketSize, tokenBucket } from './token-bucket.js';
 
 /** Simulates the death of a function's process. Application code must not catch it and continue. */
-export class CrashError extends Error {
+export class SimulatedCrashError extends Error {
   constructor(message: string) {
     super(message);
     this.name = 'Crash';
   }
 }
 
-export interface LaunchPlace {
+export interface LaunchCapacityPool {
   readonly zone: string;
   readonly subnet: string;
   readonly instanceType: string;
-  readonly market: Market;
+  readonly market: PurchaseMarket;
 }
 
 export type AttemptFault = 'denied' | 'hangs' | 'throttled';
@@ -34,7 +34,7 @@ export interface CallFaults {
  * The faults that emulators query as they work. Each query that matches a rule counts as one use of it. `FaultRule`
  * describes the faults.
  */
-export interface Faults {
+export interface FaultInjector {
   /** Queried once for every call of every service. */
   call(service: string, operation: string): CallFaults;
   /** Queried for each attempt that the SDK makes of a call. */
@@ -42,9 +42,9 @@ export interface Faults {
   /** How old the state is that this call sees, in milliseconds. */
   readAge(operation: string): number;
   emptyPage(operation: string): boolean;
-  noCapacity(place: LaunchPlace): boolean;
+  noCapacity(place: LaunchCapacityPool): boolean;
   /** The vCPU quota. It covers all instances, unless the result names a `market`. */
-  vcpuQuota(market: Market, instanceType: string): RuleOf<'vcpu-quota'> | undefined;
+  vcpuQuota(market: PurchaseMarket, instanceType: string): RuleOf<'vcpu-quota'> | undefined;
   /** The IDs and names of the resources that do not exist now. */
   deleted(): readonly string[];
   typeRefusesImage(instanceType: string, image: string): boolean;
@@ -52,7 +52,7 @@ export interface Faults {
   /** Takes a token of the limit on launches for each instance, if there are enough. @returns whether there were. */
   mayLaunch(instances: number): boolean;
   deathAtLaunch(
-    place: Pick<LaunchPlace, 'subnet'>,
+    place: Pick<LaunchCapacityPool, 'subnet'>,
   ): { code: string; message: string; afterMs: number } | undefined;
   checksNeverPass(): 'impaired' | 'initializing' | 'insufficient-data' | undefined;
   bootMs(): number | undefined;
@@ -75,7 +75,7 @@ export interface Faults {
   /** How far a node's clock is ahead. */
   clockAheadMs(instance: string): number;
   /** Whether a node's agent has no space for a command's script. */
-  rootDiskFull(instance: string): AgentReport | undefined;
+  rootDiskFull(instance: string): AgentFailureMode | undefined;
   /** How much longer than usual software takes to join its cluster. */
   joinDelayMs(): number | undefined;
   /**
@@ -85,7 +85,7 @@ export interface Faults {
   deliveries(detailType: string, own?: boolean): readonly number[];
 }
 
-export const noFaults = (): Faults => ({
+export const noFaults = (): FaultInjector => ({
   call: () => ({}),
   attempt: () => undefined,
   readAge: () => 0,
@@ -122,7 +122,7 @@ export interface ActiveFault {
 }
 
 /** Faults whose rules can be added and removed. The oldest matching rule of a kind applies. */
-export interface ScriptedFaults extends Faults {
+export interface ScriptedFaults extends FaultInjector {
   add(rule: FaultRule): number;
   /** @returns whether the rule existed. */
   remove(id: number): boolean;
@@ -147,7 +147,7 @@ interface Entry {
 }
 
 /** The resource bucket of RunInstances: EC2 Developer Guide, "Request throttling for the Amazon EC2 API". */
-export const LAUNCH_BUCKET: BucketSize = { holds: 1_000, refillsPerSecond: 2 };
+export const LAUNCH_TOKEN_BUCKET: TokenBucketSize = { holds: 1_000, refillsPerSecond: 2 };
 
 const READ = /^(Describe|Get|List)/;
 /** The default `ms` of `twice` and `shuffled`. */
@@ -156,7 +156,7 @@ const EVENT_LATE_MS = 60_000;
 
 export function scriptedFaults(
   clock: Pick<LocalClock, 'now' | 'at'>,
-  random: Pick<Random, 'fraction'>,
+  random: Pick<RandomSource, 'fraction'>,
 ): ScriptedFaults {
   let entries: Entry[] = [];
   let lastId = 0;
@@ -264,7 +264,7 @@ export function scriptedFaults(
       const found = find('launch-limit', () => true);
       if (found === undefined) return true;
       const { entry, rule } = found;
-      const { holds, refillsPerSecond } = LAUNCH_BUCKET;
+      const { holds, refillsPerSecond } = LAUNCH_TOKEN_BUCKET;
       entry.take ??= tokenBucket(clock, {
         holds: rule.burst ?? holds,
         refillsPerSecond: rule.perSecond ?? refillsPerSecond,
@@ -361,10 +361,10 @@ const concerns = (
 ): boolean => (rule.service ?? service) === service && (rule.operation ?? operation) === operation;
 
 /** Creates a service's own exception for a fault. */
-export type ServiceFailure = (fault: 'throttle' | 'outage', operation: string) => Error;
+export type ServiceErrorFactory = (fault: 'throttle' | 'outage', operation: string) => Error;
 
 /** The SDK's error for a connection that dies before the response arrives. */
-export const answerLost = (operation: string): Error =>
+export const lostResponseError = (operation: string): Error =>
   Object.assign(new Error(`socket timed out while waiting for the answer to ${operation}`), {
     name: 'TimeoutError',
     $metadata: { attempts: 1, totalRetryDelay: 0 },
@@ -372,17 +372,17 @@ export const answerLost = (operation: string): Error =>
 
 /** Injects faults into calls. `localEc2` has it built in, and the clients of all other services need it. */
 export const faultInterceptor =
-  (faults: Faults, failure: ServiceFailure): Interceptor =>
+  (faults: FaultInjector, failure: ServiceErrorFactory): SdkCallInterceptor =>
   async ({ service, operation }, next) => {
     const { before, after, postpone } = faults.call(service, operation);
-    if (before === 'crash') throw new CrashError(`killed before ${service} ${operation}`);
+    if (before === 'crash') throw new SimulatedCrashError(`killed before ${service} ${operation}`);
     if (before) throw failure(before, operation);
     if (postpone) {
       postpone(next);
-      throw answerLost(operation);
+      throw lostResponseError(operation);
     }
     const result = await next();
-    if (after === 'crash') throw new CrashError(`killed after ${service} ${operation}`);
-    if (after) throw answerLost(operation);
+    if (after === 'crash') throw new SimulatedCrashError(`killed after ${service} ${operation}`);
+    if (after) throw lostResponseError(operation);
     return result;
   };

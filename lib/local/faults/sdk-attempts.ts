@@ -1,31 +1,44 @@
 import { iamAction } from '../../core/base/iam-action.js';
-import { FLEET, FUNCTIONS, OTHERS, type Patience, TABLE } from '../../core/base/patience.js';
+import {
+  type ClientTimeouts,
+  DEFAULT_CLIENT_TIMEOUTS,
+  DYNAMODB_TIMEOUTS,
+  EC2_TIMEOUTS,
+  LAMBDA_TIMEOUTS,
+} from '../../core/base/patience.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Random } from '../../ports/random.js';
-import { currentInvocation, KilledError } from '../lambda/invocation.js';
-import type { Interceptor, SdkCall } from '../route-client.js';
+import type { RandomSource } from '../../ports/random.js';
+import { currentInvocation, InvocationKilledError } from '../lambda/invocation.js';
+import type { SdkCall, SdkCallInterceptor } from '../route-client.js';
 import { accessDenied, failureOf } from '../service-errors.js';
-import type { AttemptFault, Faults } from './faults.js';
+import type { AttemptFault, FaultInjector } from './faults.js';
 
 /** The figures of `StandardRetryStrategy` in `@smithy/core`. A test compares this model with the installed SDK. */
 const QUOTA = 500;
 const RETRY = { throttled: { cost: 5, delayMs: 1_000 }, hangs: { cost: 14, delayMs: 50 } };
 const TABLE_DELAY_MS = 25;
 
-const PATIENCE: Readonly<Record<string, Patience>> = { DynamoDB: TABLE, EC2: FLEET, Lambda: FUNCTIONS };
-const patienceOf = ({ service }: SdkCall): Patience => PATIENCE[service] ?? OTHERS;
+const PATIENCE: Readonly<Record<string, ClientTimeouts>> = {
+  DynamoDB: DYNAMODB_TIMEOUTS,
+  EC2: EC2_TIMEOUTS,
+  Lambda: LAMBDA_TIMEOUTS,
+};
+const patienceOf = ({ service }: SdkCall): ClientTimeouts => PATIENCE[service] ?? DEFAULT_CLIENT_TIMEOUTS;
 
-export interface AttemptsWorld {
-  readonly faults: Faults;
+export interface SdkRetryDependencies {
+  readonly faults: FaultInjector;
   readonly clock: Clock;
-  readonly jitter: Pick<Random, 'fraction'>;
+  readonly jitter: Pick<RandomSource, 'fraction'>;
 }
 
 /**
  * Applies the faults `deny`, `hang` and `rate` to each attempt, and retries as the SDK does. Retries draw on a quota that only
  * successes refill. Each client of each execution environment has its own.
  */
-export const sdkAttempts = (principal: string, { faults, clock, jitter }: AttemptsWorld): Interceptor => {
+export const sdkRetryInterceptor = (
+  principal: string,
+  { faults, clock, jitter }: SdkRetryDependencies,
+): SdkCallInterceptor => {
   const quotas = new Map<string, { left: number }>();
 
   const retried = async (call: SdkCall, next: () => Promise<unknown>, first: AttemptFault | undefined) => {
@@ -47,7 +60,7 @@ export const sdkAttempts = (principal: string, { faults, clock, jitter }: Attemp
       const base = fault === 'hangs' && call.service === 'DynamoDB' ? TABLE_DELAY_MS : RETRY[fault].delayMs;
       const delay = Math.floor(jitter.fraction() * base * 2 ** (tried.attempts - 1));
       await clock.sleep(delay);
-      if (invocation?.killed !== undefined) throw new KilledError(invocation);
+      if (invocation?.killed !== undefined) throw new InvocationKilledError(invocation);
       tried.attempts += 1;
       tried.totalRetryDelay += delay;
     }

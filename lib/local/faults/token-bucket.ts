@@ -1,13 +1,13 @@
 import type { Clock } from '../../ports/clock.js';
 
 /** A token bucket, with which AWS limits request rates. */
-export interface BucketSize {
+export interface TokenBucketSize {
   readonly holds: number;
   readonly refillsPerSecond: number;
 }
 
 /** @returns a function that takes tokens, one by default, and answers whether there were enough. */
-export const tokenBucket = (clock: Pick<Clock, 'now'>, { holds, refillsPerSecond }: BucketSize) => {
+export const tokenBucket = (clock: Pick<Clock, 'now'>, { holds, refillsPerSecond }: TokenBucketSize) => {
   let tokens = holds;
   let filledAt = clock.now();
   return (count = 1): boolean => {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { lockDirectory } from '../disk/lock-directory.js';
-import { persistIn } from '../disk/persist.js';
-import { keptTables } from '../dynamodb/kept-tables.js';
+import { persistenceInFolder } from '../disk/persist.js';
+import { persistentTables } from '../dynamodb/kept-tables.js';
 
 /** The attributes of a group's item, or of a member's, that matter here. */
 type Item = Partial<Pick<GroupRecord, 'watch' | 'status' | 'orders'> & Omit<InstanceRecord, 'id'>> & {
@@ -15,14 +15,14 @@ type Item = Partial<Pick<GroupRecord, 'watch' | 'status' | 'orders'> & Omit<Inst
  * Lists the plugin instances that may still exist, according to the table of a stopped local cloud. They run outside
  * the local cloud, so they outlive its folder.
  */
-export const instancesOnRecord = (state: string, table: string): readonly string[] => {
+export const recordedPluginInstances = (state: string, table: string): readonly string[] => {
   const file = join(state, 'dynamodb.jsonl');
   // A damaged table without plugins must not stand in the way of a fresh start.
   if (!existsSync(file) || !/"(?:provider|instancePlugin|failsAt)"/.test(readFileSync(file, 'utf8')))
     return [];
   const unlock = lockDirectory(state);
   try {
-    const tables = keptTables({ persistence: persistIn(state) });
+    const tables = persistentTables({ persistence: persistenceInFolder(state) });
     const items = [...(tables.get(table)?.all() ?? [])] as readonly Item[];
     tables.close();
     return items.flatMap(linesOf);

@@ -1,4 +1,4 @@
-import type { Handler } from '../lambda/invoke-function.js';
+import type { LambdaHandler } from '../lambda/invoke-function.js';
 import type { LocalCloud } from '../local-cloud.js';
 
 /** The context that `holdfast up` gives a built-in instance plugin. */
@@ -14,7 +14,7 @@ export interface LocalPluginContext {
 
 export interface LocalInstancePlugin {
   /** Answers the requests of `InstanceRpc`, as a Lambda function does. */
-  readonly handler: Handler;
+  readonly handler: LambdaHandler;
   /** Closes listeners, tunnels and child processes. Instances keep running. It is not called when the process is killed. */
   close(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { json } from 'node:stream/consumers';
-import type { ERROR_KINDS } from '../../core/spec/instance-rpc.js';
-import type { Handler } from '../lambda/invoke-function.js';
+import type { PLUGIN_ERROR_KINDS } from '../../core/spec/instance-rpc.js';
+import type { LambdaHandler } from '../lambda/invoke-function.js';
 
 export interface PluginSocket {
   /** The plugin's name in documents. */
@@ -25,7 +25,7 @@ const IDLE_MS = 30_000;
  * name, because a plugin without types refuses every `Type` but the empty one (InfraKit, `getPlugin` in pkg/rpc/instance/service.go).
  */
 export const socketPlugin =
-  ({ name, socket, type = '' }: PluginSocket): Handler =>
+  ({ name, socket, type = '' }: PluginSocket): LambdaHandler =>
   async (event) => {
     const { params, ...call } = Object(event);
     const answer = await post(socket, { ...call, params: { ...params, Type: type } });
@@ -37,7 +37,7 @@ export const socketPlugin =
     return failure('refused', `it answered "no-plugin:${type}", so ${advice}`);
   };
 
-const failure = (Kind: (typeof ERROR_KINDS)[number], message: string) => ({
+const failure = (Kind: (typeof PLUGIN_ERROR_KINDS)[number], message: string) => ({
   jsonrpc: '2.0',
   id: 1,
   error: { code: -32000, message, data: { Kind } },

@@ -1,6 +1,6 @@
 import { LOCAL_REGION } from '../place.js';
 import { queueArn, systemAttributes } from '../sqs/local-sqs.js';
-import type { Queue, QueuedMessage } from '../sqs/queue.js';
+import type { LocalQueue, QueuedMessage } from '../sqs/queue.js';
 import type { LocalClock } from '../time/clock.js';
 import type { LocalLambda } from './local-lambda.js';
 
@@ -9,8 +9,8 @@ import type { LocalLambda } from './local-lambda.js';
  * succeeds, and otherwise reappears after the visibility timeout.
  * @returns a function that stops the poller.
  */
-export function eventSource(
-  source: Queue,
+export function startSqsEventSource(
+  source: LocalQueue,
   lambda: LocalLambda,
   functionName: string,
   concurrency: number,
@@ -46,7 +46,7 @@ export function eventSource(
 }
 
 /** One record of an SQS event, in Lambda's format. */
-const record = (source: Queue, message: QueuedMessage) => ({
+const record = (source: LocalQueue, message: QueuedMessage) => ({
   messageId: message.id,
   receiptHandle: message.receipt,
   body: message.body,

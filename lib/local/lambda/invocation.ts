@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Instant } from '../../core/base/ids.js';
-import type { Interceptor } from '../route-client.js';
+import type { SdkCallInterceptor } from '../route-client.js';
 
 /** One invocation of a function. Killing it is final. */
-export interface Invocation {
+export interface LocalInvocation {
   readonly functionName: string;
   readonly requestId: string;
   readonly deadline: Instant;
@@ -16,21 +16,22 @@ export interface Invocation {
 }
 
 /** The error with which every SDK call of a killed invocation rejects. */
-export class KilledError extends Error {
-  constructor(invocation: Invocation) {
+export class InvocationKilledError extends Error {
+  constructor(invocation: LocalInvocation) {
     super(`${invocation.functionName} ${invocation.requestId} was killed: ${invocation.killed}`);
     this.name = 'KilledError';
   }
 }
 
-const current = new AsyncLocalStorage<Invocation>();
+const current = new AsyncLocalStorage<LocalInvocation>();
 
 /** The invocation that the calling code belongs to; absent outside of functions. */
-export const currentInvocation = (): Invocation | undefined => current.getStore();
+export const currentInvocation = (): LocalInvocation | undefined => current.getStore();
 
-export const runAs = <T>(invocation: Invocation, work: () => T): T => current.run(invocation, work);
+export const runInInvocation = <T>(invocation: LocalInvocation, work: () => T): T =>
+  current.run(invocation, work);
 
-export function kill(invocation: Invocation, reason: string): void {
+export function killInvocation(invocation: LocalInvocation, reason: string): void {
   if (invocation.killed !== undefined) return;
   invocation.killed = reason;
   invocation.onKill(reason);
@@ -40,18 +41,18 @@ export function kill(invocation: Invocation, reason: string): void {
  * Prevents a killed invocation from sending calls or receiving responses. An error that matches `isCrash` kills its
  * invocation, as the death of its process would. This must be the outermost interceptor.
  */
-export const killGuard =
-  (isCrash: (error: unknown) => boolean): Interceptor =>
+export const killedInvocationGuard =
+  (isCrash: (error: unknown) => boolean): SdkCallInterceptor =>
   async (_call, next) => {
     const invocation = current.getStore();
     if (!invocation) return next();
-    if (invocation.killed !== undefined) throw new KilledError(invocation);
+    if (invocation.killed !== undefined) throw new InvocationKilledError(invocation);
     try {
       const result = await next();
-      if (invocation.killed !== undefined) throw new KilledError(invocation);
+      if (invocation.killed !== undefined) throw new InvocationKilledError(invocation);
       return result;
     } catch (error) {
-      if (isCrash(error)) kill(invocation, 'crashed');
+      if (isCrash(error)) killInvocation(invocation, 'crashed');
       throw error;
     }
   };

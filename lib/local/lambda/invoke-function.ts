@@ -1,8 +1,14 @@
 import type { Instant } from '../../core/base/ids.js';
-import { arnOf } from '../place.js';
+import { localArnOf } from '../place.js';
 import type { LocalClock } from '../time/clock.js';
-import { type Invocation, kill, runAs } from './invocation.js';
-import { answered, exited, type Outcome, threw, timedOut } from './outcome.js';
+import { killInvocation, type LocalInvocation, runInInvocation } from './invocation.js';
+import {
+  type InvocationOutcome,
+  processExitOutcome,
+  returnedOutcome,
+  thrownErrorOutcome,
+  timeoutOutcome,
+} from './outcome.js';
 
 /** The supported part of Lambda's context object. */
 export interface InvocationContext {
@@ -13,9 +19,9 @@ export interface InvocationContext {
   getRemainingTimeInMillis(): number;
 }
 
-export type Handler = (event: unknown, context: InvocationContext) => Promise<unknown>;
+export type LambdaHandler = (event: unknown, context: InvocationContext) => Promise<unknown>;
 
-export interface FunctionOptions {
+export interface LocalFunctionOptions {
   readonly timeoutSeconds: number;
   readonly memoryMegabytes?: number;
   /** Aliases by which it may be invoked too, such as `read`. */
@@ -28,13 +34,13 @@ export interface FunctionOptions {
 
 export interface LocalFunction {
   readonly name: string;
-  readonly handler: Handler;
-  readonly options: FunctionOptions;
+  readonly handler: LambdaHandler;
+  readonly options: LocalFunctionOptions;
 }
 
 /** An invocation's outcome and timing, for metrics. */
-export interface Ran {
-  readonly outcome: Outcome;
+export interface TimedInvocationOutcome {
+  readonly outcome: InvocationOutcome;
   readonly startedAt: Instant;
   readonly durationMs: number;
 }
@@ -51,7 +57,7 @@ export async function invokeFunction(
   requestId: string,
   clock: LocalClock,
   alias?: string,
-): Promise<Ran> {
+): Promise<TimedInvocationOutcome> {
   const { name, handler, options } = called;
   const startedAt = clock.now();
   const deadline = startedAt + options.timeoutSeconds * 1000;
@@ -60,8 +66,8 @@ export async function invokeFunction(
   while (busy.has(environment)) environment += 1;
   busyEnvironments.set(called, busy.add(environment));
   const outcome = await clock.wait(
-    new Promise<Outcome>((resolve) => {
-      const invocation: Invocation = {
+    new Promise<InvocationOutcome>((resolve) => {
+      const invocation: LocalInvocation = {
         functionName: name,
         requestId,
         deadline,
@@ -70,28 +76,28 @@ export async function invokeFunction(
           timer.cancel();
           resolve(
             reason === TIMED_OUT
-              ? timedOut(requestId, options.timeoutSeconds, new Date(clock.now()))
-              : exited(requestId),
+              ? timeoutOutcome(requestId, options.timeoutSeconds, new Date(clock.now()))
+              : processExitOutcome(requestId),
           );
         },
       };
-      const timer = clock.at(deadline, () => kill(invocation, TIMED_OUT));
+      const timer = clock.at(deadline, () => killInvocation(invocation, TIMED_OUT));
       const context: InvocationContext = {
         functionName: name,
-        invokedFunctionArn: arnOf('lambda', `function:${name}${alias ? `:${alias}` : ''}`),
+        invokedFunctionArn: localArnOf('lambda', `function:${name}${alias ? `:${alias}` : ''}`),
         awsRequestId: requestId,
         memoryLimitInMB: String(options.memoryMegabytes ?? 128),
         getRemainingTimeInMillis: () => Math.max(0, deadline - clock.now()),
       };
-      const settle = (ended: () => Outcome) => {
+      const settle = (ended: () => InvocationOutcome) => {
         timer.cancel();
         if (invocation.killed === undefined) resolve(ended());
       };
       void clock
-        .run(() => runAs(invocation, async () => handler(event, context)), name)
+        .run(() => runInInvocation(invocation, async () => handler(event, context)), name)
         .then(
-          (result) => settle(() => answered(result)),
-          (error: unknown) => settle(() => threw(error)),
+          (result) => settle(() => returnedOutcome(result)),
+          (error: unknown) => settle(() => thrownErrorOutcome(error)),
         );
     }),
   );

@@ -4,25 +4,30 @@ import {
   RequestTooLargeException,
   ResourceNotFoundException,
 } from '@aws-sdk/client-lambda';
-import type { Random } from '../../ports/random.js';
+import type { RandomSource } from '../../ports/random.js';
 import type { MetricSink } from '../cloudwatch/metric-store.js';
-import { keptMap, type OpenLog } from '../disk/kept-map.js';
-import { answerFrom } from '../operations.js';
-import { arnOf } from '../place.js';
-import type { Answer } from '../route-client.js';
+import { type ChangeLogOpener, persistentMap } from '../disk/kept-map.js';
+import { dispatchOperations } from '../operations.js';
+import { localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { type FunctionOptions, type Handler, invokeFunction, type LocalFunction } from './invoke-function.js';
-import type { Outcome } from './outcome.js';
+import {
+  invokeFunction,
+  type LambdaHandler,
+  type LocalFunction,
+  type LocalFunctionOptions,
+} from './invoke-function.js';
+import type { InvocationOutcome } from './outcome.js';
 
 export interface LocalLambda {
-  readonly answer: Answer;
+  readonly answer: SdkOperationHandler;
   /** Deploys a function, and replaces one of the same name. */
-  registerFunction(name: string, handler: Handler, options: FunctionOptions): void;
+  registerFunction(name: string, handler: LambdaHandler, options: LocalFunctionOptions): void;
   /**
    * Invokes synchronously.
    * @throws {ResourceNotFoundException}
    */
-  invoke(name: string, event: unknown): Promise<Outcome>;
+  invoke(name: string, event: unknown): Promise<InvocationOutcome>;
   /**
    * Invokes asynchronously, with retries and the failure destination.
    * @throws {ResourceNotFoundException}
@@ -34,10 +39,10 @@ export interface LocalLambda {
   onError(listener: (failure: { readonly function: string; readonly error: unknown }) => void): void;
 }
 
-export interface LambdaWorld {
-  readonly openLog: OpenLog;
+export interface LambdaDependencies {
+  readonly openLog: ChangeLogOpener;
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly metrics: MetricSink;
   /** Delivers an event whose attempts have all failed. */
   readonly sendToQueue: (queue: string, body: string) => void;
@@ -53,13 +58,13 @@ interface QueuedEvent {
 /** Lambda waits a minute before the first retry and two before the second (Developer Guide, asynchronous errors). */
 const RETRY_DELAYS_MS = [60_000, 120_000];
 /** The payload limit of a synchronous invocation. An asynchronous one allows 1 MB. */
-const LARGEST_PAYLOAD_BYTES = 6 * 1024 * 1024;
+const MAX_INVOKE_PAYLOAD_BYTES = 6 * 1024 * 1024;
 
-export function localLambda(world: LambdaWorld): LocalLambda {
+export function localLambda(world: LambdaDependencies): LocalLambda {
   const { clock, random, metrics } = world;
   const functions = new Map<string, LocalFunction>();
   const listeners: ((failure: { function: string; error: unknown }) => void)[] = [];
-  const queued = keptMap<QueuedEvent>(world.openLog, 'lambda-queue');
+  const queued = persistentMap<QueuedEvent>(world.openLog, 'lambda-queue');
 
   const find = (reference: string | undefined, qualifier?: string) => {
     const plain = (reference ?? '').replace(/^arn:aws:lambda:[^:]*:[^:]*:function:/, '');
@@ -69,7 +74,7 @@ export function localLambda(world: LambdaWorld): LocalLambda {
     const known = alias === undefined || alias === '$LATEST' || found?.options.aliases?.includes(alias);
     if (!found || !known) {
       throw new ResourceNotFoundException({
-        message: `function not found: ${arnOf('lambda', `function:${name}${alias ? `:${alias}` : ''}`)}`,
+        message: `function not found: ${localArnOf('lambda', `function:${name}${alias ? `:${alias}` : ''}`)}`,
         $metadata: { httpStatusCode: 404 },
       });
     }
@@ -147,7 +152,7 @@ export function localLambda(world: LambdaWorld): LocalLambda {
   };
 
   return {
-    answer: answerFrom('Lambda', { Invoke: invoke }),
+    answer: dispatchOperations('Lambda', { Invoke: invoke }),
     registerFunction: (name, handler, options) => {
       const called = { name, handler, options };
       const restored = functions.has(name)
@@ -174,9 +179,9 @@ function textOf(payload: InvokeCommandInput['Payload']): string {
 }
 
 function checkPayload(payload: string): void {
-  if (Buffer.byteLength(payload) > LARGEST_PAYLOAD_BYTES) {
+  if (Buffer.byteLength(payload) > MAX_INVOKE_PAYLOAD_BYTES) {
     throw new RequestTooLargeException({
-      message: `${Buffer.byteLength(payload)} byte payload is too large, at most ${LARGEST_PAYLOAD_BYTES} are allowed`,
+      message: `${Buffer.byteLength(payload)} byte payload is too large, at most ${MAX_INVOKE_PAYLOAD_BYTES} are allowed`,
       $metadata: { httpStatusCode: 413 },
     });
   }
@@ -208,7 +213,7 @@ const failureRecord = (
     timestamp: new Date(now).toISOString(),
     requestContext: {
       requestId,
-      functionArn: `${arnOf('lambda', `function:${called.name}`)}:$LATEST`,
+      functionArn: `${localArnOf('lambda', `function:${called.name}`)}:$LATEST`,
       condition: 'RetriesExhausted',
       approximateInvokeCount: attempts,
     },

@@ -13,7 +13,7 @@ const DAMAGED = 0;
  * The records of a log or of a manifest. A record that was being written when the process or the machine went down is
  * left out, and so is the rest of a damaged block, as LevelDB does when it opens its files.
  */
-export function* logRecords(file: Buffer): Generator<Buffer> {
+export function* readLevelDbLogRecords(file: Buffer): Generator<Buffer> {
   let begun: Buffer[] | undefined;
   for (const { type, data } of fragments(file)) {
     if (type === DAMAGED) begun = undefined;

@@ -1,8 +1,8 @@
 import { ByteReader } from './byte-reader.js';
-import { logRecords } from './log-records.js';
+import { readLevelDbLogRecords } from './log-records.js';
 
 /** A manifest's final state: the live tables, and the first log that is not yet in a table. */
-export interface Manifest {
+export interface LevelDbManifest {
   readonly tables: ReadonlySet<number>;
   readonly firstLog: number;
   /** An older log that is still live, or 0. */
@@ -10,7 +10,7 @@ export interface Manifest {
 }
 
 /** Applies a manifest's edits, whose field numbers are in google/leveldb `db/version_edit.cc`. */
-export function readManifest(file: Buffer): Manifest {
+export function readLevelDbManifest(file: Buffer): LevelDbManifest {
   const tables = new Set<number>();
   let firstLog = 0;
   let previousLog = 0;
@@ -43,7 +43,7 @@ export function readManifest(file: Buffer): Manifest {
       previousLog = reader.varint();
     },
   };
-  for (const record of logRecords(file)) {
+  for (const record of readLevelDbLogRecords(file)) {
     const reader = new ByteReader(record);
     while (!reader.ended) {
       const number = reader.varint();

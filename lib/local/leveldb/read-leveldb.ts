@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { damaged } from '../disk/whole-file.js';
+import { damagedFileError } from '../disk/whole-file.js';
 import { ByteReader } from './byte-reader.js';
-import { logRecords } from './log-records.js';
-import { readManifest } from './manifest.js';
-import { tableEntries } from './sorted-table.js';
+import { readLevelDbLogRecords } from './log-records.js';
+import { readLevelDbManifest } from './manifest.js';
+import { readSortedTableEntries } from './sorted-table.js';
 
 interface Written {
   /** Later writes have higher numbers. */
@@ -31,11 +31,11 @@ export function readLevelDb(directory: string): ReadonlyMap<string, Buffer> {
     try {
       return parse(readFileSync(path));
     } catch (error) {
-      throw damaged(path, error);
+      throw damagedFileError(path, error);
     }
   };
   const current = read('CURRENT', String).trim();
-  const { tables, firstLog, previousLog } = read(current, readManifest);
+  const { tables, firstLog, previousLog } = read(current, readLevelDbManifest);
   const missing = new Set(tables);
   for (const name of readdirSync(directory)) {
     const [, digits, kind] = /^(\d+)\.(ldb|sst|log)$/.exec(name) ?? [];
@@ -46,7 +46,7 @@ export function readLevelDb(directory: string): ReadonlyMap<string, Buffer> {
       read(name, (file) => readTable(file, note));
     }
   }
-  if (missing.size > 0) throw damaged(directory, `table ${[...missing].join(', ')} is missing`);
+  if (missing.size > 0) throw damagedFileError(directory, `table ${[...missing].join(', ')} is missing`);
   return new Map([...found].flatMap(([key, { value }]) => (value === undefined ? [] : [[key, value]])));
 }
 
@@ -54,7 +54,7 @@ type Note = (key: string, written: Written) => void;
 
 /** A key's last eight bytes hold its sequence number and, in the lowest byte, its type (`db/dbformat.h`). */
 function readTable(file: Buffer, note: Note): void {
-  for (const { key, value } of tableEntries(file)) {
+  for (const { key, value } of readSortedTableEntries(file)) {
     const end = key.length - 8;
     const mark = key.readBigUInt64LE(end);
     const isDeleted = Number(mark & 255n) === DELETED;
@@ -64,7 +64,7 @@ function readTable(file: Buffer, note: Note): void {
 
 /** Each record is a batch: the first sequence number, a count, and the writes (`db/write_batch.cc`). */
 function readLog(file: Buffer, note: Note): void {
-  for (const record of logRecords(file)) {
+  for (const record of readLevelDbLogRecords(file)) {
     const reader = new ByteReader(record);
     let sequence = reader.take(8).readBigUInt64LE();
     for (let left = reader.take(4).readUInt32LE(); left > 0; left -= 1) {

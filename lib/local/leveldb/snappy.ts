@@ -1,7 +1,7 @@
 import { ByteReader } from './byte-reader.js';
 
 /** Snappy's raw format, by google/snappy `format_description.txt`. @throws {RangeError} when the text is damaged. */
-export function uncompressed(compressed: Buffer): Buffer {
+export function decompressSnappy(compressed: Buffer): Buffer {
   const reader = new ByteReader(compressed);
   const output = Buffer.alloc(reader.varint());
   let length = 0;

@@ -1,6 +1,6 @@
 import { ByteReader } from './byte-reader.js';
 import { maskedChecksum } from './checksum.js';
-import { uncompressed } from './snappy.js';
+import { decompressSnappy } from './snappy.js';
 
 /** The format is in google/leveldb `doc/table_format.md`. */
 const FOOTER = 48;
@@ -8,14 +8,14 @@ const MAGIC = 0xdb4775248b80fb57n;
 /** Each block is followed by its compression type and checksum. */
 const TRAILER = 5;
 
-export interface TableEntry {
+export interface SortedTableEntry {
   /** The user's key and eight bytes of LevelDB's. */
   readonly key: Buffer;
   readonly value: Buffer;
 }
 
 /** Everything in a sorted table. @throws {RangeError} when it is damaged. */
-export function* tableEntries(file: Buffer): Generator<TableEntry> {
+export function* readSortedTableEntries(file: Buffer): Generator<SortedTableEntry> {
   const footer = file.subarray(-FOOTER);
   if (footer.length < FOOTER || footer.readBigUInt64LE(FOOTER - 8) !== MAGIC) {
     throw new RangeError('the end of the table is missing');
@@ -38,12 +38,12 @@ function blockAt(file: Buffer, handle: ByteReader): Buffer {
   const compression = stored.readUInt8(size);
   const block = stored.subarray(0, size);
   if (compression === 0) return block;
-  if (compression === 1) return uncompressed(block);
+  if (compression === 1) return decompressSnappy(block);
   throw new RangeError(`the block at ${offset} is compressed in the unknown way ${compression}`);
 }
 
 /** Each key omits the prefix that it shares with the previous key. */
-function* blockEntries(block: Buffer): Generator<TableEntry> {
+function* blockEntries(block: Buffer): Generator<SortedTableEntry> {
   const restarts = block.readUInt32LE(block.length - 4);
   const entries = new ByteReader(block.subarray(0, block.length - 4 * (restarts + 1)));
   let key = Buffer.alloc(0);

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Instant } from '../../core/base/ids.js';
-import { encryptionOf, stepTowards } from '../../core/spec/encryption.js';
-import type { Boot, Site } from './machine.js';
+import { nextEncryptionStep, parseEncryptionStep } from '../../core/spec/encryption.js';
+import type { BootScriptRun, SimulationEnvironment } from './machine.js';
 
 /** A CA made on a node lasts thirty years. */
 const CA_MS = 30 * 365 * 86_400_000;
@@ -16,7 +16,7 @@ const endOf = (certificate: string): Instant => {
 };
 
 /** A machine's certificate state, as plain JSON. */
-export interface Certified {
+export interface CertificateState {
   /** The CA's expiry time. Absent in an unencrypted cluster. */
   readonly caEndsAt?: Instant;
 }
@@ -26,17 +26,17 @@ export interface Certified {
  * none.
  * @throws when the cluster needs encryption and the boot script's release lacks it.
  */
-export const certify = async (
-  site: Site,
-  { machine, software: { settings } }: Pick<Boot, 'machine' | 'software'>,
+export const setUpCertificates = async (
+  site: SimulationEnvironment,
+  { machine, software: { settings } }: Pick<BootScriptRun, 'machine' | 'software'>,
   founds: boolean,
-): Promise<Certified> => {
+): Promise<CertificateState> => {
   const parameters = site.parameters(machine);
   const at = (name: string) => `${settings.Path}/ids/${name}`;
-  const wanted = encryptionOf(settings.Encryption) ?? 'none';
-  const told = encryptionOf(await parameters.get(at('encryption')));
+  const wanted = parseEncryptionStep(settings.Encryption) ?? 'none';
+  const told = parseEncryptionStep(await parameters.get(at('encryption')));
   const last = founds ? wanted : (told ?? 'none');
-  const step = stepTowards(last, wanted) === wanted ? wanted : last;
+  const step = nextEncryptionStep(last, wanted) === wanted ? wanted : last;
   if (step !== 'none' && settings.Encryption === undefined)
     throw new Error('is unencrypted, and no member answers');
   if (step !== (told ?? 'none')) await parameters.put(at('encryption'), step, 'String');
@@ -52,7 +52,7 @@ export const certify = async (
 };
 
 /** The lines about certificates that a health check prints on standard error. */
-export const warningOf = (endsAt: Instant | undefined, now: Instant): string =>
+export const certificateWarningLines = (endsAt: Instant | undefined, now: Instant): string =>
   endsAt === undefined || endsAt > now + WARNED_MS
     ? ''
     : `holdfast: certificate ca.crt ends ${timeText(endsAt)}\n`;

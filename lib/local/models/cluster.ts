@@ -1,22 +1,27 @@
-import { volumeUnder } from './disks.js';
-import { decides, type Ensemble, ensembles, leads } from './ensembles.js';
-import { stopsMember } from './kept-members.js';
-import { type ElectionTimes, majorityOf } from './leadership.js';
+import { volumeContainingFolder } from './disks.js';
 import {
-  type AnswerDocument,
-  type Boot,
-  CANNOT_SAY,
-  DONE,
-  type Machine,
-  QUORUM_REFUSED,
-  refused,
-  retryBoot,
-  type Site,
+  ensembleHasLeader,
+  ensembleRegistry,
+  isEnsembleLeader,
+  type SimulatedEnsemble,
+} from './ensembles.js';
+import { stopDocumentHandler } from './kept-members.js';
+import { type ElectionTimes, majorityOfVoters } from './leadership.js';
+import {
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_REFUSED,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  retryBootStep,
+  type SimulatedMachine,
+  type SimulationEnvironment,
   type SoftwareModel,
-  said,
-  withData,
+  successResult,
+  withDataPositionNote,
 } from './machine.js';
-import { type Replication, replicaSets } from './replica-sets.js';
+import { type ReplicationControls, replicaSetModel } from './replica-sets.js';
 
 /** Assumptions, in milliseconds: the software is unknown. */
 const ELECTION: ElectionTimes = { electionMs: 2_000, returnMs: 500 };
@@ -52,7 +57,7 @@ interface NodeState {
 }
 
 /** One run of a member's `Init`. */
-export interface InitRun extends Boot {
+export interface InitRun extends BootScriptRun {
   readonly founds: boolean;
   readonly isEmpty: boolean;
   hasStartedPeer(): boolean;
@@ -61,7 +66,7 @@ export interface InitRun extends Boot {
 }
 
 /** The output of a member's `Members`. */
-export interface PrintedList {
+export interface PrintedMemberList {
   readonly Quorum: boolean;
   readonly Members: readonly { readonly Healthy: boolean; readonly Leader: boolean }[] | undefined;
   readonly Complete: boolean | undefined;
@@ -85,17 +90,17 @@ const seatOf = (path: string, address: string): string =>
  * `replica-sets.ts`.
  */
 export const clusterModel = (
-  site: Site,
+  site: SimulationEnvironment,
   say?: (line: string) => void,
   init?: (run: InitRun) => Promise<void>,
-  printed: (id: string, list: PrintedList) => object = (_, list) => list,
+  printed: (id: string, list: PrintedMemberList) => object = (_, list) => list,
 ): SoftwareModel & {
-  readonly replication: Replication;
+  readonly replication: ReplicationControls;
   /** Copies the data of a volume to a snapshot, or that of a snapshot to a volume that has none yet. */
   copyData(from: string, to: string): void;
 } => {
-  const led = replicaSets(site);
-  const world = ensembles(site, 'cluster', ELECTION);
+  const led = replicaSetModel(site);
+  const world = ensembleRegistry(site, 'cluster', ELECTION);
   let nodes: Record<string, NodeState> = {};
   /** The file `.holdfast`, by volume or snapshot. */
   let marks: Record<string, string> = {};
@@ -118,7 +123,7 @@ export const clusterModel = (
     const time = new Date(site.clock.now()).toISOString().replace(/[-:]|\.\d{3}/g, '');
     oldData[volume] = [...(oldData[volume] ?? []), `${dataDir}/.holdfast-old-${time}`].slice(-10);
   };
-  const withOldData: AnswerDocument = async (machine, values) => {
+  const withOldData: DocumentHandler = async (machine, values) => {
     const [result, paths] = [await look(machine, values), oldData[nodes[machine.id]?.volume ?? '']];
     if (paths === undefined) return result;
     return {
@@ -128,7 +133,7 @@ export const clusterModel = (
   };
 
   /** `may_start` of the boot script. */
-  const originOf = async (machine: Machine, node: NodeState, peers: readonly string[]) => {
+  const originOf = async (machine: SimulatedMachine, node: NodeState, peers: readonly string[]) => {
     if (node.release === 'chosen') return 'returned';
     const parameters = site.parameters(machine);
     const { path, address, volume = '' } = node;
@@ -162,13 +167,13 @@ export const clusterModel = (
     return node.isAdmitted ? 'admitted' : 'founding';
   };
 
-  const start = async (run: Boot, node: NodeState, peers: readonly string[]): Promise<void> => {
+  const start = async (run: BootScriptRun, node: NodeState, peers: readonly string[]): Promise<void> => {
     const { machine, isUnderWay } = run;
     const { clock } = site;
     const since = clock.now();
     let { release } = node;
     const hasCommand = () => node.isAdmitted || node.release !== release;
-    await retryBoot(site, run, TIMES.bootLimitMs, async () => {
+    await retryBootStep(site, run, TIMES.bootLimitMs, async () => {
       for (let waits = 0; waits < 9 && isWaiting(node.stage) && !hasCommand(); waits++)
         await clock.sleep(1_000);
       ({ release } = node);
@@ -212,19 +217,19 @@ export const clusterModel = (
     });
   };
 
-  const enrol = (ensemble: Ensemble, instance: string, address: string, votes: boolean) => {
+  const enrol = (ensemble: SimulatedEnsemble, instance: string, address: string, votes: boolean) => {
     world.add(ensemble, { name: instance, instance, address, votes });
     world.setUp(instance, { ensemble: ensemble.id, name: instance, done: true });
   };
 
-  const formAnew = ({ id, address }: Machine, path: string): Ensemble => {
+  const formAnew = ({ id, address }: SimulatedMachine, path: string): SimulatedEnsemble => {
     const ensemble = world.found(path, site.random.id(), { name: id, instance: id, address });
     world.setUp(id, { ensemble: ensemble.id, name: id, done: true });
     return ensemble;
   };
 
   const join = async (
-    machine: Machine,
+    machine: SimulatedMachine,
     path: string,
     peers: readonly string[],
   ): Promise<'done' | 'again'> => {
@@ -247,14 +252,14 @@ export const clusterModel = (
     const existing = world.at(running.map(([, node]) => node.address));
     const empty = running.filter(([other]) => other !== id && world.diskOf(other) === undefined);
     if (existing !== undefined) enrol(existing, id, address, false);
-    else if (empty.length + 1 >= majorityOf(peers.length)) {
+    else if (empty.length + 1 >= majorityOfVoters(peers.length)) {
       const ensemble = formAnew(machine, path);
       for (const [other, node] of empty) enrol(ensemble, other, node.address, true);
     }
     return 'again';
   };
 
-  const boot = async (run: Boot): Promise<void> => {
+  const boot = async (run: BootScriptRun): Promise<void> => {
     const { id, address, disks } = run.machine;
     const { Path: path = '', Peers = '', DataDir = '', Quorum, Restored } = run.software.settings;
     const peers = Peers.split(' ');
@@ -267,7 +272,7 @@ export const clusterModel = (
       nodes[id] = {
         path,
         address,
-        volume: volumeUnder(disks, DataDir),
+        volume: volumeContainingFolder(disks, DataDir),
         dataDir: DataDir,
         hasLeader: Quorum === 'leader',
         isStale: run.software.settings.Stale !== undefined,
@@ -280,24 +285,27 @@ export const clusterModel = (
       await start(run, nodes[id], peers);
     }
     if (nodes[id]?.stage === 'started')
-      await retryBoot(site, run, TIMES.bootLimitMs, () => join(run.machine, path, peers));
+      await retryBootStep(site, run, TIMES.bootLimitMs, () => join(run.machine, path, peers));
   };
 
   /** The cluster in which the machine's server has a quorum. */
-  const quorumOf = (id: string): Ensemble | undefined => {
+  const quorumOf = (id: string): SimulatedEnsemble | undefined => {
     const home = world.homeOf(id);
     const isListed = home?.members.some(({ instance }) => instance === id);
-    return home && isListed && world.isServing(id) && decides(home) ? home : undefined;
+    return home && isListed && world.isServing(id) && ensembleHasLeader(home) ? home : undefined;
   };
 
-  const look: AnswerDocument = ({ id, address }, { Established = '' }) => {
+  const look: DocumentHandler = ({ id, address }, { Established = '' }) => {
     const hasVoted = nodes[id]?.origin === 'returned' || Established.split(' ').includes(address);
     const role = hasVoted ? 'voter' : 'learner';
     const node = nodes[id];
-    if (node?.stage === 'started') return withData(stageAndList(id), role);
+    if (node?.stage === 'started') return withDataPositionNote(stageAndList(id), role);
     const waiting = site.isUp(id) ? node : undefined;
     const stderr = waiting?.stage === 'held' && waiting.release === undefined ? 'holdfast: held\n' : '';
-    return withData({ ...stageAndList(id), stderr }, waiting && hasOldData(waiting) ? 'stale' : 'none');
+    return withDataPositionNote(
+      { ...stageAndList(id), stderr },
+      waiting && hasOldData(waiting) ? 'stale' : 'none',
+    );
   };
 
   const listOf = (id: string) => {
@@ -307,25 +315,25 @@ export const clusterModel = (
       Address: address,
       Votes: votes,
       Healthy: votes && world.isServing(instance),
-      Leader: leads(home, name),
+      Leader: isEnsembleLeader(home, name),
     }));
   };
 
   const stageAndList = (id: string) => {
     const { stage = 'booting', origin = '', isAdmitted, graceUntil = 0, abandoned = '' } = nodes[id] ?? {};
-    if (isWaiting(stage) && !site.isUp(id)) return said(['stage booting', 'grace 0']);
-    if (stage === 'waiting' && isAdmitted) return said(['stage starting', 'grace 1']);
+    if (isWaiting(stage) && !site.isUp(id)) return successResult(['stage booting', 'grace 0']);
+    if (stage === 'waiting' && isAdmitted) return successResult(['stage starting', 'grace 1']);
     const detail = nodes[id] && hasOldData(nodes[id]) ? 'old' : origin;
     const noted = stage === 'started' ? undefined : nodes[id]?.note;
     const head = [`stage ${noted ?? `${stage} ${detail}`}`, `grace ${Number(site.clock.now() < graceUntil)}`];
-    if (stage !== 'started') return said(head);
+    if (stage !== 'started') return successResult(head);
     const { isServing } = nodes[id]?.hasLeader ? led : world;
     const Members = nodes[id]?.hasLeader ? led.list(id) : listOf(id);
     // With `Quorum: shards`, the simulated store has two copies of a shard on each pair of members.
     const Complete = nodes[id]?.hasLeader
       ? undefined
       : Members && Members.filter((it) => it.Votes && !it.Healthy).length < 2;
-    return said([
+    return successResult([
       ...head,
       `abandoned ${abandoned}`,
       `exit ${Number(!isServing(id))}`,
@@ -335,82 +343,83 @@ export const clusterModel = (
     ]);
   };
 
-  const leave = ({ id }: Machine, node: NodeState) => {
+  const leave = ({ id }: SimulatedMachine, node: NodeState) => {
     const home = quorumOf(id);
     const own = home?.members.find(({ instance }) => instance === id);
     if (home !== undefined && own !== undefined) {
       const rest = home.members.filter((it) => it !== own && it.votes);
-      if (rest.filter(({ instance }) => world.isServing(instance)).length < majorityOf(rest.length))
-        return refused(QUORUM_REFUSED, 'Leave refused with exit code 65');
+      if (rest.filter(({ instance }) => world.isServing(instance)).length < majorityOfVoters(rest.length))
+        return failureResult(EXIT_QUORUM_REFUSED, 'Leave refused with exit code 65');
       world.remove(home, own);
     }
     world.stop(id);
     markData(node, 'left');
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
-  const remove = async (machine: Machine, node: NodeState, names: string, addresses: string) => {
+  const remove = async (machine: SimulatedMachine, node: NodeState, names: string, addresses: string) => {
     for (const address of addresses.split(' '))
       await site.parameters(machine).put(seatOf(node.path, address), `${node.cluster}:removed`, 'String');
-    if (node.hasLeader) return DONE;
+    if (node.hasLeader) return EMPTY_SUCCESS_RESULT;
     const home = quorumOf(machine.id);
-    if (home === undefined) return refused(1, 'Remove exited with 1');
+    if (home === undefined) return failureResult(1, 'Remove exited with 1');
     for (const member of home.members) if (names.split(' ').includes(member.name)) world.remove(home, member);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
-  const recover = async (machine: Machine, node: NodeState, abandoned: string) => {
+  const recover = async (machine: SimulatedMachine, node: NodeState, abandoned: string) => {
     const listed = node.hasLeader ? led.list(machine.id) : listOf(machine.id);
     const others = listed?.filter(({ Address }) => Address !== node.address) ?? [];
     if (others.length > 0 && !abandoned.endsWith('overrule')) {
       const addresses = others.map(({ Address }) => Address).join(' ');
-      return refused(
-        QUORUM_REFUSED,
+      return failureResult(
+        EXIT_QUORUM_REFUSED,
         `Recover was not run: Members shows a quorum that includes ${addresses}`,
       );
     }
-    if (node.hasLeader && !led.recover(machine.id)) return refused(1, 'Recover exited with 1');
+    if (node.hasLeader && !led.recover(machine.id)) return failureResult(1, 'Recover exited with 1');
     const cluster = node.hasLeader ? site.random.id() : formAnew(machine, node.path).id;
     const parameters = site.parameters(machine);
     await parameters.put(`${node.path}/cluster`, cluster, 'String');
     await parameters.put(seatOf(node.path, node.address), `${cluster}:survivor`, 'String');
     Object.assign(node, { origin: 'returned', release: undefined, cluster, abandoned });
     markData(node, `${cluster}:survivor`);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
   /** `start_survivor` of the document, and then the recovery. */
-  const recoverWaiting = async (machine: Machine, node: NodeState, abandoned: string) => {
+  const recoverWaiting = async (machine: SimulatedMachine, node: NodeState, abandoned: string) => {
     node.release = 'chosen';
     const until = site.clock.now() + TIMES.recoverMs;
     while (node.stage !== 'started' && site.isUp(machine.id) && site.clock.now() < until)
       await site.clock.sleep(1_000);
-    if (node.stage !== 'started') return refused(1, 'Recover was not run, because Init has not succeeded');
+    if (node.stage !== 'started')
+      return failureResult(1, 'Recover was not run, because Init has not succeeded');
     await site.parameters(machine).create(`${node.path}/first`, machine.id);
     return recover(machine, node, abandoned);
   };
 
-  const act: AnswerDocument = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
+  const act: DocumentHandler = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
     const node = nodes[machine.id];
     if (Action === 'Admit' && node !== undefined) {
       if (Subjects === '') node.isAdmitted = true;
       else node.release ??= Subjects;
-      return DONE;
+      return EMPTY_SUCCESS_RESULT;
     }
     if (Action === 'Recover' && node && hasOldData(node)) return recoverWaiting(machine, node, Subjects);
     if (node?.stage !== 'started')
       return Action === 'Leave' || Action === 'Stop'
-        ? DONE
-        : refused(CANNOT_SAY, 'has not started, and has no data of the cluster');
+        ? EMPTY_SUCCESS_RESULT
+        : failureResult(EXIT_STATE_UNKNOWN, 'has not started, and has no data of the cluster');
     if (node.hasLeader && (Action === 'Leave' || Action === 'Stop')) {
       if (!led.stop(machine.id, Peers === node.address))
-        return refused(QUORUM_REFUSED, `${Action} refused with exit code 65`);
+        return failureResult(EXIT_QUORUM_REFUSED, `${Action} refused with exit code 65`);
       if (Action === 'Leave') markData(node, 'left');
-      return DONE;
+      return EMPTY_SUCCESS_RESULT;
     }
     if (Action === 'Leave') return leave(machine, node);
     if (Action === 'Stop')
-      return stopsMember(world)(machine, { Least: Peers.split(' ').length > 2 ? '1' : '0' });
+      return stopDocumentHandler(world)(machine, { Least: Peers.split(' ').length > 2 ? '1' : '0' });
     return Action === 'Remove' ? remove(machine, node, Names, Subjects) : recover(machine, node, Subjects);
   };
 

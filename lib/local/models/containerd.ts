@@ -1,4 +1,11 @@
-import { type AnswerDocument, CANNOT_SAY, refused, type Site, type SoftwareModel, said } from './machine.js';
+import {
+  type DocumentHandler,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  type SimulationEnvironment,
+  type SoftwareModel,
+  successResult,
+} from './machine.js';
 
 /** The measured time from the start of containerd 1.6 to a running task, with the image already present. */
 const START_MS = 600;
@@ -7,14 +14,15 @@ const START_MS = 600;
  * Models containerd with one task that is never restarted. Killing a machine's software ends the task, but not
  * containerd.
  */
-export const containerdModel = (site: Site): SoftwareModel => {
+export const containerdModel = (site: SimulationEnvironment): SoftwareModel => {
   let tasks: Record<string, { readonly probe: string }> = {};
 
-  const look: AnswerDocument = ({ id }) => {
+  const look: DocumentHandler = ({ id }) => {
     const task = tasks[id];
-    if (task === undefined && !site.isUp(id)) return refused(CANNOT_SAY, 'containerd does not answer');
-    if (task === undefined) return said(['task none', 'probe none']);
-    return said(
+    if (task === undefined && !site.isUp(id))
+      return failureResult(EXIT_STATE_UNKNOWN, 'containerd does not answer');
+    if (task === undefined) return successResult(['task none', 'probe none']);
+    return successResult(
       site.isUp(id)
         ? ['task RUNNING', `probe ${task.probe === '' ? 'none' : 'ok'}`]
         : ['task STOPPED', 'probe none'],

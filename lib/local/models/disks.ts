@@ -1,5 +1,5 @@
 import type { LocalCloud } from '../local-cloud.js';
-import { softwareOf } from './software.js';
+import { parseBootScriptSettings } from './software.js';
 
 /** A disk that a boot script waits for. */
 export interface BootDisk {
@@ -15,7 +15,7 @@ export interface BootDisk {
  * @param userData base64, as EC2 stores it.
  */
 export const bootDisks = (userData: string | undefined): readonly BootDisk[] => {
-  const { settings } = softwareOf(userData).find(({ flavor }) => flavor === 'disks') ?? {};
+  const { settings } = parseBootScriptSettings(userData).find(({ flavor }) => flavor === 'disks') ?? {};
   return (settings?.Disks ?? '')
     .split(' ')
     .filter((word) => word !== '')
@@ -26,16 +26,16 @@ export const bootDisks = (userData: string | undefined): readonly BootDisk[] => 
 };
 
 /** The disk that serves a path. A later mount hides what an earlier one has there. */
-export const diskUnder = (disks: readonly BootDisk[], path: string): BootDisk | undefined =>
+export const diskServingPath = (disks: readonly BootDisk[], path: string): BootDisk | undefined =>
   disks.findLast(({ mount }) => `${path}/`.startsWith(`${mount}/`));
 
 /** The kept volume that contains a folder, or `undefined` if it is on the machine's own disk. */
-export const volumeUnder = (disks: readonly BootDisk[] = [], folder: string): string | undefined =>
-  diskUnder(disks, folder)?.volume;
+export const volumeContainingFolder = (disks: readonly BootDisk[] = [], folder: string): string | undefined =>
+  diskServingPath(disks, folder)?.volume;
 
 /** The folder in which a boot script's cluster keeps a member's data. */
 export const dataFolderOf = (userData: string | undefined): string | undefined =>
-  softwareOf(userData)
+  parseBootScriptSettings(userData)
     .map(({ flavor, settings }) => (flavor === 'mysql' ? '/var/lib/mysql' : settings.DataDir))
     .find(Boolean);
 
@@ -43,7 +43,7 @@ export const dataFolderOf = (userData: string | undefined): string | undefined =
  * Models how boot scripts handle their disks. A machine shuts down if a disk is blank and may not be formatted. It also
  * shuts down at every later boot if its first boot ended before all disks were mounted.
  */
-export const playDisks = ({ ec2, keep }: Pick<LocalCloud, 'ec2' | 'keep'>): void => {
+export const simulateDiskMounts = ({ ec2, keep }: Pick<LocalCloud, 'ec2' | 'keep'>): void => {
   /** By instance: the volumes that its first boot has not mounted. */
   const unmounted = new Map<string, Set<string>>();
   const keeper = keep('model-disks', {

@@ -1,9 +1,9 @@
-import type { Certified } from './certificates.js';
-import { type ElectionTimes, type Leadership, leadershipAt } from './leadership.js';
-import type { ClusterTruth, Machine, Site } from './machine.js';
+import type { CertificateState } from './certificates.js';
+import { type ElectionTimes, nextLeadership, type SimulatedLeadership } from './leadership.js';
+import type { SimulatedMachine, SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** An entry of an ensemble's member list, as plain JSON. */
-export interface Member {
+export interface EnsembleMember {
   /** The software's name for the member. */
   readonly name: string;
   readonly instance: string;
@@ -12,15 +12,15 @@ export interface Member {
 }
 
 /** Members that decide by majority. Plain JSON. */
-export interface Ensemble {
+export interface SimulatedEnsemble {
   readonly id: string;
   readonly path: string;
-  members: Member[];
-  leadership: Leadership;
+  members: EnsembleMember[];
+  leadership: SimulatedLeadership;
 }
 
 /** The ensemble state on a machine's disk, which may disagree with the member list. */
-export interface Disk extends Certified {
+export interface EnsembleDiskState extends CertificateState {
   readonly ensemble: string;
   /** The path of its group's parameters, if that differs from the ensemble's. */
   readonly path?: string;
@@ -33,16 +33,16 @@ export interface Disk extends Certified {
 }
 
 /** All ensembles of one software. */
-export interface Ensembles {
-  readonly site: Site;
+export interface EnsembleRegistry {
+  readonly site: SimulationEnvironment;
   /** Records which members joined and left. */
   settle(): void;
   /** Finds an ensemble by the ID in its parameters. */
-  byId(id: string | undefined): Ensemble | undefined;
+  byId(id: string | undefined): SimulatedEnsemble | undefined;
   /** Finds the ensemble that runs at one of these addresses. */
-  at(addresses: readonly string[]): Ensemble | undefined;
-  diskOf(instance: string): Disk | undefined;
-  setUp(instance: string, disk: Disk): void;
+  at(addresses: readonly string[]): SimulatedEnsemble | undefined;
+  diskOf(instance: string): EnsembleDiskState | undefined;
+  setUp(instance: string, disk: EnsembleDiskState): void;
   /** Moves an instance's data aside. */
   clear(instance: string): void;
   /** Gives an instance a volume with its predecessor's data, which makes it the same member. */
@@ -54,42 +54,46 @@ export interface Ensembles {
   /** Whether the instance's server is running and reachable. */
   isServing(instance: string): boolean;
   /** The ensemble that a machine was set up for, as it is now. */
-  homeOf(instance: string): Ensemble | undefined;
-  found(path: string, id: string, member: Omit<Member, 'votes'>): Ensemble;
+  homeOf(instance: string): SimulatedEnsemble | undefined;
+  found(path: string, id: string, member: Omit<EnsembleMember, 'votes'>): SimulatedEnsemble;
   /** @throws when there is no leader to decide it. */
-  add(ensemble: Ensemble, member: Member): void;
+  add(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
   /** @throws when there is no leader to decide it. */
-  promote(ensemble: Ensemble, member: Member): void;
+  promote(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
   /** @throws when there is no leader to decide it. */
-  remove(ensemble: Ensemble, member: Member): void;
+  remove(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
   /** Reduces an ensemble to this one machine, with its data. */
-  shrinkTo(ensemble: Ensemble, machine: Machine): void;
-  truth(): readonly ClusterTruth[];
+  shrinkTo(ensemble: SimulatedEnsemble, machine: SimulatedMachine): void;
+  truth(): readonly TrueClusterState[];
   snapshot(): unknown;
   restore(state: unknown): void;
 }
 
-export const decides = ({ leadership }: Ensemble): boolean => leadership.kind === 'leads';
+export const ensembleHasLeader = ({ leadership }: SimulatedEnsemble): boolean => leadership.kind === 'leads';
 
-export const leads = ({ leadership }: Ensemble, name: string): boolean =>
+export const isEnsembleLeader = ({ leadership }: SimulatedEnsemble, name: string): boolean =>
   leadership.kind === 'leads' && leadership.leader === name;
 
-export const ensembles = (site: Site, software: string, times: ElectionTimes): Ensembles => {
-  let all: Ensemble[] = [];
-  let disks: Record<string, Disk> = {};
+export const ensembleRegistry = (
+  site: SimulationEnvironment,
+  software: string,
+  times: ElectionTimes,
+): EnsembleRegistry => {
+  let all: SimulatedEnsemble[] = [];
+  let disks: Record<string, EnsembleDiskState> = {};
   /** The machine that had each volume last. */
   let holders: Record<string, string> = {};
 
   const isServing = (id: string): boolean => site.isReachable(id) && !disks[id]?.stopped;
-  const isThere = ({ instance }: Member): boolean => isServing(instance);
-  const settleOne = (ensemble: Ensemble) => {
+  const isThere = ({ instance }: EnsembleMember): boolean => isServing(instance);
+  const settleOne = (ensemble: SimulatedEnsemble) => {
     const members = ensemble.members.filter(({ votes }) => votes);
     // A sole voter needs no network for its quorum.
     const voters = members.map((member) => ({
       name: member.name,
       reachable: members.length === 1 ? site.isUp(member.instance) : isThere(member),
     }));
-    ensemble.leadership = leadershipAt(ensemble.leadership, voters, site.clock.now(), times);
+    ensemble.leadership = nextLeadership(ensemble.leadership, voters, site.clock.now(), times);
   };
   const settle = () => {
     for (const ensemble of all) settleOne(ensemble);
@@ -102,9 +106,9 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
     return found;
   };
   /** Applies a change, which requires a current leader. */
-  const decide = (ensemble: Ensemble, change: () => void) => {
+  const decide = (ensemble: SimulatedEnsemble, change: () => void) => {
     settleOne(ensemble);
-    if (!decides(ensemble)) throw new Error(`${software}: there is no leader to decide this`);
+    if (!ensembleHasLeader(ensemble)) throw new Error(`${software}: there is no leader to decide this`);
     change();
     settleOne(ensemble);
     site.changed();
@@ -118,7 +122,8 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
       settle();
       return all.find(
         (it) =>
-          decides(it) && it.members.some((member) => addresses.includes(member.address) && isThere(member)),
+          ensembleHasLeader(it) &&
+          it.members.some((member) => addresses.includes(member.address) && isThere(member)),
       );
     },
     diskOf: (instance) => disks[instance],
@@ -136,7 +141,7 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
       disks[instance] = { ...disk, stopped: true };
       for (const ensemble of all) {
         const heir = ensemble.members.find((it) => it.votes && isThere(it));
-        if (heir !== undefined && ensemble.id === disk.ensemble && leads(ensemble, disk.name))
+        if (heir !== undefined && ensemble.id === disk.ensemble && isEnsembleLeader(ensemble, disk.name))
           ensemble.leadership = { kind: 'leads', leader: heir.name, since: site.clock.now() };
       }
       settle();
@@ -163,7 +168,7 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
     },
     homeOf: (instance) => byId(disks[instance]?.ensemble),
     found: (path, id, member) => {
-      const ensemble: Ensemble = {
+      const ensemble: SimulatedEnsemble = {
         id,
         path,
         members: [{ ...member, votes: true }],
@@ -199,13 +204,13 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
       return all.map((ensemble) => ({
         software,
         id: ensemble.id,
-        decides: decides(ensemble),
+        decides: ensembleHasLeader(ensemble),
         members: ensemble.members.map((member) => ({
           name: member.name,
           instance: member.instance,
           votes: member.votes,
           reachable: isThere(member),
-          leader: leads(ensemble, member.name),
+          leader: isEnsembleLeader(ensemble, member.name),
         })),
       }));
     },
@@ -215,7 +220,11 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
         all,
         disks,
         holders = {},
-      } = state as { all: Ensemble[]; disks: Record<string, Disk>; holders?: Record<string, string> });
+      } = state as {
+        all: SimulatedEnsemble[];
+        disks: Record<string, EnsembleDiskState>;
+        holders?: Record<string, string>;
+      });
     },
   };
 };

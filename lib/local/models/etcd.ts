@@ -1,22 +1,28 @@
-import { certify, warningOf } from './certificates.js';
-import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
-import { adopt, letsLeave } from './joined.js';
-import { comeBack, stopsMember } from './kept-members.js';
-import { type ElectionTimes, majorityOf } from './leadership.js';
+import { certificateWarningLines, setUpCertificates } from './certificates.js';
 import {
-  type AnswerDocument,
-  type Boot,
-  CANNOT_SAY,
-  DONE,
-  type Machine,
-  QUORUM_LOST,
-  QUORUM_REFUSED,
-  refused,
-  retryBoot,
-  type Site,
+  type EnsembleMember,
+  ensembleHasLeader,
+  ensembleRegistry,
+  isEnsembleLeader,
+  type SimulatedEnsemble,
+} from './ensembles.js';
+import { adoptJoinedCluster, leaveDocumentHandler } from './joined.js';
+import { rejoinWithInheritedDisk, stopDocumentHandler } from './kept-members.js';
+import { type ElectionTimes, majorityOfVoters } from './leadership.js';
+import {
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_LOST,
+  EXIT_QUORUM_REFUSED,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  retryBootStep,
+  type SimulatedMachine,
+  type SimulationEnvironment,
   type SoftwareModel,
-  said,
-  withData,
+  successResult,
+  withDataPositionNote,
 } from './machine.js';
 
 /** Times measured on etcd 3.4.23, in milliseconds. */
@@ -26,18 +32,18 @@ const TIMES = { startMs: 650, promoteMs: 5_400, changeMs: 200, recoverMs: 5_000,
 const JOIN_LIMIT_MS = 24 * 3_600_000;
 
 /** etcd: the first member founds the cluster alone, every other one joins as a learner and is promoted when it has all data. */
-export const etcdModel = (site: Site): SoftwareModel => {
-  const world = ensembles(site, 'etcd', ELECTION);
+export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
+  const world = ensembleRegistry(site, 'etcd', ELECTION);
   const newId = () => site.random.id().replaceAll('-', '').slice(0, 16).replace(/^0+/, '');
 
-  const found = async (run: Boot, path: string): Promise<void> => {
+  const found = async (run: BootScriptRun, path: string): Promise<void> => {
     const { machine } = run;
     const parameters = site.parameters(machine);
     const isFirst =
       (await parameters.create(`${path}/first`, machine.id)) ||
       (await parameters.get(`${path}/first`)) === machine.id;
     if (!isFirst) throw new Error('another member founds the cluster');
-    const secrets = await certify(site, run, true);
+    const secrets = await setUpCertificates(site, run, true);
     await site.clock.sleep(TIMES.startMs);
     const disk = world.diskOf(machine.id) ?? { ensemble: newId(), name: newId(), done: false, ...secrets };
     if (world.byId(disk.ensemble) === undefined) {
@@ -48,10 +54,10 @@ export const etcdModel = (site: Site): SoftwareModel => {
   };
 
   /** Another member listed at the same address is dead: EC2 gives an address to one instance only. */
-  const join = async (run: Boot, ensemble: Ensemble): Promise<void> => {
+  const join = async (run: BootScriptRun, ensemble: SimulatedEnsemble): Promise<void> => {
     const { machine, isUnderWay } = run;
     if (world.diskOf(machine.id) === undefined) {
-      const secrets = await certify(site, run, false);
+      const secrets = await setUpCertificates(site, run, false);
       for (const stale of ensemble.members.filter(({ address }) => address === machine.address))
         world.remove(ensemble, stale);
       await site.clock.sleep(TIMES.changeMs);
@@ -69,12 +75,16 @@ export const etcdModel = (site: Site): SoftwareModel => {
     world.promote(ensemble, own);
   };
 
-  const boot = async (run: Boot): Promise<void> => {
+  const boot = async (run: BootScriptRun): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', DataDir = '' } = software.settings;
-    await adopt(site, run, world.at);
-    await comeBack(world, run, { folder: DataDir, startMs: TIMES.startMs, limitMs: JOIN_LIMIT_MS });
-    return retryBoot(site, run, JOIN_LIMIT_MS, async () => {
+    await adoptJoinedCluster(site, run, world.at);
+    await rejoinWithInheritedDisk(world, run, {
+      folder: DataDir,
+      startMs: TIMES.startMs,
+      limitMs: JOIN_LIMIT_MS,
+    });
+    return retryBootStep(site, run, JOIN_LIMIT_MS, async () => {
       if (world.diskOf(machine.id)?.done) return 'done';
       const id = await site.parameters(machine).get(`${path}/cluster`);
       const ensemble = world.byId(id);
@@ -88,59 +98,64 @@ export const etcdModel = (site: Site): SoftwareModel => {
   };
 
   /** Finds a machine's member of the cluster at `path`, or returns the script's error. `trustsDisk`: as `look.sh` does without the parameter. */
-  const memberAt = async (machine: Machine, path: string, trustsDisk = false) => {
+  const memberAt = async (machine: SimulatedMachine, path: string, trustsDisk = false) => {
     const ensemble = world.homeOf(machine.id);
     const founded = await site.parameters(machine).get(`${path}/cluster`);
     if (ensemble === undefined && founded === undefined)
-      return { ...refused(CANNOT_SAY, 'has not started'), stdout: 'unfounded\nend 1\n' };
+      return { ...failureResult(EXIT_STATE_UNKNOWN, 'has not started'), stdout: 'unfounded\nend 1\n' };
     if (ensemble === undefined || !site.isUp(machine.id) || world.diskOf(machine.id)?.stopped)
-      return refused(CANNOT_SAY, 'has not started');
+      return failureResult(EXIT_STATE_UNKNOWN, 'has not started');
     if (ensemble.id !== (founded ?? (trustsDisk ? ensemble.id : undefined)))
-      return refused(CANNOT_SAY, `is in cluster ${ensemble.id}, and its group's is ${founded}`);
+      return failureResult(EXIT_STATE_UNKNOWN, `is in cluster ${ensemble.id}, and its group's is ${founded}`);
     const own = memberOn(ensemble, machine.id);
-    return own === undefined ? refused(CANNOT_SAY, 'was removed from the cluster') : { ensemble, own };
+    return own === undefined
+      ? failureResult(EXIT_STATE_UNKNOWN, 'was removed from the cluster')
+      : { ensemble, own };
   };
 
-  const stateOf = (ensemble: Ensemble, member: Member): string => {
-    if (!decides(ensemble) || !world.isServing(member.instance)) return 'unreachable';
-    return leads(ensemble, member.name) ? 'leader' : 'follower';
+  const stateOf = (ensemble: SimulatedEnsemble, member: EnsembleMember): string => {
+    if (!ensembleHasLeader(ensemble) || !world.isServing(member.instance)) return 'unreachable';
+    return isEnsembleLeader(ensemble, member.name) ? 'leader' : 'follower';
   };
-  const look: AnswerDocument = async (machine, { Path = '' }) => {
+  const look: DocumentHandler = async (machine, { Path = '' }) => {
     const at = await memberAt(machine, Path, true);
     if ('exitCode' in at) {
       const home = world.homeOf(machine.id);
-      return withData(at, home && memberOn(home, machine.id)?.votes ? 'voter' : 'none');
+      return withDataPositionNote(at, home && memberOn(home, machine.id)?.votes ? 'voter' : 'none');
     }
     const { ensemble, own } = at;
     const why = own.votes ? 'no leader' : 'a learner';
-    const stderr = warningOf(world.diskOf(machine.id)?.caEndsAt, site.clock.now());
-    const listed = said([
+    const stderr = certificateWarningLines(world.diskOf(machine.id)?.caEndsAt, site.clock.now());
+    const listed = successResult([
       `self ${own.name}`,
-      decides(ensemble) && own.votes ? 'health true' : `health false ${why}`,
+      ensembleHasLeader(ensemble) && own.votes ? 'health true' : `health false ${why}`,
       ...ensemble.members.map(
         (it) => `member ${it.name} ${it.address} ${it.votes ? 'voter' : 'learner'} ${stateOf(ensemble, it)}`,
       ),
     ]);
-    if (!own.votes) return withData({ ...listed, stderr }, 'learner');
-    if (decides(ensemble)) return { ...listed, stderr };
+    if (!own.votes) return withDataPositionNote({ ...listed, stderr }, 'learner');
+    if (ensembleHasLeader(ensemble)) return { ...listed, stderr };
     const lost = {
       ...listed,
-      exitCode: QUORUM_LOST,
+      exitCode: EXIT_QUORUM_LOST,
       stderr: `${stderr}holdfast: has no leader, and no voter can read\n`,
     };
-    return withData(lost, 'voter index=1 revision=1');
+    return withDataPositionNote(lost, 'voter index=1 revision=1');
   };
 
   /** Runs `act` only on a voter that can read through a quorum. Other nodes change nothing. */
   const asReader =
     (
-      act: (ensemble: Ensemble, values: Readonly<Record<string, string>>) => ReturnType<AnswerDocument>,
-    ): AnswerDocument =>
+      act: (
+        ensemble: SimulatedEnsemble,
+        values: Readonly<Record<string, string>>,
+      ) => ReturnType<DocumentHandler>,
+    ): DocumentHandler =>
     async (machine, values) => {
       const at = await memberAt(machine, values.Path ?? '');
-      if ('exitCode' in at || !decides(at.ensemble) || !at.own.votes)
-        return refused(
-          QUORUM_REFUSED,
+      if ('exitCode' in at || !ensembleHasLeader(at.ensemble) || !at.own.votes)
+        return failureResult(
+          EXIT_QUORUM_REFUSED,
           'cannot read through a quorum, so the state of the cluster is unknown',
         );
       await site.clock.sleep(TIMES.changeMs);
@@ -149,23 +164,23 @@ export const etcdModel = (site: Site): SoftwareModel => {
 
   const drain = asReader((ensemble, { Instance = '', Least = '1' }) => {
     const leaving = memberOn(ensemble, Instance);
-    if (leaving === undefined) return DONE;
+    if (leaving === undefined) return EMPTY_SUCCESS_RESULT;
     if (leaving.votes) {
       const rest = ensemble.members.filter((it) => it !== leaving && it.votes);
       const serving = rest.filter(({ instance }) => site.isReachable(instance)).length;
-      const majority = majorityOf(rest.length);
+      const majority = majorityOfVoters(rest.length);
       if (serving < majority) {
         const left = `${serving} of ${rest.length} voters would be healthy, fewer than the majority of ${majority}`;
-        return refused(QUORUM_REFUSED, `without ${Instance} ${left}`);
+        return failureResult(EXIT_QUORUM_REFUSED, `without ${Instance} ${left}`);
       }
       if (serving < Number(Least) && site.isReachable(Instance))
-        return refused(
-          QUORUM_REFUSED,
+        return failureResult(
+          EXIT_QUORUM_REFUSED,
           `without ${Instance} ${serving} voters would be healthy, fewer than ${Least}`,
         );
     }
     world.remove(ensemble, leaving);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
 
   const tidy = asReader((ensemble, { Members = '' }) => {
@@ -173,48 +188,48 @@ export const etcdModel = (site: Site): SoftwareModel => {
       const member = ensemble.members.find((it) => it.name === name);
       if (member === undefined) continue;
       if (site.isReachable(member.instance) && member.votes)
-        return refused(QUORUM_REFUSED, `${name} (${member.address}) is healthy`);
+        return failureResult(EXIT_QUORUM_REFUSED, `${name} (${member.address}) is healthy`);
       world.remove(ensemble, member);
     }
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
 
-  const recover: AnswerDocument = async (machine, { Path = '' }) => {
+  const recover: DocumentHandler = async (machine, { Path = '' }) => {
     const at = await memberAt(machine, Path);
-    if ('exitCode' in at) return refused(QUORUM_REFUSED, 'is not a member');
-    if (decides(at.ensemble)) return DONE;
+    if ('exitCode' in at) return failureResult(EXIT_QUORUM_REFUSED, 'is not a member');
+    if (ensembleHasLeader(at.ensemble)) return EMPTY_SUCCESS_RESULT;
     await site.clock.sleep(TIMES.recoverMs);
     const { name } = at.own;
     const next = world.found(Path, newId(), { name, instance: machine.id, address: machine.address });
     world.setUp(machine.id, { ...world.diskOf(machine.id), ensemble: next.id, name, done: true });
     await site.parameters(machine).put(`${Path}/cluster`, next.id, 'String');
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
-  const save: AnswerDocument = async (machine, { Path = '', Bucket = '', Name = '' }) => {
+  const save: DocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
     const at = await memberAt(machine, Path);
-    if ('exitCode' in at || !decides(at.ensemble) || !at.own.votes)
-      return refused(CANNOT_SAY, 'cannot read through a quorum');
+    if ('exitCode' in at || !ensembleHasLeader(at.ensemble) || !at.own.votes)
+      return failureResult(EXIT_STATE_UNKNOWN, 'cannot read through a quorum');
     await site.clock.sleep(TIMES.saveMs);
     const url = `s3://${Bucket}${Path}/${Name}.${at.ensemble.id}.db`;
-    return { ...DONE, stdout: `stored 20512 ${url}\n` };
+    return { ...EMPTY_SUCCESS_RESULT, stdout: `stored 20512 ${url}\n` };
   };
 
   /** A model holds no data: every cluster is an empty one. */
-  const renew: AnswerDocument = async (machine, { Path = '' }) => {
+  const renew: DocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     if ((await parameters.get(`${Path}/cluster`)) === undefined)
-      return refused(QUORUM_REFUSED, 'waits for its cluster to be founded: try again in a minute');
-    if (!site.isUp(machine.id)) return refused(1, 'could not create a cluster from the backup');
+      return failureResult(EXIT_QUORUM_REFUSED, 'waits for its cluster to be founded: try again in a minute');
+    if (!site.isUp(machine.id)) return failureResult(1, 'could not create a cluster from the backup');
     await site.clock.sleep(TIMES.recoverMs + site.joinDelayMs());
     const { ensemble, own } = { ensemble: world.homeOf(machine.id), own: newId() };
-    if (ensemble !== undefined && decides(ensemble))
+    if (ensemble !== undefined && ensembleHasLeader(ensemble))
       for (const other of ensemble.members.filter(({ instance }) => instance !== machine.id))
         world.remove(ensemble, other);
     const next = world.found(Path, newId(), { name: own, instance: machine.id, address: machine.address });
     world.setUp(machine.id, { ensemble: next.id, name: own, done: true });
     await parameters.put(`${Path}/cluster`, next.id, 'String');
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
   return {
@@ -222,8 +237,8 @@ export const etcdModel = (site: Site): SoftwareModel => {
     documents: {
       'etcd-look': look,
       'etcd-drain': drain,
-      'etcd-stop': stopsMember(world),
-      'etcd-leave': letsLeave(world),
+      'etcd-stop': stopDocumentHandler(world),
+      'etcd-leave': leaveDocumentHandler(world),
       'etcd-tidy': tidy,
       'etcd-recover': recover,
       'etcd-backup': save,
@@ -237,5 +252,5 @@ export const etcdModel = (site: Site): SoftwareModel => {
   };
 };
 
-const memberOn = ({ members }: Ensemble, id: string): Member | undefined =>
+const memberOn = ({ members }: SimulatedEnsemble, id: string): EnsembleMember | undefined =>
   members.find(({ instance }) => instance === id);

@@ -1,5 +1,5 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { ClusterTruth, Site } from './machine.js';
+import type { SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** Times measured on MariaDB 10.11 with Galera 26.4, in milliseconds. */
 export const GALERA_TIMES = {
@@ -17,7 +17,7 @@ export interface GaleraMember {
   awaySince?: Instant;
 }
 
-export interface Galera {
+export interface GaleraCluster {
   readonly id: string;
   readonly path: string;
   /** The last primary component. A majority of it can continue, and becomes the next one. */
@@ -27,14 +27,17 @@ export interface Galera {
 }
 
 /** Whether a majority of the last primary component is reachable. */
-export const isPrimary = (site: Pick<Site, 'isReachable' | 'isUp'>, { members }: Galera): boolean => {
+export const hasPrimaryComponent = (
+  site: Pick<SimulationEnvironment, 'isReachable' | 'isUp'>,
+  { members }: GaleraCluster,
+): boolean => {
   const [only] = members;
   if (members.length === 1 && only) return site.isUp(only.instance);
   return members.filter(({ instance }) => site.isReachable(instance)).length * 2 > members.length;
 };
 
 /** Updates reachability, and evicts members that have been unreachable for long enough. */
-export const settleGalera = (site: Site, galera: Galera): void => {
+export const updateGaleraMembership = (site: SimulationEnvironment, galera: GaleraCluster): void => {
   const now = site.clock.now();
   for (const member of galera.members) {
     if (site.isReachable(member.instance)) delete member.awaySince;
@@ -42,14 +45,14 @@ export const settleGalera = (site: Site, galera: Galera): void => {
   }
   const isOut = ({ awaySince }: GaleraMember) =>
     awaySince !== undefined && now >= awaySince + GALERA_TIMES.evictMs;
-  if (isPrimary(site, galera) && galera.members.length > 1)
+  if (hasPrimaryComponent(site, galera) && galera.members.length > 1)
     galera.members = galera.members.filter((member) => !isOut(member));
 };
 
-export const galeraTruth = (site: Site, galera: Galera): ClusterTruth => ({
+export const trueGaleraState = (site: SimulationEnvironment, galera: GaleraCluster): TrueClusterState => ({
   software: 'mysql',
   id: galera.id,
-  decides: isPrimary(site, galera),
+  decides: hasPrimaryComponent(site, galera),
   members: galera.members.map(({ instance, address }) => ({
     name: address,
     instance,

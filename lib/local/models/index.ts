@@ -1,67 +1,73 @@
 import type { Instant } from '../../core/base/ids.js';
-import { EXPIRED, expiredLine } from '../../core/command-deadline.js';
-import type { Clients } from '../clients.js';
-import type { InstanceSight, VolumeSight } from '../ec2/index.js';
-import type { Faults } from '../faults/faults.js';
+import { commandExpiredLine, EXPIRED_EXIT_CODE } from '../../core/command-deadline.js';
+import type { LocalSdkClients } from '../clients.js';
+import type { TrueInstanceState, TrueVolumeState } from '../ec2/index.js';
+import type { FaultInjector } from '../faults/faults.js';
 import type { MachineFaults } from '../faults/machine-faults.js';
 import type { LocalCloud } from '../local-cloud.js';
-import { agentFailed } from '../ssm/agent.js';
-import type { ManagedNode, Nodes } from '../ssm/commands.js';
+import { agentFailureResult } from '../ssm/agent.js';
+import type { ManagedNode, SsmNodeBackend } from '../ssm/commands.js';
 import { secretsKeyOf } from '../ssm/secrets-key.js';
 import { clusterModel, type InitRun } from './cluster.js';
 import { containerdModel } from './containerd.js';
 import {
-  type BadDisk,
+  type DataDiskFault,
   type DiskState,
-  dataDisk,
-  diskNotes,
-  filledDisk,
-  grownDisk,
-  stopsServer,
+  dataDiskOfBootScript,
+  diskFaultAfterGrowth,
+  diskFaultAtUsage,
+  diskFaultLines,
+  diskFaultStopsServer,
 } from './disk-faults.js';
 import { type BootDisk, bootDisks, dataFolderOf } from './disks.js';
 import { etcdModel } from './etcd.js';
 import { galeraModel } from './galera.js';
 import { kubernetesModel } from './kubernetes.js';
-import type { ClusterTruth, Loss, Machine, Site, SoftwareModel } from './machine.js';
-import { nodeParameters } from './node-parameters.js';
+import type {
+  MachineLossKind,
+  SimulatedMachine,
+  SimulationEnvironment,
+  SoftwareModel,
+  TrueClusterState,
+} from './machine.js';
+import { nodeParameterStore } from './node-parameters.js';
 import { postgresModel } from './postgres.js';
-import type { Replication } from './replica-sets.js';
-import { isForWarm, softwareOf } from './software.js';
+import type { ReplicationControls } from './replica-sets.js';
+import { isWarmPoolUserData, parseBootScriptSettings } from './software.js';
 import { swarmModel } from './swarm.js';
 import { vanillaModel } from './vanilla.js';
 import { zookeeperModel } from './zookeeper.js';
 
-export type { ClusterTruth } from './machine.js';
+export type { TrueClusterState } from './machine.js';
 
 /** The fields of an instance that models use. */
-export type MachineSight = Pick<
-  InstanceSight,
+export type ModelledInstance = Pick<
+  TrueInstanceState,
   'id' | 'state' | 'zone' | 'privateIp' | 'instanceProfile' | 'userData' | 'checksEndAs'
 >;
 
 /** The part of a cloud that simulated machines need. The local cloud or another emulator provides it. */
 export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'keep'> {
   readonly ec2: Partial<Pick<LocalCloud['ec2'], 'onSnapshot' | 'onAttached' | 'onCrash'>> & {
-    instances(): readonly MachineSight[];
-    instance(id: string): MachineSight | undefined;
+    instances(): readonly ModelledInstance[];
+    instance(id: string): ModelledInstance | undefined;
     /** The listeners behave as in `LocalEc2`. */
-    onBoot(listener: (instance: MachineSight) => void): void;
-    onHalt(listener: (instance: MachineSight) => void): void;
-    onEnd(listener: (instance: MachineSight) => void): void;
+    onBoot(listener: (instance: ModelledInstance) => void): void;
+    onHalt(listener: (instance: ModelledInstance) => void): void;
+    onEnd(listener: (instance: ModelledInstance) => void): void;
     /** Absent where a machine cannot turn itself off. */
     readonly others?: Partial<Pick<LocalCloud['ec2']['others'], 'shutDown'>>;
     /** Volumes that outlive instances; absent where there are none. */
-    volumes?(): readonly Pick<VolumeSight, 'id' | 'attachment' | 'sizeGib'>[];
+    volumes?(): readonly Pick<TrueVolumeState, 'id' | 'attachment' | 'sizeGib'>[];
   };
   /** Absent where there are no target groups. */
   readonly elb?: Pick<LocalCloud['elb'], 'failWhile'>;
   /** Clients whose calls are this principal's. */
-  clients(principal: string): Pick<Clients, 'ssm'>;
+  clients(principal: string): Pick<LocalSdkClients, 'ssm'>;
 }
 
 /** Machines that run models of what their boot scripts install. */
-export interface Models extends Nodes, MachineFaults {
+export interface SimulatedMachines extends SsmNodeBackend, MachineFaults {
   /** Whether its boot script has finished, and its software would answer. */
   serves(id: string): boolean;
   /** The machine is down for this long, while EC2 shows it as running. */
@@ -80,12 +86,12 @@ export interface Models extends Nodes, MachineFaults {
     id: string,
   ): { readonly disks: readonly BootDisk[]; readonly dataFolder: string | undefined } | undefined;
   /** The true state of every cluster that machines have formed. */
-  clusters(): readonly ClusterTruth[];
-  readonly replication: Replication;
+  clusters(): readonly TrueClusterState[];
+  readonly replication: ReplicationControls;
 }
 
-export interface ModelOptions {
-  readonly faults: Faults;
+export interface SimulatedMachineOptions {
+  readonly faults: FaultInjector;
   readonly timing?: Partial<MachineTiming>;
   /** Reports what a model leaves out. */
   readonly say?: (line: string) => void;
@@ -114,7 +120,7 @@ const TIMING: MachineTiming = {
 };
 
 /** A machine's persisted state, as plain JSON. */
-interface Kept {
+interface PersistedMachine {
   readonly id: string;
   /** Counts its boots; each runs the boot script. */
   boots: number;
@@ -136,10 +142,13 @@ interface Kept {
  * times and failures measured on the real software. Clusters, stale members and partitions are persisted across
  * restarts.
  */
-export const models = (cloud: MachineCloud, { faults, timing: changed, say }: ModelOptions): Models => {
+export const models = (
+  cloud: MachineCloud,
+  { faults, timing: changed, say }: SimulatedMachineOptions,
+): SimulatedMachines => {
   const { clock, ec2 } = cloud;
   const timing = { ...TIMING, ...changed };
-  const machines = new Map<string, Kept>();
+  const machines = new Map<string, PersistedMachine>();
   /** Machines that EC2 has halted, and when. */
   const halted = new Map<string, Instant>();
 
@@ -153,7 +162,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     clock.wait(new Promise<void>((resolve) => pending.set(id, [...(pending.get(id) ?? []), resolve])));
 
   /** By volume, or by instance for a fault that ends with the instance. */
-  let badDisks: Record<string, BadDisk> = {};
+  let badDisks: Record<string, DataDiskFault> = {};
   const badDiskOf = (id: string) => badDisks[id] ?? badDisks[machines.get(id)?.volume ?? ''];
   const sizeOf = (volume: string | undefined) => ec2.volumes?.().find(({ id }) => id === volume)?.sizeGib;
 
@@ -170,13 +179,16 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
   /** Nothing starts on a broken image, not even the agent. */
   const isBroken = (id: string): boolean => ec2.instance(id)?.checksEndAs === 'impaired';
   const isUp = (id: string): boolean =>
-    isRunning(id) && !isBroken(id) && machines.get(id)?.killed === false && !stopsServer(badDiskOf(id));
+    isRunning(id) &&
+    !isBroken(id) &&
+    machines.get(id)?.killed === false &&
+    !diskFaultStopsServer(badDiskOf(id));
   const isConnected = (id: string): boolean => machines.get(id)?.cutOffAt === undefined;
-  const lossOf = (id: string): Loss => {
+  const lossOf = (id: string): MachineLossKind => {
     if (!isRunning(id)) return 'gone';
     return isConnected(id) ? 'killed' : 'cut-off';
   };
-  const site: Site = {
+  const site: SimulationEnvironment = {
     clock,
     random: cloud.random,
     isUp,
@@ -195,16 +207,16 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       const reach = () => {
         if (!isRunning(id) || !isConnected(id)) throw new Error(`${id} is disconnected`);
       };
-      return nodeParameters(cloud.clients(`node-role/${role}`).ssm, reach, secretsKey);
+      return nodeParameterStore(cloud.clients(`node-role/${role}`).ssm, reach, secretsKey);
     },
     joinDelayMs: () => faults.joinDelayMs() ?? 0,
     changed: () => keeper.flush(),
   };
   const postgresSettingsOf = (id: string) =>
-    softwareOf(ec2.instance(id)?.userData).find(({ flavor }) => flavor === 'postgres')?.settings;
+    parseBootScriptSettings(ec2.instance(id)?.userData).find(({ flavor }) => flavor === 'postgres')?.settings;
   const postgres = postgresModel(site, {
     settingsOf: postgresSettingsOf,
-    replication: (): Replication => anyCluster.replication,
+    replication: (): ReplicationControls => anyCluster.replication,
   });
   const init = async (run: InitRun) => {
     const kept = machines.get(run.machine.id);
@@ -242,7 +254,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     }),
     restore: (state) => {
       const kept = state as {
-        readonly machines: readonly Kept[];
+        readonly machines: readonly PersistedMachine[];
         readonly badDisks?: typeof badDisks;
         readonly software: Readonly<Record<string, unknown>>;
       };
@@ -259,8 +271,12 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     keeper.changed();
   };
 
-  const installWithoutMirror = async (sight: MachineSight, kept: Kept, isUnderWay: () => boolean) => {
-    const flavors = softwareOf(sight.userData).map(({ flavor }) => flavor);
+  const installWithoutMirror = async (
+    reading: ModelledInstance,
+    kept: PersistedMachine,
+    isUnderWay: () => boolean,
+  ) => {
+    const flavors = parseBootScriptSettings(reading.userData).map(({ flavor }) => flavor);
     // The flavor `cluster` installs in its `Init`.
     if (flavors.includes('cluster')) return;
     if (flavors.every((flavor) => flavor === 'vanilla' || flavor === 'disks')) {
@@ -273,9 +289,9 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     await clock.sleep(timing.installMs);
   };
 
-  const boot = (sight: MachineSight, kept: Kept) => {
-    const disks = bootDisks(sight.userData);
-    const place: Machine = { id: sight.id, address: sight.privateIp, zone: sight.zone, disks };
+  const boot = (reading: ModelledInstance, kept: PersistedMachine) => {
+    const disks = bootDisks(reading.userData);
+    const place: SimulatedMachine = { id: reading.id, address: reading.privateIp, zone: reading.zone, disks };
     const isMounted = () =>
       ec2.volumes === undefined ||
       disks.every(({ volume }) =>
@@ -289,19 +305,19 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     const { boots } = kept;
     const isUnderWay = () => isUp(place.id) && machines.get(place.id)?.boots === boots;
     clock.at(clock.now() + (boots === 1 ? timing.installMs : 0), async () => {
-      if (boots === 1 && isForWarm(sight.userData)) {
+      if (boots === 1 && isWarmPoolUserData(reading.userData)) {
         await clock.sleep(timing.preparingMs);
         if (isUnderWay()) ec2.others?.shutDown?.(place.id);
         return;
       }
       // `lib/flavors/node/disks.sh` mounts the volumes before the user's script runs, so a late volume delays the installation too.
       if (!isMounted()) kept.isDelayed = true;
-      while (isUnderWay() && !isMounted()) await clock.sleep(MOUNT_LOOK_MS);
+      while (isUnderWay() && !isMounted()) await clock.sleep(MOUNT_POLL_MS);
       if (kept.isDelayed && boots === 1 && timing.installMs > 0) await clock.sleep(timing.installMs);
       delete kept.isDelayed;
-      if (boots === 1 && isMirrorDown) await installWithoutMirror(sight, kept, isUnderWay);
+      if (boots === 1 && isMirrorDown) await installWithoutMirror(reading, kept, isUnderWay);
       if (kept.hasEnded) return keeper.changed();
-      for (const software of softwareOf(sight.userData)) {
+      for (const software of parseBootScriptSettings(reading.userData)) {
         const model = softwares.find(({ flavors }) => flavors.includes(software.flavor));
         const machine = withKey(place, software.settings.SecretsKey);
         await model?.boot({ machine, software, isUnderWay });
@@ -310,16 +326,22 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       keeper.changed();
     });
   };
-  const powerOn = (sight: MachineSight) => {
-    const { boots = 0, hasEnded } = machines.get(sight.id) ?? {};
-    const kept: Kept = { id: sight.id, boots: boots + 1, bootedAt: clock.now(), ready: false, killed: false };
+  const powerOn = (reading: ModelledInstance) => {
+    const { boots = 0, hasEnded } = machines.get(reading.id) ?? {};
+    const kept: PersistedMachine = {
+      id: reading.id,
+      boots: boots + 1,
+      bootedAt: clock.now(),
+      ready: false,
+      killed: false,
+    };
     if (hasEnded) kept.hasEnded = true;
-    machines.set(sight.id, kept);
-    kept.volume = dataDisk(sight.userData).volume;
-    halted.delete(sight.id);
-    deliverPending(sight.id);
+    machines.set(reading.id, kept);
+    kept.volume = dataDiskOfBootScript(reading.userData).volume;
+    halted.delete(reading.id);
+    deliverPending(reading.id);
     settle();
-    boot(sight, kept);
+    boot(reading, kept);
   };
   ec2.onSnapshot?.(({ id, volume }) => anyCluster.copyData(volume, id));
   ec2.onAttached?.(({ id, snapshot }) => snapshot !== undefined && anyCluster.copyData(snapshot, id));
@@ -339,31 +361,31 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     pending.delete(id);
     settle();
   });
-  for (const sight of ec2.instances().filter(({ state }) => state === 'running')) {
-    const kept = machines.get(sight.id) ?? {
-      id: sight.id,
+  for (const reading of ec2.instances().filter(({ state }) => state === 'running')) {
+    const kept = machines.get(reading.id) ?? {
+      id: reading.id,
       boots: 1,
       bootedAt: clock.now(),
       ready: false,
       killed: false,
     };
-    machines.set(sight.id, kept);
-    if (!kept.ready && !kept.killed) boot(sight, kept);
+    machines.set(reading.id, kept);
+    if (!kept.ready && !kept.killed) boot(reading, kept);
   }
   settle();
 
   /** The server starts again, and continues a boot that the fault interrupted. */
-  const repairDisk = (kept: Kept) => {
-    const [sight, wasStopped] = [ec2.instance(kept.id), stopsServer(badDiskOf(kept.id))];
+  const repairDisk = (kept: PersistedMachine) => {
+    const [reading, wasStopped] = [ec2.instance(kept.id), diskFaultStopsServer(badDiskOf(kept.id))];
     delete badDisks[kept.id];
     delete badDisks[kept.volume ?? ''];
     settle();
-    if (sight === undefined || kept.ready || !wasStopped) return;
+    if (reading === undefined || kept.ready || !wasStopped) return;
     kept.boots += 1;
-    boot(sight, kept);
+    boot(reading, kept);
   };
-  const replaceFault = (kept: Kept, disk: BadDisk | undefined) => {
-    if (!stopsServer(disk)) repairDisk(kept);
+  const replaceFault = (kept: PersistedMachine, disk: DataDiskFault | undefined) => {
+    if (!diskFaultStopsServer(disk)) repairDisk(kept);
     if (disk !== undefined) badDisks[kept.volume ?? kept.id] = disk;
     settle();
   };
@@ -373,19 +395,19 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     if (kept === undefined || disk?.sizeGib === undefined) return;
     const sizeGib = sizeOf(kept.volume) ?? 0;
     if (sizeGib <= disk.sizeGib) return;
-    if (disk.grows) replaceFault(kept, grownDisk(disk, sizeGib));
+    if (disk.grows) replaceFault(kept, diskFaultAfterGrowth(disk, sizeGib));
     else disk.growthFailed = true;
   };
   cloud.elb?.failWhile((id) => {
     growDisk(id);
-    return stopsServer(badDiskOf(id)) ? 'Health checks failed' : undefined;
+    return diskFaultStopsServer(badDiskOf(id)) ? 'Health checks failed' : undefined;
   });
-  const known = (id: string): Kept => {
+  const known = (id: string): PersistedMachine => {
     const kept = machines.get(id);
     if (kept === undefined || !isRunning(id)) throw new Error(`instance "${id}" is not running`);
     return kept;
   };
-  const nodeOf = ({ id, bootedAt, cutOffAt }: Kept): readonly ManagedNode[] => {
+  const nodeOf = ({ id, bootedAt, cutOffAt }: PersistedMachine): readonly ManagedNode[] => {
     const now = clock.now();
     if (halted.has(id) || now < bootedAt + timing.agentMs || isBroken(id)) return [];
     const isSilent = cutOffAt !== undefined && now >= cutOffAt + timing.silentMs;
@@ -417,22 +439,22 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       await clock.sleep(timing.commandMs + faults.commandDelayMs());
       if (isLost) return forever();
       while (machines.has(id) && !(isRunning(id) && isConnected(id))) await untilConnected(id);
-      const sight = ec2.instance(id);
-      if (sight === undefined || !isRunning(id) || !delivery.arrived()) return forever();
+      const reading = ec2.instance(id);
+      if (reading === undefined || !isRunning(id) || !delivery.arrived()) return forever();
       const report = faults.rootDiskFull(id);
-      if (report) return agentFailed(report);
+      if (report) return agentFailureResult(report);
       const values = Object.fromEntries(
         Object.entries(parameters).map(([name, [value = '']]) => [name, value]),
       );
       const nodeTime = Math.floor((clock.now() + faults.clockAheadMs(id)) / 1000);
       if (values.Deadline !== undefined && nodeTime > Number(values.Deadline))
         return {
-          exitCode: EXPIRED,
+          exitCode: EXPIRED_EXIT_CODE,
           stdout: '',
-          stderr: `${expiredLine(values.Deadline, String(nodeTime))}\n`,
+          stderr: `${commandExpiredLine(values.Deadline, String(nodeTime))}\n`,
         };
       const machine = withKey(
-        { id, address: sight.privateIp, zone: sight.zone },
+        { id, address: reading.privateIp, zone: reading.zone },
         secretsKeyOf(delivery.document),
       );
       const answer = answers.find(([name]) => document === name || document.endsWith(`-${name}`))?.[1];
@@ -441,7 +463,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       try {
         growDisk(id);
         const output = await answer(machine, values);
-        const notes = document.endsWith('-look') ? diskNotes(badDiskOf(id)) : '';
+        const notes = document.endsWith('-look') ? diskFaultLines(badDiskOf(id)) : '';
         const result = {
           ...output,
           stderr: notes + output.stderr + (retrying.has(id) ? CANNOT_INSTALL : ''),
@@ -458,21 +480,21 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       Object.assign(known(id), { killed: true, cutOffAt: clock.now() });
       settle();
       clock.at(clock.now() + downMs, () => {
-        const sight = ec2.instance(id);
-        if (sight?.state === 'running') powerOn(sight);
+        const reading = ec2.instance(id);
+        if (reading?.state === 'running') powerOn(reading);
       });
     },
     setDisk: (id, state, { grows = true } = {}) => {
       if (state === 'ok') return repairDisk(known(id));
-      const { volume, mount } = dataDisk(ec2.instance(known(id).id)?.userData);
+      const { volume, mount } = dataDiskOfBootScript(ec2.instance(known(id).id)?.userData);
       const owner = state === 'full' || state === 'nearly-full' ? (volume ?? id) : id;
       badDisks[owner] = { state, mount, sizeGib: sizeOf(owner), grows };
       settle();
     },
     fill: (id, percent) => {
       const kept = known(id);
-      const { volume, mount } = dataDisk(ec2.instance(id)?.userData);
-      replaceFault(kept, filledDisk(mount, sizeOf(volume), percent));
+      const { volume, mount } = dataDiskOfBootScript(ec2.instance(id)?.userData);
+      replaceFault(kept, diskFaultAtUsage(mount, sizeOf(volume), percent));
       return mount;
     },
     setMirrorDown: (isDown) => {
@@ -511,12 +533,12 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
 };
 
 /** A script that writes secrets sets `SecretsKey`. */
-const withKey = (machine: Machine, SecretsKey: string | undefined): Machine =>
+const withKey = (machine: SimulatedMachine, SecretsKey: string | undefined): SimulatedMachine =>
   SecretsKey === undefined ? machine : { ...machine, secretsKey: SecretsKey };
 
 const CANNOT_INSTALL = 'holdfast: cannot install its server yet; see /var/log/holdfast.log\n';
 
 /** How often a boot script looks for its disks. */
-const MOUNT_LOOK_MS = 1_000;
+const MOUNT_POLL_MS = 1_000;
 
 const nameOf = ({ flavors }: SoftwareModel): string => flavors[0];

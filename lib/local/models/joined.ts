@@ -1,14 +1,14 @@
-import { certify } from './certificates.js';
-import { decides, type Ensembles } from './ensembles.js';
-import { majorityOf } from './leadership.js';
+import { setUpCertificates } from './certificates.js';
+import { type EnsembleRegistry, ensembleHasLeader } from './ensembles.js';
+import { majorityOfVoters } from './leadership.js';
 import {
-  type AnswerDocument,
-  type Boot,
-  DONE,
-  QUORUM_REFUSED,
-  refused,
-  retryBoot,
-  type Site,
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_REFUSED,
+  failureResult,
+  retryBootStep,
+  type SimulationEnvironment,
 } from './machine.js';
 
 const LIMIT_MS = 24 * 3_600_000;
@@ -20,19 +20,19 @@ interface Running {
 }
 
 /** Adopts the cluster at `Join` as soon as it is healthy. Does nothing for a group that founds its own. */
-export const adopt = async (
-  site: Site,
-  run: Boot,
+export const adoptJoinedCluster = async (
+  site: SimulationEnvironment,
+  run: BootScriptRun,
   find: (addresses: readonly string[]) => Running | undefined,
 ): Promise<void> => {
   const { Path, Join = '' } = run.software.settings;
   if (Join === '') return;
   const parameters = site.parameters(run.machine);
-  await retryBoot(site, run, LIMIT_MS, async () => {
+  await retryBootStep(site, run, LIMIT_MS, async () => {
     if ((await parameters.get(`${Path}/cluster`)) !== undefined) return 'done';
     const running = find(Join.split(' '));
     if (running === undefined) return 'again';
-    await certify(site, run, true);
+    await setUpCertificates(site, run, true);
     for (const { name, address } of running.ids ?? [])
       await parameters.create(`${Path}/ids/${name}`, address);
     await parameters.create(`${Path}/first`, run.machine.id);
@@ -42,20 +42,20 @@ export const adopt = async (
 };
 
 /** The document by which an old member leaves, or a new one whose group is destroyed while old ones remain. */
-export const letsLeave =
-  (world: Ensembles): AnswerDocument =>
+export const leaveDocumentHandler =
+  (world: EnsembleRegistry): DocumentHandler =>
   (machine, { Leaving = '', Old = '' }) => {
     const old = Old.split(' ');
     const ensemble = old.includes(Leaving) ? world.homeOf(machine.id) : world.at(old);
     const member = ensemble?.members.find(({ address }) => address === Leaving);
-    if (ensemble === undefined || member === undefined) return DONE;
+    if (ensemble === undefined || member === undefined) return EMPTY_SUCCESS_RESULT;
     const rest = ensemble.members.filter((it) => it !== member && it.votes);
     const serving = rest.filter(({ instance }) => world.isServing(instance)).length;
-    if (!decides(ensemble) || serving < majorityOf(rest.length))
-      return refused(
-        QUORUM_REFUSED,
+    if (!ensembleHasLeader(ensemble) || serving < majorityOfVoters(rest.length))
+      return failureResult(
+        EXIT_QUORUM_REFUSED,
         `without ${Leaving} ${serving} of ${rest.length} voters would be healthy`,
       );
     world.remove(ensemble, member);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };

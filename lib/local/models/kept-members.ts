@@ -1,8 +1,15 @@
-import { certify } from './certificates.js';
-import { volumeUnder } from './disks.js';
-import { decides, type Ensemble, type Ensembles } from './ensembles.js';
-import { majorityOf } from './leadership.js';
-import { type AnswerDocument, type Boot, DONE, QUORUM_REFUSED, refused, retryBoot } from './machine.js';
+import { setUpCertificates } from './certificates.js';
+import { volumeContainingFolder } from './disks.js';
+import { type EnsembleRegistry, ensembleHasLeader, type SimulatedEnsemble } from './ensembles.js';
+import { majorityOfVoters } from './leadership.js';
+import {
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_REFUSED,
+  failureResult,
+  retryBootStep,
+} from './machine.js';
 
 interface Return {
   /** The software's data folder. */
@@ -10,31 +17,31 @@ interface Return {
   readonly startMs: number;
   readonly limitMs: number;
   /** Rewrites the ensemble's other parameters before its ID, because destroying a group deletes them. */
-  tellAgain?(ensemble: Ensemble): Promise<void>;
+  tellAgain?(ensemble: SimulatedEnsemble): Promise<void>;
 }
 
 /**
  * A machine with its predecessor's disk continues as the same member, unless that member was removed or the ensemble is
  * a different one. This does nothing if the data is not on a kept volume.
  */
-export const comeBack = async (
-  world: Ensembles,
-  run: Boot,
+export const rejoinWithInheritedDisk = async (
+  world: EnsembleRegistry,
+  run: BootScriptRun,
   { folder, startMs, limitMs, tellAgain }: Return,
 ): Promise<void> => {
   const { site } = world;
   const { machine, software } = run;
   const { Path: path = '' } = software.settings;
-  const volume = volumeUnder(machine.disks, folder);
+  const volume = volumeContainingFolder(machine.disks, folder);
   if (volume === undefined) return;
-  await retryBoot(site, run, limitMs, async () => {
+  await retryBootStep(site, run, limitMs, async () => {
     await site.clock.sleep(startMs);
     world.inherit(machine.id, volume);
     const disk = world.diskOf(machine.id);
     if (disk === undefined) return 'done';
     const parameters = site.parameters(machine);
     const founded = await parameters.get(`${path}/cluster`);
-    world.setUp(machine.id, { ...disk, ...(await certify(site, run, founded === undefined)) });
+    world.setUp(machine.id, { ...disk, ...(await setUpCertificates(site, run, founded === undefined)) });
     const home = world.homeOf(machine.id);
     const isListed = home?.members.some(({ name }) => name === disk.name);
     if (home !== undefined && founded === undefined && isListed) {
@@ -46,23 +53,23 @@ export const comeBack = async (
 };
 
 /** The document that stops a member, which stays listed. */
-export const stopsMember =
-  (world: Ensembles): AnswerDocument =>
+export const stopDocumentHandler =
+  (world: EnsembleRegistry): DocumentHandler =>
   (machine, { Least = '1' }) => {
     const ensemble = world.homeOf(machine.id);
     const disk = world.diskOf(machine.id);
-    if (ensemble === undefined || disk === undefined || disk.stopped) return DONE;
+    if (ensemble === undefined || disk === undefined || disk.stopped) return EMPTY_SUCCESS_RESULT;
     const voters = ensemble.members.filter(({ votes }) => votes);
     if (Least !== '0' && voters.some(({ instance }) => instance === machine.id)) {
       const serving = voters.filter(
         (it) => it.instance !== machine.id && world.isServing(it.instance),
       ).length;
-      const least = Math.max(majorityOf(voters.length), Number(Least));
-      if (serving < least || !decides(ensemble)) {
+      const least = Math.max(majorityOfVoters(voters.length), Number(Least));
+      if (serving < least || !ensembleHasLeader(ensemble)) {
         const why = `without it ${serving} of ${voters.length} voters would be healthy, fewer than ${least}`;
-        return refused(QUORUM_REFUSED, why);
+        return failureResult(EXIT_QUORUM_REFUSED, why);
       }
     }
     world.stop(machine.id);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };

@@ -1,18 +1,23 @@
 import type { Instant } from '../../core/base/ids.js';
-import { decides, type Ensemble, ensembles, leads } from './ensembles.js';
 import {
-  type AnswerDocument,
-  type Boot,
-  CANNOT_SAY,
-  DONE,
-  type Machine,
-  QUORUM_LOST,
-  QUORUM_REFUSED,
-  refused,
-  retryBoot,
-  type Site,
+  ensembleHasLeader,
+  ensembleRegistry,
+  isEnsembleLeader,
+  type SimulatedEnsemble,
+} from './ensembles.js';
+import {
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_LOST,
+  EXIT_QUORUM_REFUSED,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  retryBootStep,
+  type SimulatedMachine,
+  type SimulationEnvironment,
   type SoftwareModel,
-  said,
+  successResult,
 } from './machine.js';
 
 /**
@@ -35,8 +40,8 @@ interface Node {
 }
 
 /** Models a kubeadm cluster: each control plane node runs etcd, and a silent node becomes Unknown. */
-export const kubernetesModel = (site: Site): SoftwareModel => {
-  const world = ensembles(site, 'kubernetes', ELECTION);
+export const kubernetesModel = (site: SimulationEnvironment): SoftwareModel => {
+  const world = ensembleRegistry(site, 'kubernetes', ELECTION);
   let nodes: Node[] = [];
   let tokens: Record<string, string> = {};
 
@@ -47,22 +52,23 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
       else node.awaySince ??= site.clock.now();
     }
   };
-  const nodesOf = ({ id }: Ensemble) => nodes.filter(({ cluster }) => cluster === id);
-  const memberOn = ({ members }: Ensemble, id: string) => members.find(({ instance }) => instance === id);
-  const enter = ({ id: cluster }: Ensemble, { id: name }: Machine, role: Role) => {
+  const nodesOf = ({ id }: SimulatedEnsemble) => nodes.filter(({ cluster }) => cluster === id);
+  const memberOn = ({ members }: SimulatedEnsemble, id: string) =>
+    members.find(({ instance }) => instance === id);
+  const enter = ({ id: cluster }: SimulatedEnsemble, { id: name }: SimulatedMachine, role: Role) => {
     nodes.push({ name, cluster, role, cordoned: false });
     world.setUp(name, { ensemble: cluster, name, done: true });
   };
-  const share = async ({ id }: Ensemble, machine: Machine, path: string) => {
+  const share = async ({ id }: SimulatedEnsemble, machine: SimulatedMachine, path: string) => {
     const token = site.random.id();
     tokens[id] = token;
     await site.parameters(machine).put(`${path}/manager-token`, `${token} hash key`);
     await site.parameters(machine).put(`${path}/worker-token`, `${token} hash`);
   };
-  const announce = (machine: Machine, path: string) =>
+  const announce = (machine: SimulatedMachine, path: string) =>
     site.parameters(machine).put(`${path}/managers/${machine.id}`, machine.address, 'SecureString');
 
-  const found = async (machine: Machine, path: string): Promise<void> => {
+  const found = async (machine: SimulatedMachine, path: string): Promise<void> => {
     const parameters = site.parameters(machine);
     const isFirst =
       (await parameters.create(`${path}/first`, machine.id)) ||
@@ -84,7 +90,12 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
     await parameters.create(`${path}/cluster`, ensemble.id);
   };
 
-  const join = async ({ machine, isUnderWay }: Boot, ensemble: Ensemble, role: Role, path: string) => {
+  const join = async (
+    { machine, isUnderWay }: BootScriptRun,
+    ensemble: SimulatedEnsemble,
+    role: Role,
+    path: string,
+  ) => {
     const parameters = site.parameters(machine);
     const [token] = ((await parameters.get(`${path}/${role}-token`)) ?? '').split(' ');
     const managers = [...(await parameters.under(`${path}/managers`)).keys()];
@@ -92,7 +103,8 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
       throw new Error('no API server answers');
     await site.clock.sleep(TIMES.joinMs + site.joinDelayMs());
     settle();
-    if (!decides(ensemble) || token !== tokens[ensemble.id]) throw new Error('the token is not taken');
+    if (!ensembleHasLeader(ensemble) || token !== tokens[ensemble.id])
+      throw new Error('the token is not taken');
     if (!isUnderWay() || !site.isReachable(machine.id)) throw new Error('stopped meanwhile');
     const member = { name: hexId(site), instance: machine.id, address: machine.address, votes: true };
     if (role === 'manager') world.add(ensemble, member);
@@ -100,11 +112,11 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
     if (role === 'manager') await announce(machine, path);
   };
 
-  const boot = async (run: Boot): Promise<void> => {
+  const boot = async (run: BootScriptRun): Promise<void> => {
     const { machine, software } = run;
     const path = software.settings.Path ?? '';
     const role: Role = software.flavor === 'kubernetes/manager' ? 'manager' : 'worker';
-    await retryBoot(site, run, JOIN_LIMIT_MS, async () => {
+    await retryBootStep(site, run, JOIN_LIMIT_MS, async () => {
       const id = await site.parameters(machine).get(`${path}/cluster`);
       const ensemble = world.byId(id);
       if (world.diskOf(machine.id) !== undefined && id !== undefined) return 'done';
@@ -119,39 +131,43 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
   const asManager =
     (
       answer: (
-        ensemble: Ensemble,
-        machine: Machine,
+        ensemble: SimulatedEnsemble,
+        machine: SimulatedMachine,
         values: Readonly<Record<string, string>>,
-      ) => ReturnType<AnswerDocument>,
-    ): AnswerDocument =>
+      ) => ReturnType<DocumentHandler>,
+    ): DocumentHandler =>
     async (machine, values) => {
       settle();
       const ensemble = world.homeOf(machine.id);
       const founded = await site.parameters(machine).get(`${values.Path}/cluster`);
       if (ensemble === undefined || ensemble.path !== values.Path)
         return {
-          ...refused(CANNOT_SAY, 'has not joined this cluster'),
+          ...failureResult(EXIT_STATE_UNKNOWN, 'has not joined this cluster'),
           stdout: founded === undefined ? 'cluster none\n' : '',
         };
       if (!site.isUp(machine.id) || memberOn(ensemble, machine.id) === undefined)
-        return refused(CANNOT_SAY, 'is not a control plane node, or its API server does not answer');
+        return failureResult(
+          EXIT_STATE_UNKNOWN,
+          'is not a control plane node, or its API server does not answer',
+        );
       if (ensemble.leadership.kind === 'electing') await site.clock.sleep(TIMES.electionMs);
       settle();
-      if (ensemble.leadership.kind === 'lost') return refused(QUORUM_LOST, 'etcd has no leader');
-      if (!decides(ensemble)) return refused(CANNOT_SAY, 'its API server does not answer');
+      if (ensemble.leadership.kind === 'lost') return failureResult(EXIT_QUORUM_LOST, 'etcd has no leader');
+      if (!ensembleHasLeader(ensemble))
+        return failureResult(EXIT_STATE_UNKNOWN, 'its API server does not answer');
       return answer(ensemble, machine, values);
     };
 
   const stateOf = ({ awaySince }: Node): string =>
     awaySince !== undefined && site.clock.now() >= awaySince + TIMES.unknownMs ? 'Unknown' : 'Ready';
   const look = asManager((ensemble) =>
-    said([
+    successResult([
       ...nodesOf(ensemble).map((node) => {
         const role = node.role === 'manager' ? 'control-plane' : 'worker';
         return `node ${node.name} ${node.name} ${role} ${stateOf(node)} ${node.cordoned ? 'cordoned' : 'schedulable'}`;
       }),
       ...ensemble.members.map((member) => {
-        const state = leads(ensemble, member.name) ? 'leader' : 'follower';
+        const state = isEnsembleLeader(ensemble, member.name) ? 'leader' : 'follower';
         const shown = site.isReachable(member.instance) ? state : 'unreachable';
         return `member ${member.name} ${member.address} voter ${member.instance} ${shown}`;
       }),
@@ -159,7 +175,12 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
   );
 
   /** Removes a node from etcd, the node list and the parameters. */
-  const takeOut = async (ensemble: Ensemble, machine: Machine, path: string, name: string) => {
+  const takeOut = async (
+    ensemble: SimulatedEnsemble,
+    machine: SimulatedMachine,
+    path: string,
+    name: string,
+  ) => {
     const member = memberOn(ensemble, name) ?? ensemble.members.find((it) => it.name === name);
     if (member !== undefined) world.remove(ensemble, member);
     nodes = nodes.filter((node) => node.cluster !== ensemble.id || node.name !== name);
@@ -168,19 +189,19 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
   };
 
   const drain = asManager(async (ensemble, machine, { Path = '', Instance = '' }) => {
-    if (Instance === machine.id) return refused(CANNOT_SAY, 'a node cannot drain itself');
+    if (Instance === machine.id) return failureResult(EXIT_STATE_UNKNOWN, 'a node cannot drain itself');
     const rest = ensemble.members.filter(({ instance }) => instance !== Instance);
     const left = rest.filter(({ instance }) => site.isReachable(instance)).length;
     if (memberOn(ensemble, Instance) !== undefined && left * 2 <= rest.length)
-      return refused(
-        QUORUM_REFUSED,
+      return failureResult(
+        EXIT_QUORUM_REFUSED,
         `${left} of the ${rest.length} other members of etcd answer, not a majority`,
       );
     const node = nodesOf(ensemble).find(({ name }) => name === Instance);
     if (node !== undefined) node.cordoned = true;
     if (site.isReachable(Instance)) await site.clock.sleep(TIMES.drainMs);
     await takeOut(ensemble, machine, Path, Instance);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
 
   const tidy = asManager(async (ensemble, machine, { Path = '', Nodes = '' }) => {
@@ -191,12 +212,12 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
       if (isThere) stays.push(`${name} is still running, so it is not removed`);
       else await takeOut(ensemble, machine, Path, name);
     }
-    return stays.length === 0 ? DONE : refused(1, stays.join('\n'));
+    return stays.length === 0 ? EMPTY_SUCCESS_RESULT : failureResult(1, stays.join('\n'));
   });
 
   const rotate = asManager(async (ensemble, machine, { Path = '' }) => {
     await share(ensemble, machine, Path);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
 
   return {
@@ -232,5 +253,5 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
   };
 };
 
-const hexId = ({ random }: Pick<Site, 'random'>): string =>
+const hexId = ({ random }: Pick<SimulationEnvironment, 'random'>): string =>
   random.id().replaceAll('-', '').slice(0, 16).replace(/^0+/, '');

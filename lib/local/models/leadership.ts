@@ -1,14 +1,14 @@
 import type { Instant } from '../../core/base/ids.js';
 
 /** The leadership of a majority-based cluster, as plain JSON. */
-export type Leadership =
+export type SimulatedLeadership =
   | { readonly kind: 'leads'; readonly leader: string; readonly since: Instant }
   /** A majority is reachable, and the election completes at `until`. */
   | { readonly kind: 'electing'; readonly since: Instant; readonly until: Instant }
   /** No majority is reachable. */
   | { readonly kind: 'lost'; readonly since: Instant };
 
-export interface Voter {
+export interface ElectionVoter {
   readonly name: string;
   readonly reachable: boolean;
 }
@@ -30,14 +30,14 @@ export interface ElectionTimes {
  * The next leadership state for these voters, which are in join order. Call it whenever reachability changes, so that
  * election times count from the change. Extra calls are harmless.
  */
-export const leadershipAt = (
-  before: Leadership,
-  voters: readonly Voter[],
+export const nextLeadership = (
+  before: SimulatedLeadership,
+  voters: readonly ElectionVoter[],
   now: Instant,
   times: ElectionTimes,
-): Leadership => {
+): SimulatedLeadership => {
   const here = voters.filter(({ reachable }) => reachable).map(({ name }) => name);
-  if (here.length < majorityOf(voters.length))
+  if (here.length < majorityOfVoters(voters.length))
     return before.kind === 'lost' ? before : { kind: 'lost', since: now };
   if (before.kind === 'lost') return elect({ since: now, until: now + times.returnMs }, here, now, times);
   if (before.kind === 'leads') {
@@ -47,14 +47,14 @@ export const leadershipAt = (
   return elect(before, here, now, times);
 };
 
-export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
+export const majorityOfVoters = (voters: number): number => Math.floor(voters / 2) + 1;
 
 const elect = (
   { since, until }: { readonly since: Instant; readonly until: Instant },
   here: readonly string[],
   now: Instant,
   { wins }: ElectionTimes,
-): Leadership => {
+): SimulatedLeadership => {
   const leader = wins === 'highest' ? [...here].sort().at(-1) : here[0];
   return now < until || leader === undefined
     ? { kind: 'electing', since, until }

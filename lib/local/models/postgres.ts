@@ -1,7 +1,14 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { InitRun, PrintedList } from './cluster.js';
-import { type AnswerDocument, CANNOT_SAY, DONE, refused, type Site, type SoftwareModel } from './machine.js';
-import type { Replication } from './replica-sets.js';
+import type { InitRun, PrintedMemberList } from './cluster.js';
+import {
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  type SimulationEnvironment,
+  type SoftwareModel,
+} from './machine.js';
+import type { ReplicationControls } from './replica-sets.js';
 
 /** Assumptions for a small database, in milliseconds. */
 const TIMES = { baseBackupMs: 5_000, proofMs: 1_000, restoreMs: 10_000, pollMs: 1_000 };
@@ -21,14 +28,17 @@ interface Archive {
 interface Parts {
   /** The settings of the machine's `Init`; `undefined` if it is not that of `postgres`. */
   settingsOf(id: string): Readonly<Record<string, string>> | undefined;
-  replication(): Replication;
+  replication(): ReplicationControls;
 }
 
 /** The additions of the flavor `postgres` to the model of `cluster`: archives, and foundings from them. An archive has times, but no data. */
 export const postgresModel = (
-  site: Site,
+  site: SimulationEnvironment,
   { settingsOf, replication }: Parts,
-): SoftwareModel & { init(run: InitRun): Promise<void>; printed(id: string, list: PrintedList): object } => {
+): SoftwareModel & {
+  init(run: InitRun): Promise<void>;
+  printed(id: string, list: PrintedMemberList): object;
+} => {
   const { clock } = site;
   let archives: Record<string, Archive> = {};
 
@@ -71,7 +81,7 @@ export const postgresModel = (
   };
 
   /** The further keys of `members.sh`. The model does not know PostgreSQL's parameters, and accepts all. */
-  const printed = (id: string, list: PrintedList): object => {
+  const printed = (id: string, list: PrintedMemberList): object => {
     if (settingsOf(id) === undefined) return list;
     const standby = list.Members?.find(({ Healthy, Leader }) => Healthy && !Leader);
     const Members = list.Members?.map((it) => ({
@@ -82,13 +92,16 @@ export const postgresModel = (
     return { ...list, Members, Disks: [DISK], Unapplied: [] };
   };
 
-  const prove: AnswerDocument = async ({ id }, { Bucket = '', Keep = 'all', BaseSeconds }) => {
+  const prove: DocumentHandler = async ({ id }, { Bucket = '', Keep = 'all', BaseSeconds }) => {
     if (settingsOf(id)?.Bucket !== Bucket)
-      return refused(CANNOT_SAY, `the leader does not archive to ${Bucket} until it is replaced`);
+      return failureResult(
+        EXIT_STATE_UNKNOWN,
+        `the leader does not archive to ${Bucket} until it is replaced`,
+      );
     const set = replication()
       .sets()
       .find(({ leader }) => leader === id);
-    if (set === undefined) return refused(CANNOT_SAY, 'is not the leader any more');
+    if (set === undefined) return failureResult(EXIT_STATE_UNKNOWN, 'is not the leader any more');
     const start = clock.now();
     const url = `s3://${Bucket}${set.path}/${set.path.split('/').at(-1)}-${set.id.slice(-12)}`;
     const bases = archives[url]?.bases ?? [];
@@ -102,7 +115,7 @@ export const postgresModel = (
     archives[url] = { set: set.id, bases: kept, until: clock.now() };
     site.changed();
     return {
-      ...DONE,
+      ...EMPTY_SUCCESS_RESULT,
       stdout: `stored ${BASE_BYTES} ${url}\nrestorable ${(kept[0] ?? 0) / 1000} ${seconds} 0\n`,
     };
   };

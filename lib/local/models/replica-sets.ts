@@ -1,5 +1,5 @@
 import type { Instant } from '../../core/base/ids.js';
-import type { ClusterTruth, Machine, Site } from './machine.js';
+import type { SimulatedMachine, SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** The failover time is Patroni's default `ttl`. The time to catch up is an assumption. */
 const TIMES = { failoverMs: 30_000, catchUpMs: 4_000 };
@@ -15,11 +15,11 @@ export interface ReplicaSet {
   /** How often a leader was promoted that lacked acknowledged writes. */
   losses: number;
   /** The set and the newest write of the data that it was founded from. */
-  readonly restoredFrom?: Pick<Replica, 'set' | 'position'>;
+  readonly restoredFrom?: Pick<ReplicaData, 'set' | 'position'>;
 }
 
 /** The data of one server. Plain JSON. */
-export interface Replica {
+export interface ReplicaData {
   readonly set: string;
   readonly address: string;
   /** Its newest write; 0 until its first copy has ended. */
@@ -31,7 +31,7 @@ export interface Replica {
 }
 
 /** The faults and the true state of clusters with `Quorum: leader`. */
-export interface Replication {
+export interface ReplicationControls {
   /** The replica receives no writes, and is listed as catching up. */
   setLagging(instance: string, lags: boolean): void;
   /** Whether a failover promotes a replica that lacks writes, as Sentinel does. By default it waits, as Patroni's synchronous mode does. */
@@ -42,22 +42,22 @@ export interface Replication {
   setVotesNeeded(votes: number): void;
   sets(): readonly Readonly<ReplicaSet>[];
   /** By the instance that had the data last. */
-  replicas(): Readonly<Record<string, Readonly<Replica>>>;
+  replicas(): Readonly<Record<string, Readonly<ReplicaData>>>;
 }
 
 interface State {
   sets: ReplicaSet[];
-  replicas: Record<string, Replica>;
+  replicas: Record<string, ReplicaData>;
   /** The instance that had each volume last. */
   holders: Record<string, string>;
   /** The data of each snapshot, and of each volume from one that no instance has had yet. */
-  copies?: Record<string, Replica>;
+  copies?: Record<string, ReplicaData>;
   isAsynchronous: boolean;
   votesNeeded?: number;
 }
 
 /** Software with one leader, which elects by itself and omits dead members from its list. */
-export const replicaSets = (site: Site) => {
+export const replicaSetModel = (site: SimulationEnvironment) => {
   const { clock } = site;
   let state: State = { sets: [], replicas: {}, holders: {}, isAsynchronous: false };
 
@@ -67,7 +67,7 @@ export const replicaSets = (site: Site) => {
     Object.entries(state.replicas).filter(([id, replica]) => replica.set === set.id && isServing(id));
   const setOf = (id: string) => state.sets.find((set) => set.id === state.replicas[id]?.set);
 
-  const promote = (set: ReplicaSet, id: string, { position }: Replica) => {
+  const promote = (set: ReplicaSet, id: string, { position }: ReplicaData) => {
     if (position < set.position) set.losses += 1;
     Object.assign(set, { leader: id, electsAt: undefined, position });
     for (const replica of Object.values(state.replicas))
@@ -87,7 +87,7 @@ export const replicaSets = (site: Site) => {
     if (best !== undefined && clock.now() >= set.electsAt && best[1].position >= least) promote(set, ...best);
   };
 
-  const follow = (set: ReplicaSet, replica: Replica) => {
+  const follow = (set: ReplicaSet, replica: ReplicaData) => {
     if (replica.position < set.position - 1 && replica.copiesUntil === undefined) {
       const delay = replica.position === 0 ? site.joinDelayMs() : 0;
       replica.copiesUntil = clock.now() + TIMES.catchUpMs + delay;
@@ -108,7 +108,7 @@ export const replicaSets = (site: Site) => {
     }
   };
 
-  const controls: Replication = {
+  const controls: ReplicationControls = {
     setLagging: (instance, lags) => {
       const replica = state.replicas[instance];
       if (replica !== undefined) replica.lags = lags;
@@ -144,7 +144,7 @@ export const replicaSets = (site: Site) => {
     },
 
     /** Founds a new set with the data that the instance has mounted. */
-    foundFromData({ id, address }: Machine, path: string): void {
+    foundFromData({ id, address }: SimulatedMachine, path: string): void {
       const { set = 'unknown', position = 1 } = state.replicas[id] ?? {};
       state.sets.push({ id, path, position, leader: id, losses: 0, restoredFrom: { set, position } });
       state.replicas[id] = { set: id, address, position };
@@ -167,7 +167,7 @@ export const replicaSets = (site: Site) => {
     },
 
     /** Starts the server. An empty one needs a leader to copy from, unless it founds the cluster. */
-    start({ id, address }: Machine, path: string, founds: boolean): 'done' | 'again' {
+    start({ id, address }: SimulatedMachine, path: string, founds: boolean): 'done' | 'again' {
       settle();
       const led = state.sets.find((set) => set.path === path && set.leader !== undefined);
       const own = state.replicas[id];
@@ -229,7 +229,7 @@ export const replicaSets = (site: Site) => {
       return true;
     },
 
-    truth(): readonly ClusterTruth[] {
+    truth(): readonly TrueClusterState[] {
       settle();
       return state.sets.map((set) => ({
         software: 'cluster',

@@ -1,14 +1,14 @@
 import { unpackedUserData } from '../cloud-init.js';
 
 /** The settings at the top of a flavor's boot script. */
-export interface Software {
+export interface BootScriptSettings {
   /** The flavor's name, such as `swarm/manager`. */
   readonly flavor: string;
   readonly settings: Readonly<Record<string, string>>;
 }
 
 /** Whether a boot script ends with the shutdown of a warm instance. */
-export const isForWarm = (userData: string | undefined): boolean =>
+export const isWarmPoolUserData = (userData: string | undefined): boolean =>
   userData !== undefined &&
   unpackedUserData(Buffer.from(userData, 'base64')).toString('utf8').endsWith('\nsync\nshutdown -P now\n');
 
@@ -19,7 +19,7 @@ const SETTING = /^([A-Z][A-Za-z0-9]*)='([^']*)'$/;
  * scripts give none.
  * @param userData base64, as EC2 stores it.
  */
-export const softwareOf = (userData: string | undefined): readonly Software[] => {
+export const parseBootScriptSettings = (userData: string | undefined): readonly BootScriptSettings[] => {
   if (userData === undefined) return [];
   const found: { flavor: string; settings: Record<string, string> }[] = [];
   let open: Record<string, string> | undefined;

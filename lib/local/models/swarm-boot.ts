@@ -1,15 +1,15 @@
-import { type Boot, retryBoot, type SoftwareModel } from './machine.js';
-import { type Role, SWARM_TIMES } from './swarm-state.js';
-import type { SwarmWorld } from './swarm-world.js';
+import { type BootScriptRun, retryBootStep, type SoftwareModel } from './machine.js';
+import { SWARM_TIMES, type SwarmModelRole } from './swarm-state.js';
+import type { SwarmRegistry } from './swarm-world.js';
 
 /** The boot script gives up after ten minutes. */
 const JOIN_LIMIT_MS = 600_000;
 
 /** Models a swarm node's boot script: the first manager founds the swarm, and all other nodes wait for it and join. */
-export const swarmBoot = (world: SwarmWorld): SoftwareModel['boot'] => {
+export const swarmBootModel = (world: SwarmRegistry): SoftwareModel['boot'] => {
   const { site } = world;
 
-  const found = async ({ machine }: Boot, path: string): Promise<void> => {
+  const found = async ({ machine }: BootScriptRun, path: string): Promise<void> => {
     const parameters = site.parameters(machine);
     const isFirst =
       (await parameters.create(`${path}/first`, machine.id)) ||
@@ -28,7 +28,12 @@ export const swarmBoot = (world: SwarmWorld): SoftwareModel['boot'] => {
   };
 
   /** @throws when no manager accepts the node. */
-  const join = async ({ machine, isUnderWay }: Boot, role: Role, path: string, id: string): Promise<void> => {
+  const join = async (
+    { machine, isUnderWay }: BootScriptRun,
+    role: SwarmModelRole,
+    path: string,
+    id: string,
+  ): Promise<void> => {
     if (world.homeOf(machine.id)?.swarm.id === id) return;
     const parameters = site.parameters(machine);
     const token = await parameters.get(`${path}/${role}-token`);
@@ -49,10 +54,10 @@ export const swarmBoot = (world: SwarmWorld): SoftwareModel['boot'] => {
   return async (boot) => {
     const { machine, software } = boot;
     const { Path: path = '', Heartbeat: heartbeat = '' } = software.settings;
-    const role: Role = software.flavor === 'swarm/manager' ? 'manager' : 'worker';
+    const role: SwarmModelRole = software.flavor === 'swarm/manager' ? 'manager' : 'worker';
     await site.clock.sleep(SWARM_TIMES.engineMs);
     if (world.isDone(machine.id)) return;
-    await retryBoot(site, boot, JOIN_LIMIT_MS, async () => {
+    await retryBootStep(site, boot, JOIN_LIMIT_MS, async () => {
       const id = await site.parameters(machine).get(`${path}/cluster`);
       if (id !== undefined) await join(boot, role, path, id);
       else if (role === 'manager') await found(boot, path);

@@ -1,13 +1,13 @@
 import type { Instant } from '../../core/base/ids.js';
-import { type ElectionTimes, type Leadership, leadershipAt } from './leadership.js';
-import type { ClusterTruth, Loss, Site } from './machine.js';
+import { type ElectionTimes, nextLeadership, type SimulatedLeadership } from './leadership.js';
+import type { MachineLossKind, SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** Times measured on dockerd 20.10.24 with its default heartbeat of 5 s: medians of a few runs, in milliseconds. */
 export const SWARM_TIMES = {
   engineMs: 600,
   initMs: 670,
   joinMs: { manager: 580, worker: 120 },
-  downMs: { 'cut-off': 10_600, killed: 12_000, gone: 15_100 } satisfies Record<Loss, number>,
+  downMs: { 'cut-off': 10_600, killed: 12_000, gone: 15_100 } satisfies Record<MachineLossKind, number>,
   unreachableMs: 660,
   readyAgainMs: 2_800,
   /** A document gives up on a call to managers without a leader after this long. */
@@ -19,31 +19,31 @@ export const SWARM_TIMES = {
   election: { electionMs: 14_000, returnMs: 31_000 } satisfies ElectionTimes,
 } as const;
 
-export type Role = 'manager' | 'worker';
+export type SwarmModelRole = 'manager' | 'worker';
 
 /** A line of `docker node ls`. Plain JSON, like the whole swarm. */
-export interface SwarmNode {
+export interface SimulatedSwarmNode {
   readonly id: string;
   /** The instance that it runs on, by its engine's label. */
   readonly instance: string;
-  role: Role;
+  role: SwarmModelRole;
   availability: 'active' | 'pause' | 'drain';
-  contact: { readonly there: boolean; readonly since: Instant; readonly loss?: Loss };
+  contact: { readonly there: boolean; readonly since: Instant; readonly loss?: MachineLossKind };
 }
 
-export interface Swarm {
+export interface SimulatedSwarm {
   readonly id: string;
-  tokens: Record<Role, string>;
-  nodes: SwarmNode[];
-  leadership: Leadership;
+  tokens: Record<SwarmModelRole, string>;
+  nodes: SimulatedSwarmNode[];
+  leadership: SimulatedLeadership;
   heartbeatMs: number;
 }
 
 /** Updates the nodes' reachability and the leadership. */
-export const settleSwarm = (site: Site, swarm: Swarm): void => {
+export const updateSwarmLeadership = (site: SimulationEnvironment, swarm: SimulatedSwarm): void => {
   const now = site.clock.now();
   // A sole manager needs no network for its quorum.
-  const isAlone = managersOf(swarm).length === 1;
+  const isAlone = swarmManagersOf(swarm).length === 1;
   for (const node of swarm.nodes) {
     const decides = isAlone && node.role === 'manager';
     const there = decides ? site.isUp(node.instance) : site.isReachable(node.instance);
@@ -52,21 +52,21 @@ export const settleSwarm = (site: Site, swarm: Swarm): void => {
       ? { there, since: now + SWARM_TIMES.readyAgainMs }
       : { there, since: now, loss: site.lossOf(node.instance) };
   }
-  swarm.leadership = leadershipAt(
+  swarm.leadership = nextLeadership(
     swarm.leadership,
-    managersOf(swarm).map(({ id, contact }) => ({ name: id, reachable: contact.there })),
+    swarmManagersOf(swarm).map(({ id, contact }) => ({ name: id, reachable: contact.there })),
     now,
     SWARM_TIMES.election,
   );
 };
 
-export const managersOf = ({ nodes }: Swarm): readonly SwarmNode[] =>
+export const swarmManagersOf = ({ nodes }: SimulatedSwarm): readonly SimulatedSwarmNode[] =>
   nodes.filter(({ role }) => role === 'manager');
 
 /** Workers report through managers, so a new leader does not know a node's status until it reports again. */
-export const statusOf = (
-  { leadership, heartbeatMs }: Swarm,
-  { contact }: SwarmNode,
+export const swarmNodeStatus = (
+  { leadership, heartbeatMs }: SimulatedSwarm,
+  { contact }: SimulatedSwarmNode,
   now: Instant,
 ): 'ready' | 'down' | 'unknown' => {
   if (contact.there) return now < contact.since ? 'down' : 'ready';
@@ -75,9 +75,9 @@ export const statusOf = (
   return now < leadership.since + downMs ? 'unknown' : 'down';
 };
 
-export const standingOf = (
-  { leadership }: Swarm,
-  { id, role, contact }: SwarmNode,
+export const swarmManagerStatus = (
+  { leadership }: SimulatedSwarm,
+  { id, role, contact }: SimulatedSwarmNode,
   now: Instant,
 ): 'leader' | 'reachable' | 'unreachable' | '-' => {
   if (role === 'worker') return '-';
@@ -85,7 +85,7 @@ export const standingOf = (
   return contact.there || now < contact.since + SWARM_TIMES.unreachableMs ? 'reachable' : 'unreachable';
 };
 
-export const swarmTruth = (swarm: Swarm): ClusterTruth => ({
+export const trueSwarmState = (swarm: SimulatedSwarm): TrueClusterState => ({
   software: 'swarm',
   id: swarm.id,
   decides: swarm.leadership.kind === 'leads',
@@ -99,11 +99,13 @@ export const swarmTruth = (swarm: Swarm): ClusterTruth => ({
 });
 
 /** An ID in Docker's format: digits and lowercase letters. */
-export const newId = ({ random }: Pick<Site, 'random'>, length: number): string =>
+export const newDockerId = ({ random }: Pick<SimulationEnvironment, 'random'>, length: number): string =>
   Array.from({ length }, () => Math.floor(random.fraction() * 36).toString(36)).join('');
 
-export const newTokens = (site: Pick<Site, 'random'>): Record<Role, string> => {
-  const root = newId(site, 50);
-  const token = () => `SWMTKN-1-${root}-${newId(site, 25)}`;
+export const newJoinTokens = (
+  site: Pick<SimulationEnvironment, 'random'>,
+): Record<SwarmModelRole, string> => {
+  const root = newDockerId(site, 50);
+  const token = () => `SWMTKN-1-${root}-${newDockerId(site, 25)}`;
   return { manager: token(), worker: token() };
 };

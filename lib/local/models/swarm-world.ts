@@ -1,32 +1,32 @@
-import type { Machine, Site } from './machine.js';
+import type { SimulatedMachine, SimulationEnvironment } from './machine.js';
 import {
-  managersOf,
-  newId,
-  newTokens,
-  type Role,
+  newDockerId,
+  newJoinTokens,
+  type SimulatedSwarm,
+  type SimulatedSwarmNode,
   SWARM_TIMES,
-  type Swarm,
-  type SwarmNode,
-  settleSwarm,
+  type SwarmModelRole,
+  swarmManagersOf,
+  updateSwarmLeadership,
 } from './swarm-state.js';
 
-export interface Home {
-  readonly swarm: Swarm;
-  readonly node: SwarmNode;
+export interface SwarmMembership {
+  readonly swarm: SimulatedSwarm;
+  readonly node: SimulatedSwarmNode;
 }
 
 /** All swarms of a site, and what their engines believe. */
-export interface SwarmWorld {
-  readonly site: Site;
-  all(): readonly Swarm[];
+export interface SwarmRegistry {
+  readonly site: SimulationEnvironment;
+  all(): readonly SimulatedSwarm[];
   settle(): void;
   /** The swarm that lists this instance, as it is now. */
-  homeOf(instance: string): Home | undefined;
+  homeOf(instance: string): SwarmMembership | undefined;
   /** A new swarm of one manager. */
-  found(machine: Machine): Swarm;
-  enter(swarm: Swarm, machine: Machine, role: Role): void;
+  found(machine: SimulatedMachine): SimulatedSwarm;
+  enter(swarm: SimulatedSwarm, machine: SimulatedMachine, role: SwarmModelRole): void;
   /** Removes a node from the list, whether or not it is running. */
-  remove(swarm: Swarm, node: SwarmNode): void;
+  remove(swarm: SimulatedSwarm, node: SimulatedSwarmNode): void;
   /** Whether the instance's boot script has succeeded, in which case it does not run again. */
   isDone(instance: string): boolean;
   done(instance: string): void;
@@ -34,19 +34,19 @@ export interface SwarmWorld {
   restore(state: unknown): void;
 }
 
-export const swarmWorld = (site: Site): SwarmWorld => {
-  let swarms: Swarm[] = [];
+export const swarmRegistry = (site: SimulationEnvironment): SwarmRegistry => {
+  let swarms: SimulatedSwarm[] = [];
   let finished: string[] = [];
   const settle = () => {
-    for (const swarm of swarms) settleSwarm(site, swarm);
+    for (const swarm of swarms) updateSwarmLeadership(site, swarm);
   };
   const changed = () => {
     settle();
     site.changed();
   };
-  const enter = (swarm: Swarm, { id }: Machine, role: Role) => {
+  const enter = (swarm: SimulatedSwarm, { id }: SimulatedMachine, role: SwarmModelRole) => {
     const contact = { there: true, since: site.clock.now() };
-    swarm.nodes.push({ id: newId(site, 25), instance: id, role, availability: 'active', contact });
+    swarm.nodes.push({ id: newDockerId(site, 25), instance: id, role, availability: 'active', contact });
     changed();
   };
   return {
@@ -62,11 +62,11 @@ export const swarmWorld = (site: Site): SwarmWorld => {
       return undefined;
     },
     found: (machine) => {
-      const node = newId(site, 25);
+      const node = newDockerId(site, 25);
       const now = site.clock.now();
-      const swarm: Swarm = {
-        id: newId(site, 25),
-        tokens: newTokens(site),
+      const swarm: SimulatedSwarm = {
+        id: newDockerId(site, 25),
+        tokens: newJoinTokens(site),
         nodes: [
           {
             id: node,
@@ -87,7 +87,7 @@ export const swarmWorld = (site: Site): SwarmWorld => {
     remove: (swarm, node) => {
       swarm.nodes = swarm.nodes.filter((it) => it !== node);
       // A leader that is demoted hands over at once.
-      const [next] = managersOf(swarm).filter(({ contact }) => contact.there);
+      const [next] = swarmManagersOf(swarm).filter(({ contact }) => contact.there);
       if (next && swarm.leadership.kind === 'leads' && swarm.leadership.leader === node.id)
         swarm.leadership = { ...swarm.leadership, leader: next.id };
       changed();
@@ -99,7 +99,7 @@ export const swarmWorld = (site: Site): SwarmWorld => {
     },
     snapshot: () => ({ swarms, finished }),
     restore: (state) => {
-      ({ swarms, finished } = state as { swarms: Swarm[]; finished: string[] });
+      ({ swarms, finished } = state as { swarms: SimulatedSwarm[]; finished: string[] });
     },
   };
 };

@@ -1,70 +1,75 @@
 import {
-  type AnswerDocument,
-  CANNOT_SAY,
-  DONE,
-  type Machine,
-  QUORUM_LOST,
-  QUORUM_REFUSED,
-  refused,
-  type Site,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_LOST,
+  EXIT_QUORUM_REFUSED,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  type SimulatedMachine,
+  type SimulationEnvironment,
   type SoftwareModel,
-  said,
-  withData,
+  successResult,
+  withDataPositionNote,
 } from './machine.js';
-import { swarmBoot } from './swarm-boot.js';
+import { swarmBootModel } from './swarm-boot.js';
 import {
-  managersOf,
-  newTokens,
+  newJoinTokens,
+  type SimulatedSwarm,
+  type SimulatedSwarmNode,
   SWARM_TIMES,
-  type Swarm,
-  type SwarmNode,
-  standingOf,
-  statusOf,
-  swarmTruth,
+  swarmManagerStatus,
+  swarmManagersOf,
+  swarmNodeStatus,
+  trueSwarmState,
 } from './swarm-state.js';
-import { swarmWorld } from './swarm-world.js';
+import { swarmRegistry } from './swarm-world.js';
 
 type Values = Readonly<Record<string, string>>;
 
 /** Docker in swarm mode: managers that keep a quorum, workers that report to them, and nodes that linger when they are gone. */
-export const swarmModel = (site: Site): SoftwareModel => {
-  const world = swarmWorld(site);
-  const forget = (machine: Machine, path: string, instance: string) =>
+export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
+  const world = swarmRegistry(site);
+  const forget = (machine: SimulatedMachine, path: string, instance: string) =>
     site.parameters(machine).delete(`${path}/managers/${instance}`);
 
   /** Runs `answer` only on a manager of the cluster that has a leader. */
   const asManager =
     (
-      answer: (swarm: Swarm, machine: Machine, values: Values) => ReturnType<AnswerDocument>,
-    ): AnswerDocument =>
+      answer: (
+        swarm: SimulatedSwarm,
+        machine: SimulatedMachine,
+        values: Values,
+      ) => ReturnType<DocumentHandler>,
+    ): DocumentHandler =>
     async (machine, values) => {
       const { Path = '' } = values;
       const parameters = site.parameters(machine);
       const id = await parameters.get(`${Path}/cluster`);
       if (id === undefined)
-        return { ...refused(CANNOT_SAY, 'no swarm is founded yet'), stdout: 'cluster none\n' };
+        return { ...failureResult(EXIT_STATE_UNKNOWN, 'no swarm is founded yet'), stdout: 'cluster none\n' };
       if ((await parameters.get(`${Path}/managers/${machine.id}`)) === undefined)
-        return refused(CANNOT_SAY, 'is not announced as a manager');
+        return failureResult(EXIT_STATE_UNKNOWN, 'is not announced as a manager');
       const home = site.isUp(machine.id) ? world.homeOf(machine.id) : undefined;
       if (home?.node.role !== 'manager')
-        return refused(CANNOT_SAY, 'is not a manager, or its engine does not answer');
+        return failureResult(EXIT_STATE_UNKNOWN, 'is not a manager, or its engine does not answer');
       const { swarm } = home;
-      if (swarm.id !== id) return refused(CANNOT_SAY, `belongs to another swarm: ${swarm.id}`);
+      if (swarm.id !== id) return failureResult(EXIT_STATE_UNKNOWN, `belongs to another swarm: ${swarm.id}`);
       if (swarm.leadership.kind !== 'leads') {
         await site.clock.sleep(SWARM_TIMES.leaderlessCallMs);
         world.settle();
       }
-      if (swarm.leadership.kind === 'electing') return refused(CANNOT_SAY, 'the swarm elects a leader');
+      if (swarm.leadership.kind === 'electing')
+        return failureResult(EXIT_STATE_UNKNOWN, 'the swarm elects a leader');
       if (swarm.leadership.kind === 'lost') {
-        const managers = managersOf(swarm);
+        const managers = swarmManagersOf(swarm);
         const reached = managers.filter(({ contact }) => contact.there).length;
         const why = `the swarm has no leader: ${reached} of ${managers.length} managers can be reached`;
-        return withData(refused(QUORUM_LOST, why), 'voter');
+        return withDataPositionNote(failureResult(EXIT_QUORUM_LOST, why), 'voter');
       }
       return answer(swarm, machine, values);
     };
 
-  const look: AnswerDocument = async (machine, values) => {
+  const look: DocumentHandler = async (machine, values) => {
     const result = await list(machine, values);
     return site.isUp(machine.id)
       ? result
@@ -73,24 +78,24 @@ export const swarmModel = (site: Site): SoftwareModel => {
 
   const list = asManager((swarm) => {
     const now = site.clock.now();
-    const line = (node: SwarmNode) =>
+    const line = (node: SimulatedSwarmNode) =>
       [
         'node',
         node.id,
         node.instance,
         node.role,
-        statusOf(swarm, node, now),
+        swarmNodeStatus(swarm, node, now),
         node.availability,
-        standingOf(swarm, node, now),
+        swarmManagerStatus(swarm, node, now),
       ].join(' ');
-    return said([`cluster ${swarm.id}`, ...swarm.nodes.map(line)]);
+    return successResult([`cluster ${swarm.id}`, ...swarm.nodes.map(line)]);
   });
 
   /** The reason why removing this node would break the quorum, if it would. */
-  const needs = (swarm: Swarm, node: SwarmNode): string | undefined => {
+  const needs = (swarm: SimulatedSwarm, node: SimulatedSwarmNode): string | undefined => {
     const now = site.clock.now();
-    const rest = managersOf(swarm).filter((it) => it !== node);
-    const left = rest.filter((it) => /^(leader|reachable)$/.test(standingOf(swarm, it, now))).length;
+    const rest = swarmManagersOf(swarm).filter((it) => it !== node);
+    const left = rest.filter((it) => /^(leader|reachable)$/.test(swarmManagerStatus(swarm, it, now))).length;
     return left * 2 > rest.length
       ? undefined
       : `${left} of the ${rest.length} other managers can be reached, not a majority`;
@@ -98,10 +103,10 @@ export const swarmModel = (site: Site): SoftwareModel => {
 
   const drain = asManager(async (swarm, machine, { Path = '', Instance = '' }) => {
     for (const node of swarm.nodes.filter(({ instance }) => instance === Instance)) {
-      if (Instance === machine.id) return refused(CANNOT_SAY, 'a node cannot drain itself');
+      if (Instance === machine.id) return failureResult(EXIT_STATE_UNKNOWN, 'a node cannot drain itself');
       const isManager = node.role === 'manager';
       const before = isManager ? needs(swarm, node) : undefined;
-      if (before !== undefined) return refused(QUORUM_REFUSED, before);
+      if (before !== undefined) return failureResult(EXIT_QUORUM_REFUSED, before);
       const { availability } = node;
       node.availability = 'drain';
       if (node.contact.there) await site.clock.sleep(SWARM_TIMES.drainMs);
@@ -109,12 +114,12 @@ export const swarmModel = (site: Site): SoftwareModel => {
       const after = isManager ? needs(swarm, node) : undefined;
       if (after !== undefined) {
         node.availability = availability;
-        return refused(QUORUM_REFUSED, after);
+        return failureResult(EXIT_QUORUM_REFUSED, after);
       }
       world.remove(swarm, node);
     }
     await forget(machine, Path, Instance);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
 
   const tidy = asManager(async (swarm, machine, { Path = '', Nodes = '' }) => {
@@ -123,40 +128,41 @@ export const swarmModel = (site: Site): SoftwareModel => {
     for (const name of Nodes.split(' ')) {
       const node = swarm.nodes.find(({ id }) => id === name);
       if (node === undefined) continue;
-      const state = statusOf(swarm, node, now);
-      if (state !== 'down' && standingOf(swarm, node, now) !== 'unreachable') {
+      const state = swarmNodeStatus(swarm, node, now);
+      if (state !== 'down' && swarmManagerStatus(swarm, node, now) !== 'unreachable') {
         stays.push(`${name} is ${state}, so it is not removed`);
         continue;
       }
       world.remove(swarm, node);
       await forget(machine, Path, node.instance);
     }
-    return stays.length === 0 ? DONE : refused(1, stays.join('\n'));
+    return stays.length === 0 ? EMPTY_SUCCESS_RESULT : failureResult(1, stays.join('\n'));
   });
 
   const rotate = asManager(async (swarm, machine, { Path = '' }) => {
     await shareTokens(swarm, machine, Path);
-    swarm.tokens = newTokens(site);
+    swarm.tokens = newJoinTokens(site);
     site.changed();
     await shareTokens(swarm, machine, Path);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   });
-  const shareTokens = async (swarm: Swarm, machine: Machine, path: string) => {
+  const shareTokens = async (swarm: SimulatedSwarm, machine: SimulatedMachine, path: string) => {
     const parameters = site.parameters(machine);
     await parameters.put(`${path}/manager-token`, swarm.tokens.manager);
     await parameters.put(`${path}/worker-token`, swarm.tokens.worker);
   };
 
   /** Creates a swarm with one manager, which keeps the old ID and node list. */
-  const recover: AnswerDocument = async (machine, { Path = '' }) => {
+  const recover: DocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     const id = await parameters.get(`${Path}/cluster`);
     const home = site.isUp(machine.id) ? world.homeOf(machine.id) : undefined;
-    if (home === undefined || home.swarm.id !== id) return refused(CANNOT_SAY, 'belongs to another swarm');
+    if (home === undefined || home.swarm.id !== id)
+      return failureResult(EXIT_STATE_UNKNOWN, 'belongs to another swarm');
     const { swarm, node } = home;
-    const others = managersOf(swarm).filter((it) => it !== node && it.contact.there);
+    const others = swarmManagersOf(swarm).filter((it) => it !== node && it.contact.there);
     if (swarm.leadership.kind === 'leads' && others.length > 0)
-      return refused(1, 'the swarm has a leader: nothing to recover');
+      return failureResult(1, 'the swarm has a leader: nothing to recover');
     swarm.nodes = swarm.nodes.filter((it) => it === node || it.role === 'worker');
     swarm.leadership = { kind: 'leads', leader: node.id, since: site.clock.now() };
     site.changed();
@@ -172,7 +178,7 @@ export const swarmModel = (site: Site): SoftwareModel => {
     }
     for (const instance of (await parameters.under(`${Path}/managers`)).keys())
       if (instance !== machine.id) await forget(machine, Path, instance);
-    return { ...DONE, stderr };
+    return { ...EMPTY_SUCCESS_RESULT, stderr };
   };
 
   return {
@@ -183,16 +189,16 @@ export const swarmModel = (site: Site): SoftwareModel => {
       // The model has no services to wait for.
       'swarm-drain-planned': drain,
       // A node of the model always names its own instance.
-      'swarm-bind': asManager(() => DONE),
+      'swarm-bind': asManager(() => EMPTY_SUCCESS_RESULT),
       'swarm-tidy': tidy,
       'swarm-rotate': rotate,
       'swarm-recover': recover,
     },
-    boot: swarmBoot(world),
+    boot: swarmBootModel(world),
     settle: world.settle,
     truth: () => {
       world.settle();
-      return world.all().map(swarmTruth);
+      return world.all().map(trueSwarmState);
     },
     snapshot: world.snapshot,
     restore: world.restore,

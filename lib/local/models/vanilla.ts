@@ -1,4 +1,10 @@
-import { type AnswerDocument, DONE, type Site, type SoftwareModel, said } from './machine.js';
+import {
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  type SimulationEnvironment,
+  type SoftwareModel,
+  successResult,
+} from './machine.js';
 
 /** Failures in a row of one machine's health check, and when the last one counted. */
 interface Failing {
@@ -14,10 +20,10 @@ interface Failing {
  * Models the unknown software that a user's boot script has started: it is healthy while the software of its machine runs.
  * The health check counts as `lib/flavors/vanilla/look.sh` does; a stop command takes no time.
  */
-export const vanillaModel = (site: Site): SoftwareModel => {
+export const vanillaModel = (site: SimulationEnvironment): SoftwareModel => {
   let failing: Record<string, Failing> = {};
 
-  const look: AnswerDocument = ({ id }, { Kind, Port, Text, Interval, Threshold }) => {
+  const look: DocumentHandler = ({ id }, { Kind, Port, Text, Interval, Threshold }) => {
     const check = [Kind, Port, Text, Interval, Threshold].join(' ');
     const before = (failing[id]?.check ?? check) === check ? failing[id] : undefined;
     const { failures, at, passedIn }: Failing = before ?? { failures: 0, at: 0 };
@@ -25,7 +31,7 @@ export const vanillaModel = (site: Site): SoftwareModel => {
     if (site.isUp(id) && site.isInstalled(id)) {
       failing[id] = { failures: 0, at: 0, passedIn: boot, check };
       if (failures > 0 || passedIn !== boot) site.changed();
-      return said(['check passes 0']);
+      return successResult(['check passes 0']);
     }
     const now = site.clock.now();
     const counts = failures === 0 || now - at >= Number(Interval) * 1000;
@@ -34,17 +40,21 @@ export const vanillaModel = (site: Site): SoftwareModel => {
     site.changed();
     const belowThreshold = passedIn === boot ? 'passes' : 'waits';
     const verdict = next.failures >= Number(Threshold) ? 'fails' : belowThreshold;
-    return said([`check ${verdict} ${next.failures} no answer to the ${Kind} check`]);
+    return successResult([`check ${verdict} ${next.failures} no answer to the ${Kind} check`]);
   };
 
-  const firstBoot: AnswerDocument = ({ id }) => {
+  const firstBoot: DocumentHandler = ({ id }) => {
     const script = site.hasBootFailed(id) ? 'failed' : site.isInstalled(id) ? 'succeeded' : 'running';
-    return said([`boot ${script} 0 ${Number(site.bootsOf(id) > 1)}`]);
+    return successResult([`boot ${script} 0 ${Number(site.bootsOf(id) > 1)}`]);
   };
 
   return {
     flavors: ['vanilla'],
-    documents: { 'vanilla-look': look, 'vanilla-stop': () => DONE, 'vanilla-first-boot': firstBoot },
+    documents: {
+      'vanilla-look': look,
+      'vanilla-stop': () => EMPTY_SUCCESS_RESULT,
+      'vanilla-first-boot': firstBoot,
+    },
     boot: async () => {},
     settle: () => {},
     truth: () => [],

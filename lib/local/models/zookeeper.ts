@@ -1,21 +1,27 @@
-import { certify, warningOf } from './certificates.js';
-import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
-import { adopt, letsLeave } from './joined.js';
-import { comeBack, stopsMember } from './kept-members.js';
-import { type ElectionTimes, majorityOf } from './leadership.js';
+import { certificateWarningLines, setUpCertificates } from './certificates.js';
 import {
-  type AnswerDocument,
-  type Boot,
-  CANNOT_SAY,
-  DONE,
-  type Machine,
-  QUORUM_REFUSED,
-  refused,
-  retryBoot,
-  type Site,
+  type EnsembleMember,
+  ensembleHasLeader,
+  ensembleRegistry,
+  isEnsembleLeader,
+  type SimulatedEnsemble,
+} from './ensembles.js';
+import { adoptJoinedCluster, leaveDocumentHandler } from './joined.js';
+import { rejoinWithInheritedDisk, stopDocumentHandler } from './kept-members.js';
+import { type ElectionTimes, majorityOfVoters } from './leadership.js';
+import {
+  type BootScriptRun,
+  type DocumentHandler,
+  EMPTY_SUCCESS_RESULT,
+  EXIT_QUORUM_REFUSED,
+  EXIT_STATE_UNKNOWN,
+  failureResult,
+  retryBootStep,
+  type SimulatedMachine,
+  type SimulationEnvironment,
   type SoftwareModel,
-  said,
-  withData,
+  successResult,
+  withDataPositionNote,
 } from './machine.js';
 
 /**
@@ -26,11 +32,15 @@ const TIMES = { startMs: 1_500, reconfigureMs: 700, catchUpMs: 1_000 };
 const JOIN_LIMIT_MS = 3_600_000;
 
 /** A ZooKeeper ensemble by dynamic reconfiguration: the first server founds it alone, the others are added when they have all data. */
-export const zookeeperModel = (site: Site): SoftwareModel => {
-  const world = ensembles(site, 'zookeeper', ELECTION);
+export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
+  const world = ensembleRegistry(site, 'zookeeper', ELECTION);
 
   /** Claims a permanent server ID for the machine's address. */
-  const claim = async (machine: Machine, path: string, addresses: readonly string[]): Promise<string> => {
+  const claim = async (
+    machine: SimulatedMachine,
+    path: string,
+    addresses: readonly string[],
+  ): Promise<string> => {
     const parameters = site.parameters(machine);
     const claims = await parameters.under(`${path}/ids`);
     const own = [...claims].find(([, address]) => address === machine.address)?.[0];
@@ -42,7 +52,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     return name;
   };
 
-  const found = async (run: Boot, path: string, name: string): Promise<void> => {
+  const found = async (run: BootScriptRun, path: string, name: string): Promise<void> => {
     const { machine } = run;
     const parameters = site.parameters(machine);
     const isFirst =
@@ -53,7 +63,12 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       await parameters.put(`${path}/manager-token`, site.random.id());
     const id = world.diskOf(machine.id)?.ensemble ?? site.random.id().slice(0, 8);
     if (world.byId(id) === undefined) {
-      world.setUp(machine.id, { ensemble: id, name, done: false, ...(await certify(site, run, true)) });
+      world.setUp(machine.id, {
+        ensemble: id,
+        name,
+        done: false,
+        ...(await setUpCertificates(site, run, true)),
+      });
       world.found(path, id, { name, instance: machine.id, address: machine.address });
     }
     await parameters.create(`${path}/cluster`, id);
@@ -64,14 +79,14 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
    * One attempt to join: removes a predecessor, starts the server and adds it.
    * @throws to request a retry.
    */
-  const join = async (run: Boot, ensemble: Ensemble, name: string): Promise<void> => {
+  const join = async (run: BootScriptRun, ensemble: SimulatedEnsemble, name: string): Promise<void> => {
     const { machine, isUnderWay } = run;
     // A node looks for its ensemble only at the addresses of its group, and at those of `Join`.
     const { Addresses = '', Join = '' } = run.software.settings;
     const known = `${Addresses} ${Join}`.split(' ');
     if (!ensemble.members.some(({ address }) => known.includes(address)))
       throw new Error('no server answers');
-    const isOwn = (member: Member) => member.name === name || member.address === machine.address;
+    const isOwn = (member: EnsembleMember) => member.name === name || member.address === machine.address;
     const listed = ensemble.members.find(isOwn);
     if (listed?.instance === machine.id && listed.votes) return;
     if (listed !== undefined && world.diskOf(machine.id) === undefined) {
@@ -80,13 +95,13 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       throw new Error('removed its predecessor');
     }
     if (world.diskOf(machine.id) === undefined) {
-      if (!decides(ensemble)) throw new Error('no server is healthy');
+      if (!ensembleHasLeader(ensemble)) throw new Error('no server is healthy');
       world.setUp(machine.id, {
         ensemble: ensemble.id,
         path: run.software.settings.Path ?? ensemble.path,
         name,
         done: false,
-        ...(await certify(site, run, false)),
+        ...(await setUpCertificates(site, run, false)),
       });
       await site.clock.sleep(TIMES.startMs + TIMES.catchUpMs + site.joinDelayMs());
     }
@@ -96,14 +111,14 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     world.add(ensemble, { name, instance: machine.id, address: machine.address, votes: true });
   };
 
-  const boot = async (run: Boot): Promise<void> => {
+  const boot = async (run: BootScriptRun): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', Addresses = '', DataDir = '' } = software.settings;
-    await adopt(site, run, (old) => {
+    await adoptJoinedCluster(site, run, (old) => {
       const running = world.at(old);
       return running && { id: running.id, ids: running.members };
     });
-    await comeBack(world, run, {
+    await rejoinWithInheritedDisk(world, run, {
       folder: DataDir,
       startMs: TIMES.startMs,
       limitMs: JOIN_LIMIT_MS,
@@ -114,7 +129,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     });
     if (world.diskOf(machine.id)?.done) return;
     const addresses = Addresses.split(' ');
-    await retryBoot(site, run, JOIN_LIMIT_MS, async () => {
+    await retryBootStep(site, run, JOIN_LIMIT_MS, async () => {
       const parameters = site.parameters(machine);
       const name = await claim(machine, path, addresses);
       const id = await parameters.get(`${path}/cluster`);
@@ -130,27 +145,30 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
   };
 
   /** The state of a machine's server, or `undefined` if it was never set up. */
-  const serverOn = (machine: Machine, path: string | undefined) => {
+  const serverOn = (machine: SimulatedMachine, path: string | undefined) => {
     const disk = world.diskOf(machine.id);
     const ensemble = world.homeOf(machine.id);
     if (disk === undefined || ensemble === undefined || (disk.path ?? ensemble.path) !== path)
       return undefined;
-    const serves = site.isUp(machine.id) && !disk.stopped && decides(ensemble);
+    const serves = site.isUp(machine.id) && !disk.stopped && ensembleHasLeader(ensemble);
     const votes = ensemble.members.some(({ instance, votes: has }) => instance === machine.id && has);
     return { disk, ensemble, serves, mode: modeOf(ensemble, disk.name, votes) };
   };
 
   /** The mode that a server reports to another server. */
-  const seenAs = (ensemble: Ensemble, { instance, name, votes }: Member) =>
+  const seenAs = (ensemble: SimulatedEnsemble, { instance, name, votes }: EnsembleMember) =>
     site.isReachable(instance) && !world.diskOf(instance)?.stopped ? modeOf(ensemble, name, votes) : 'none';
 
-  const look: AnswerDocument = (machine, { Path }) => {
+  const look: DocumentHandler = (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (server === undefined)
-      return withData(refused(CANNOT_SAY, 'not set up as a member of this ensemble yet'), 'none');
+      return withDataPositionNote(
+        failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble yet'),
+        'none',
+      );
     const { disk, ensemble, serves, mode } = server;
     const shown = site.isUp(machine.id) ? 'none' : 'down';
-    const listed = said([
+    const listed = successResult([
       `mode ${serves ? mode : shown}`,
       `self ${disk.name}`,
       ...(serves
@@ -160,50 +178,54 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
           )
         : []),
     ]);
-    const result = { ...listed, stderr: warningOf(disk.caEndsAt, site.clock.now()) };
-    return serves ? result : withData(result, disk.done ? 'voter' : 'learner');
+    const result = { ...listed, stderr: certificateWarningLines(disk.caEndsAt, site.clock.now()) };
+    return serves ? result : withDataPositionNote(result, disk.done ? 'voter' : 'learner');
   };
 
-  const serving = ({ members }: Ensemble, without: Member): readonly [number, number] => {
+  const serving = ({ members }: SimulatedEnsemble, without: EnsembleMember): readonly [number, number] => {
     const voters = members.filter((it) => it !== without && it.votes);
     return [voters.filter(({ instance }) => site.isReachable(instance)).length, voters.length];
   };
 
-  const drain: AnswerDocument = async (machine, { Path, Address, Members = '0' }) => {
+  const drain: DocumentHandler = async (machine, { Path, Address, Members = '0' }) => {
     const server = serverOn(machine, Path);
-    if (server === undefined) return refused(QUORUM_REFUSED, 'not set up as a member of this ensemble');
+    if (server === undefined)
+      return failureResult(EXIT_QUORUM_REFUSED, 'not set up as a member of this ensemble');
     const { ensemble } = server;
-    if (!server.serves) return refused(QUORUM_REFUSED, 'is not serving requests, so its quorum is unknown');
+    if (!server.serves)
+      return failureResult(EXIT_QUORUM_REFUSED, 'is not serving requests, so its quorum is unknown');
     const leaving = ensemble.members.find(({ address }) => address === Address);
-    if (leaving === undefined) return DONE;
+    if (leaving === undefined) return EMPTY_SUCCESS_RESULT;
     const [left, listed] = serving(ensemble, leaving);
     const declared = Number(Members);
-    const majority = Math.max(majorityOf(listed), declared > 2 ? majorityOf(declared) : 0);
+    const majority = Math.max(majorityOfVoters(listed), declared > 2 ? majorityOfVoters(declared) : 0);
     if (left < majority) {
       const why = `without ${Address} ${left} servers would be healthy, fewer than the majority of ${majority}`;
-      return refused(QUORUM_REFUSED, why);
+      return failureResult(EXIT_QUORUM_REFUSED, why);
     }
     await site.clock.sleep(TIMES.reconfigureMs);
     return attempt(() => world.remove(ensemble, leaving));
   };
 
-  const tidy: AnswerDocument = async (machine, { Path, Servers = '' }) => {
+  const tidy: DocumentHandler = async (machine, { Path, Servers = '' }) => {
     const server = serverOn(machine, Path);
-    if (server === undefined) return refused(CANNOT_SAY, 'not set up as a member of this ensemble');
+    if (server === undefined)
+      return failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble');
     for (const one of Servers.split(' ')) {
       const [name, address] = one.split('=');
       const gone = server.ensemble.members.find((it) => it.name === name && it.address === address);
       if (gone === undefined || site.isReachable(gone.instance)) continue;
       await site.clock.sleep(TIMES.reconfigureMs);
       const outcome = attempt(() => world.remove(server.ensemble, gone));
-      if (outcome !== DONE) return outcome;
+      if (outcome !== EMPTY_SUCCESS_RESULT) return outcome;
     }
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
-  const recover: AnswerDocument = async (machine, { Path = '' }) => {
+  const recover: DocumentHandler = async (machine, { Path = '' }) => {
     const server = serverOn(machine, Path);
-    if (server === undefined) return refused(CANNOT_SAY, 'not set up as a member of this ensemble');
+    if (server === undefined)
+      return failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble');
     if (!server.serves) {
       await site.clock.sleep(TIMES.startMs);
       // A server that was still joining is not listed.
@@ -213,23 +235,26 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       world.shrinkTo(server.ensemble, machine);
     }
     await site.parameters(machine).put(`${Path}/first`, machine.id, 'String');
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
-  const save: AnswerDocument = async (machine, { Path = '', Bucket = '', Name = '' }) => {
+  const save: DocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
     const server = serverOn(machine, Path);
-    if (!server?.serves) return refused(CANNOT_SAY, 'is not a healthy voting member');
+    if (!server?.serves) return failureResult(EXIT_STATE_UNKNOWN, 'is not a healthy voting member');
     await site.clock.sleep(TIMES.startMs);
-    return { ...DONE, stdout: `stored 20512 s3://${Bucket}${Path}/${Name}.${server.ensemble.id}.tar.gz\n` };
+    return {
+      ...EMPTY_SUCCESS_RESULT,
+      stdout: `stored 20512 s3://${Bucket}${Path}/${Name}.${server.ensemble.id}.tar.gz\n`,
+    };
   };
 
   /** A model holds no data: every ensemble is an empty one. */
-  const renew: AnswerDocument = async (machine, { Path }) => {
+  const renew: DocumentHandler = async (machine, { Path }) => {
     const server = serverOn(machine, Path);
-    if (!server?.serves) return refused(QUORUM_REFUSED, 'is not serving requests');
+    if (!server?.serves) return failureResult(EXIT_QUORUM_REFUSED, 'is not serving requests');
     await site.clock.sleep(TIMES.startMs);
     world.shrinkTo(server.ensemble, machine);
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   };
 
   return {
@@ -237,8 +262,8 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     documents: {
       'zookeeper-look': look,
       'zookeeper-drain': drain,
-      'zookeeper-stop': stopsMember(world),
-      'zookeeper-leave': letsLeave(world),
+      'zookeeper-stop': stopDocumentHandler(world),
+      'zookeeper-leave': leaveDocumentHandler(world),
       'zookeeper-tidy': tidy,
       'zookeeper-recover': recover,
       'zookeeper-backup': save,
@@ -253,8 +278,8 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
 };
 
 /** A server that was removed from the configuration still reports itself as a follower. */
-const modeOf = (ensemble: Ensemble, name: string, votes: boolean): string => {
-  if (leads(ensemble, name)) return 'leader';
+const modeOf = (ensemble: SimulatedEnsemble, name: string, votes: boolean): string => {
+  if (isEnsembleLeader(ensemble, name)) return 'leader';
   const isListed = ensemble.members.some((it) => it.name === name);
   return votes || !isListed ? 'follower' : 'observer';
 };
@@ -262,8 +287,8 @@ const modeOf = (ensemble: Ensemble, name: string, votes: boolean): string => {
 const attempt = (change: () => void) => {
   try {
     change();
-    return DONE;
+    return EMPTY_SUCCESS_RESULT;
   } catch (error) {
-    return refused(1, error instanceof Error ? error.message : String(error));
+    return failureResult(1, error instanceof Error ? error.message : String(error));
   }
 };

@@ -10,7 +10,7 @@ const OURS = 'holdfast-nodes';
  */
 const WEIGHT = 4;
 
-export interface Limits {
+export interface CgroupLimits {
   readonly memoryBytes: number;
   readonly processes: number;
 }
@@ -54,7 +54,7 @@ const prepare = ({ version }: Hierarchy, folder: string, parent: string): void =
  * Creates a cgroup with its limits in every hierarchy.
  * @returns their folders.
  */
-export const makeCgroups = (world: string, name: string, limits: Limits): readonly string[] =>
+export const createCgroups = (world: string, name: string, limits: CgroupLimits): readonly string[] =>
   hierarchies().map((hierarchy) => {
     let folder = hierarchy.path;
     for (const part of [OURS, world, name]) {
@@ -79,7 +79,7 @@ export const removeCgroups = (world: string, name = ''): void => {
 };
 
 /** Worlds that have groups here. */
-export const worldsWithCgroups = (): readonly string[] => [
+export const cgroupOwnerNames = (): readonly string[] => [
   ...new Set(hierarchies().flatMap(({ path }) => foldersIn(join(path, OURS)))),
 ];
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { lastLine } from '../../core/text/last-line.js';
-import { mustRun } from './run-program.js';
+import { runProgramOrThrow } from './run-program.js';
 import { shellFile } from './shell-file.js';
 
 export type DebianRelease = 'bookworm' | 'trixie';
@@ -28,7 +28,7 @@ export interface GuestImage {
 }
 
 /** The folders of an image's overlay, topmost first. */
-export type BuiltImage = readonly string[];
+export type ImageOverlayFolders = readonly string[];
 
 const CACHE = '/var/cache/holdfast/images';
 const BUILD_ROOT = shellFile(import.meta.url, './build-root.sh');
@@ -53,11 +53,11 @@ rm -rf "$folder.new/files" && mv "$folder.new" "$folder"`;
  * @param onBuild called with the name of each part that has to be built, which can take minutes.
  * @param onProgress called every few seconds of a build with the newest line of its log.
  */
-export async function buildImage(
+export async function buildGuestImage(
   { release, layers }: GuestImage,
   onBuild: (name: string) => void = () => {},
   onProgress: (line: string) => void = () => {},
-): Promise<BuiltImage> {
+): Promise<ImageOverlayFolders> {
   const base = folderFor(release, [BUILD_ROOT, BASE]);
   if (!existsSync(base)) {
     onBuild(release);
@@ -104,12 +104,12 @@ const buildOnce = async (folder: string, layer: ImageLayer, build: string, args:
     for (const [path, source] of Object.entries(layer.files ?? {})) {
       mkdirSync(dirname(join(inputs, 'files', path)), { recursive: true });
       // On Node 24, `cpSync` keeps the links inside a folder despite `dereference`.
-      await mustRun('cp', ['-RLT', '--preserve=mode', '--', source, join(inputs, 'files', path)]);
+      await runProgramOrThrow('cp', ['-RLT', '--preserve=mode', '--', source, join(inputs, 'files', path)]);
     }
     writeFileSync(join(inputs, 'script'), layer.script ?? '');
     writeFileSync(join(inputs, 'build'), build);
     const command = ['bash', `${folder}.new/build`, `${folder}.new`, ...args];
-    await mustRun('bash', ['-c', ONCE, 'build', folder, inputs, ...command]);
+    await runProgramOrThrow('bash', ['-c', ONCE, 'build', folder, inputs, ...command]);
   } finally {
     rmSync(inputs, { recursive: true, force: true });
   }

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { removeCgroups, worldsWithCgroups } from './cgroups.js';
-import { freeLoops } from './real-disks.js';
+import { cgroupOwnerNames, removeCgroups } from './cgroups.js';
+import { freeLoopDevices } from './real-disks.js';
 
 /**
  * Namespaces, mounts and processes end with their parent process, but folders and cgroups do not. They are named
@@ -12,12 +12,12 @@ import { freeLoops } from './real-disks.js';
 const NAMED = /^holdfast-real-nodes-(\d+)-(\d+)-\d+$/;
 
 /** The folder of kept volumes, next to the instances' disks. */
-export const VOLUMES = 'volumes';
+export const VOLUMES_FOLDER_NAME = 'volumes';
 
 let made = 0;
 
 /** Creates a scratch folder for this process. Its cgroups have the same name. */
-export const makeScratch = (): string => {
+export const createScratchFolder = (): string => {
   made += 1;
   const { pid } = process;
   const folder = join(tmpdir(), `holdfast-real-nodes-${pid}-${startOf(pid) ?? '0'}-${made}`);
@@ -29,21 +29,21 @@ export const makeScratch = (): string => {
  * Removes the folders and cgroups of dead processes.
  * @returns their names.
  */
-export const removeLeftovers = (): readonly string[] => {
-  const names = new Set([...readdirSync(tmpdir()), ...worldsWithCgroups()]);
+export const removeDeadProcessLeftovers = (): readonly string[] => {
+  const names = new Set([...readdirSync(tmpdir()), ...cgroupOwnerNames()]);
   const left = [...names].filter(isLeft);
-  for (const name of left) removeScratch(join(tmpdir(), name));
+  for (const name of left) removeScratchFolder(join(tmpdir(), name));
   return left;
 };
 
-export const removeScratch = (folder: string): void => {
+export const removeScratchFolder = (folder: string): void => {
   removeCgroups(basename(folder));
-  freeLoops(join(folder, 'disks', VOLUMES));
-  removeFolder(folder);
+  freeLoopDevices(join(folder, 'disks', VOLUMES_FOLDER_NAME));
+  removeDiskFolder(folder);
 };
 
 /** Removes a folder with instances' disks, in which mount points may be immutable. Another process may be removing it too. */
-export const removeFolder = (folder: string): void => {
+export const removeDiskFolder = (folder: string): void => {
   const remove = () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   try {
     remove();

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import { LOCAL_ACCOUNT, LOCAL_REGION, nameOf } from '../place.js';
+import { LOCAL_ACCOUNT, LOCAL_REGION, resourceNameOfArn } from '../place.js';
 
 /** The role credentials of one instance. */
-export interface RoleKeys {
+export interface RoleCredentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken: string;
@@ -17,7 +17,7 @@ export interface RoleKeys {
 const KEYS_CHANGE_MS = 2 * 60_000;
 const KEYS_LAST_MS = 7 * 60_000;
 
-export const newRoleKeys = (issuedAt = Date.now()): RoleKeys => ({
+export const newRoleCredentials = (issuedAt = Date.now()): RoleCredentials => ({
   issuedAt,
   accessKeyId: `ASIA${randomBytes(8).toString('hex').toUpperCase()}`,
   secretAccessKey: randomBytes(30).toString('base64url'),
@@ -25,7 +25,7 @@ export const newRoleKeys = (issuedAt = Date.now()): RoleKeys => ({
 });
 
 /** An instance's metadata. */
-export interface Described {
+export interface InstanceMetadata {
   readonly id: string;
   readonly privateIp: string;
   readonly zone: string;
@@ -35,21 +35,24 @@ export interface Described {
   readonly instanceProfile?: string;
   /** The user data in base64. */
   readonly userData?: string;
-  readonly keys: RoleKeys;
+  readonly keys: RoleCredentials;
   /** Keys that the metadata service no longer returns, and that have not expired. */
-  readonly earlierKeys?: readonly RoleKeys[];
+  readonly earlierKeys?: readonly RoleCredentials[];
 }
 
 /** Replaces the instance's keys if they are due, and drops those that have expired. */
-export const withRotatedKeys = (instance: Described, now: number): Described => {
+export const withRotatedCredentials = (instance: InstanceMetadata, now: number): InstanceMetadata => {
   const all = [instance.keys, ...(instance.earlierKeys ?? [])];
-  const keys = now - instance.keys.issuedAt < KEYS_CHANGE_MS ? instance.keys : newRoleKeys(now);
+  const keys = now - instance.keys.issuedAt < KEYS_CHANGE_MS ? instance.keys : newRoleCredentials(now);
   const earlierKeys = all.filter((it) => it !== keys && now - it.issuedAt < KEYS_LAST_MS);
   return { ...instance, keys, earlierKeys };
 };
 
 /** The instance's valid keys that have the request's session token. */
-export const keysUsedBy = (instance: Described, { headers }: IncomingMessage): RoleKeys | undefined =>
+export const credentialsUsedBy = (
+  instance: InstanceMetadata,
+  { headers }: IncomingMessage,
+): RoleCredentials | undefined =>
   instance.instanceProfile === undefined
     ? undefined
     : [instance.keys, ...(instance.earlierKeys ?? [])].find(
@@ -59,22 +62,24 @@ export const keysUsedBy = (instance: Described, { headers }: IncomingMessage): R
 /** cloud-init requests dated API versions, which are all served as `latest`. */
 const VERSION = /^\/\d{4}-\d\d-\d\d\//;
 const IDENTITY = '/latest/dynamic/instance-identity';
-const LONGEST_SECONDS = 21_600;
+const MAX_IMDS_TOKEN_SECONDS = 21_600;
 
 /**
  * The instance metadata service, with IMDSv2 only (`HttpTokens: required`). The caller is identified by its address, to
  * which its token is bound (EC2 User Guide, "Instance metadata categories").
  */
-export function metadataService(instanceAt: (address: string) => Described | undefined): RequestListener {
+export function metadataService(
+  instanceAt: (address: string) => InstanceMetadata | undefined,
+): RequestListener {
   const tokens = new Map<string, { readonly address: string; readonly endsAt: number }>();
   return (request, response) => {
-    const address = addressOf(request);
+    const address = remoteAddressOf(request);
     const instance = instanceAt(address);
     const path = (request.url ?? '').replace(VERSION, '/latest/').replace(/\/{1,8}$/, '');
     if (instance === undefined) return answer(response, 404);
     if (request.method === 'PUT' && path === '/latest/api/token') {
       const seconds = Number(request.headers['x-aws-ec2-metadata-token-ttl-seconds']);
-      if (!Number.isInteger(seconds) || seconds < 1 || seconds > LONGEST_SECONDS)
+      if (!Number.isInteger(seconds) || seconds < 1 || seconds > MAX_IMDS_TOKEN_SECONDS)
         return answer(response, 400);
       const token = randomBytes(40).toString('base64url');
       tokens.set(token, { address, endsAt: Date.now() + seconds * 1000 });
@@ -113,7 +118,7 @@ const lookUp = (categories: Readonly<Record<string, string>>, path: string): str
   return below.length === 0 ? undefined : [...new Set(below)].join('\n');
 };
 
-const categoriesOf = (instance: Described): Readonly<Record<string, string>> => {
+const categoriesOf = (instance: InstanceMetadata): Readonly<Record<string, string>> => {
   const { id, privateIp, zone, imageId, instanceType, instanceProfile, keys } = instance;
   const host = hostNameOf(privateIp);
   const octets = privateIp.split('.').map(Number);
@@ -160,9 +165,9 @@ const categoriesOf = (instance: Described): Readonly<Record<string, string>> => 
 export const hostNameOf = (privateIp: string): string => `ip-${privateIp.replaceAll('.', '-')}`;
 
 /** The role name for a profile's name or ARN, without its path. */
-export const roleNameOf = (profile: string): string => nameOf(profile).replace(/^.*\//, '');
+export const roleNameOf = (profile: string): string => resourceNameOfArn(profile).replace(/^.*\//, '');
 
-export const addressOf = (request: IncomingMessage): string =>
+export const remoteAddressOf = (request: IncomingMessage): string =>
   (request.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
 
 const answer = (response: ServerResponse, status: number, body: string | Buffer = ''): void => {

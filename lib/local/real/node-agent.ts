@@ -1,50 +1,50 @@
-import type { AgentReport } from '../faults/fault-rule.js';
-import { agentFailed, type NodeResult } from '../ssm/agent.js';
-import type { ManagedNode, Nodes } from '../ssm/commands.js';
+import type { AgentFailureMode } from '../faults/fault-rule.js';
+import { agentFailureResult, type NodeCommandResult } from '../ssm/agent.js';
+import type { ManagedNode, SsmNodeBackend } from '../ssm/commands.js';
 import type { LocalClock } from '../time/clock.js';
 import type { RealInstance } from './real-instance.js';
 
 /** An instance as its Systems Manager agent shows it. */
-export interface AgentView {
+export interface SsmAgentState {
   readonly instance: RealInstance;
   readonly bootedAt: number;
   /** When its system died or lost its network. */
   readonly silentSince?: number | undefined;
 }
 
-export interface AgentTiming {
+export interface SsmAgentTiming {
   /** From the boot of an instance until Systems Manager knows it. */
   readonly registerMs: number;
   /** The silence after which Systems Manager reports a node as lost. */
   readonly lostMs: number;
 }
 
-export interface AgentParts {
+export interface SsmAgentDependencies {
   readonly clock: LocalClock;
   readonly ec2: { instance(id: string): { readonly state: string } | undefined };
-  readonly timing: AgentTiming;
-  readonly agents: () => readonly AgentView[];
+  readonly timing: SsmAgentTiming;
+  readonly agents: () => readonly SsmAgentState[];
   /** Whether the command that is sent now never arrives. */
   readonly commandLost: (document: string) => boolean;
   /** How much later than usual it arrives. */
   readonly commandDelayMs: () => number;
-  readonly rootDiskFull: (id: string) => AgentReport | undefined;
+  readonly rootDiskFull: (id: string) => AgentFailureMode | undefined;
 }
 
 /** The interval at which a pending command polls for its node. */
-const LOOK_MS = 100;
+const NODE_POLL_MS = 100;
 /** The agent's limit on concurrent commands (amazon-ssm-agent, `appconfig`, CommandWorkersLimit). */
 const WORKERS = 5;
 /** The parameters that hold a Unix time. */
 const TIMES = ['Deadline', 'Until'];
 
-export interface Agents extends Nodes {
+export interface SsmAgents extends SsmNodeBackend {
   /** The number of running commands. */
   running(): number;
 }
 
 /** Emulates the Systems Manager agents of real nodes. */
-export function nodeAgents({
+export function emulatedSsmAgents({
   clock,
   ec2,
   timing,
@@ -52,12 +52,12 @@ export function nodeAgents({
   commandLost,
   commandDelayMs,
   rootDiskFull,
-}: AgentParts): Agents {
+}: SsmAgentDependencies): SsmAgents {
   const working = new Map<string, number>();
   const workersOf = (id: string) => working.get(id) ?? 0;
   const take = (id: string, by: number) => void working.set(id, workersOf(id) + by);
   const find = (id: string) => agents().find(({ instance }) => instance.id === id);
-  const managed = ({ instance, bootedAt, silentSince }: AgentView): readonly ManagedNode[] => {
+  const managed = ({ instance, bootedAt, silentSince }: SsmAgentState): readonly ManagedNode[] => {
     const now = clock.now();
     if (ec2.instance(instance.id)?.state !== 'running' || now < bootedAt + timing.registerMs) return [];
     const isLost = silentSince !== undefined && now >= silentSince + timing.lostMs;
@@ -75,7 +75,7 @@ export function nodeAgents({
       const agent = find(id);
       if (agent === undefined) return undefined;
       if (agent.instance.isReachable && workersOf(id) < WORKERS) return agent.instance;
-      await clock.sleep(LOOK_MS);
+      await clock.sleep(NODE_POLL_MS);
     }
   };
   /** A real node reads the host's clock, which differs from the local cloud's once that has been paused or sped up. */
@@ -84,13 +84,13 @@ export function nodeAgents({
   return {
     running: () => [...working.values()].reduce((sum, count) => sum + count, 0),
     managed: () => agents().flatMap(managed),
-    runOnNode: async (id, name, parameters, { document, arrived }): Promise<NodeResult> => {
+    runOnNode: async (id, name, parameters, { document, arrived }): Promise<NodeCommandResult> => {
       const delayMs = commandDelayMs();
       if (delayMs > 0) await clock.sleep(delayMs);
       const instance = commandLost(name) ? undefined : await reached(id);
       if (instance === undefined || !arrived()) return never();
       const report = rootDiskFull(id);
-      if (report) return agentFailed(report);
+      if (report) return agentFailureResult(report);
       if (document === undefined) return { exitCode: 127, stdout: '', stderr: `${name}: no such document` };
       const values = Object.entries(parameters).map(
         ([variable, [value = '']]) =>

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 
 /** The script that runs a program with a real node's environment. Only a node has it, so a reused process id opens nothing on the host. */
-export const NODE_ENTRY = '/run/holdfast/with-environment';
+export const NODE_ENTRY_SCRIPT_PATH = '/run/holdfast/with-environment';
 
 /** Connects its input and output to a port. It connects to localhost, as the SSM agent does. */
 const RELAY = `const socket = require('node:net').connect({ port: Number(process.argv[1]), allowHalfOpen: true });
@@ -25,7 +25,7 @@ export async function forwardNodePort(
 ): Promise<void> {
   const clients = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true }, (client) => {
-    if (!existsSync(`/proc/${pid}/root${NODE_ENTRY}`)) {
+    if (!existsSync(`/proc/${pid}/root${NODE_ENTRY_SCRIPT_PATH}`)) {
       client.destroy();
       server.emit('error', new Error('the node is powered off'));
       return;

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BuiltImage, DebianRelease, GuestImage, ImageLayer } from './guest-image.js';
+import type { DebianRelease, GuestImage, ImageLayer, ImageOverlayFolders } from './guest-image.js';
 
 /** Disables the services that the layers below have enabled. The base's last step writes `/etc/machine-id`. */
-export const WITHOUT_SERVICES: ImageLayer = {
+export const DISABLE_SERVICES_LAYER: ImageLayer = {
   name: 'without-services',
   script: "find /etc/systemd/system -path '*.wants/*' -type l -newer /etc/machine-id -delete",
 };
 
 /** Debian with a user's packages. Their services are disabled, so that the boot script decides what runs. */
-export const packagesImage = (release: DebianRelease, packages: readonly string[]): GuestImage => ({
+export const imageWithPackages = (release: DebianRelease, packages: readonly string[]): GuestImage => ({
   release,
-  layers: [{ name: 'packages', packages: [...new Set(packages)].sort() }, WITHOUT_SERVICES],
+  layers: [{ name: 'packages', packages: [...new Set(packages)].sort() }, DISABLE_SERVICES_LAYER],
 });
 
 const NEEDED = {
@@ -21,7 +21,7 @@ const NEEDED = {
 };
 
 /** A user's root file system as an image. Instances write to overlays, so the folder never changes. */
-export const rootImage = (folder: string): BuiltImage => {
+export const imageFromRootFolder = (folder: string): ImageOverlayFolders => {
   if (/[:,\s]/.test(folder))
     throw new Error(`an overlay cannot use "${folder}": move it to a path without spaces, ":" and ","`);
   const missing = Object.entries(NEEDED).filter(([, path]) => !existsSync(join(folder, path)));

@@ -15,7 +15,7 @@ import {
   type SSMClient,
 } from '@aws-sdk/client-ssm';
 import { LOCAL_REGION } from '../place.js';
-import { addressOf, type Described, keysUsedBy } from './metadata-service.js';
+import { credentialsUsedBy, type InstanceMetadata, remoteAddressOf } from './metadata-service.js';
 
 type Call = (client: SSMClient, input: unknown) => Promise<object>;
 
@@ -32,23 +32,23 @@ const CALLS: Readonly<Record<string, Call>> = {
     client.send(new DeleteParametersCommand(input as DeleteParametersCommandInput)),
 };
 
-const LONGEST_BODY = 100_000;
+const MAX_PARAMETER_BODY_BYTES = 100_000;
 
 /**
  * Parameter Store for nodes, with the JSON 1.1 protocol over plain HTTP. The caller is identified by its address and
  * must name its own keys, but the signature is not verified. `clientOf` returns a client with the instance's role.
  */
-export function parameterEndpoint(parts: {
-  readonly instanceAt: (address: string) => Described | undefined;
+export function parameterEndpointForNodes(parts: {
+  readonly instanceAt: (address: string) => InstanceMetadata | undefined;
   readonly clientOf: (id: string) => SSMClient;
 }): RequestListener {
   const answerOf = async (request: IncomingMessage): Promise<WireAnswer> => {
-    const instance = parts.instanceAt(addressOf(request));
+    const instance = parts.instanceAt(remoteAddressOf(request));
     if (instance === undefined || !isSignedBy(instance, request)) {
       return refusal('UnrecognizedClientException', 'the security token included in the request is invalid');
     }
     const operation = String(request.headers['x-amz-target']).replace(/^AmazonSSM\./, '');
-    return parameterCall(parts.clientOf(instance.id), operation, await bodyOf(request));
+    return answerParameterCall(parts.clientOf(instance.id), operation, await bodyOf(request));
   };
   return (request, response) => {
     answerOf(request).then(
@@ -68,7 +68,11 @@ interface WireAnswer {
 }
 
 /** Answers one call of a node, whichever way it has arrived. */
-export async function parameterCall(client: SSMClient, operation: string, json: string): Promise<WireAnswer> {
+export async function answerParameterCall(
+  client: SSMClient,
+  operation: string,
+  json: string,
+): Promise<WireAnswer> {
   const call = Object.hasOwn(CALLS, operation) ? CALLS[operation] : undefined;
   if (call === undefined) return refusal('UnknownOperationException', `no operation ${operation} for nodes`);
   const input = parsed(json);
@@ -91,8 +95,8 @@ const isOurs = (error: Error): boolean =>
   'fault' in error || ('$fault' in error && error.$fault === 'server');
 
 /** SigV4's header names the key; region and service are part of what is signed. */
-const isSignedBy = (instance: Described, request: IncomingMessage): boolean => {
-  const keys = keysUsedBy(instance, request);
+const isSignedBy = (instance: InstanceMetadata, request: IncomingMessage): boolean => {
+  const keys = credentialsUsedBy(instance, request);
   return (
     keys !== undefined &&
     new RegExp(
@@ -107,7 +111,7 @@ const bodyOf = async (request: IncomingMessage): Promise<string> => {
   for await (const chunk of request) {
     chunks.push(Buffer.from(chunk));
     length += chunk.length;
-    if (length > LONGEST_BODY) throw new Error('the body is too long');
+    if (length > MAX_PARAMETER_BODY_BYTES) throw new Error('the body is too long');
   }
   return Buffer.concat(chunks).toString('utf8');
 };

@@ -11,8 +11,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { VolumeSight } from '../ec2/index.js';
-import { mustRun } from './run-program.js';
+import type { TrueVolumeState } from '../ec2/index.js';
+import { runProgramOrThrow } from './run-program.js';
 import { shellFile } from './shell-file.js';
 
 const COPY_DISK = shellFile(import.meta.url, './copy-disk.sh');
@@ -20,7 +20,7 @@ const GIB = 1_073_741_824;
 /** A new encrypted volume reads as random bytes. Here only its two ends do, where programs look for signatures. */
 const RANDOM_BYTES = 8 * 1_048_576;
 
-type Volume = Pick<VolumeSight, 'id' | 'sizeGib' | 'encrypted' | 'attachment' | 'snapshot'>;
+type Volume = Pick<TrueVolumeState, 'id' | 'sizeGib' | 'encrypted' | 'attachment' | 'snapshot'>;
 
 /** A volume as an instance sees it. */
 export interface AttachedDisk {
@@ -32,7 +32,7 @@ export interface AttachedDisk {
 }
 
 /** The serial number of a volume's disk. */
-export const serialOf = (volume: string): string => volume.replace('-', '');
+export const diskSerialOfVolume = (volume: string): string => volume.replace('-', '');
 
 /** Volumes that outlive instances, as loop devices over files. */
 export interface RealDisks {
@@ -65,7 +65,8 @@ export const realDisks = (folder: string): RealDisks => {
   const copy = async (from: string, to: string, ...mounted: readonly string[]): Promise<void> => {
     const [source, target] = [join(folder, from), join(folder, to)];
     const copied = copying.then(async () => {
-      if (existsSync(source)) await mustRun('bash', ['-c', COPY_DISK, 'copy', source, target, ...mounted]);
+      if (existsSync(source))
+        await runProgramOrThrow('bash', ['-c', COPY_DISK, 'copy', source, target, ...mounted]);
     });
     copying = copied.catch(() => {});
     await copied;
@@ -82,16 +83,16 @@ export const realDisks = (folder: string): RealDisks => {
       writeSync(image, randomBytes(RANDOM_BYTES), 0, RANDOM_BYTES, at);
     if (statSync(file).size < sizeGib * GIB) ftruncateSync(image, sizeGib * GIB);
     closeSync(image);
-    const device = (await mustRun('losetup', ['--find', '--show', file])).trim();
+    const device = (await runProgramOrThrow('losetup', ['--find', '--show', file])).trim();
     loops.set(id, { device, held: openSync(device, 'r'), instance });
     // The kernel detaches an open device at its last close (losetup(8), "lazy device destruction"), however this process ends.
-    await mustRun('losetup', ['--detach', device]);
+    await runProgramOrThrow('losetup', ['--detach', device]);
     return device;
   };
   return {
     diskFor: async (volume, instance) => ({
       name: (volume.attachment?.device ?? '').replace(/^\/dev\/(?:sd|xvd)/, 'xvd'),
-      serial: serialOf(volume.id),
+      serial: diskSerialOfVolume(volume.id),
       device: await loopFor(volume, instance),
     }),
     snapshot: (volume, snapshot, pidOf) => {
@@ -102,7 +103,7 @@ export const realDisks = (folder: string): RealDisks => {
       const [loop, file] = [loops.get(id), join(folder, id)];
       if (loop === undefined || statSync(file).size >= sizeGib * GIB) return;
       truncateSync(file, sizeGib * GIB);
-      await mustRun('losetup', ['--set-capacity', loop.device]);
+      await runProgramOrThrow('losetup', ['--set-capacity', loop.device]);
     },
     release: async (instance) => {
       for (const [id, loop] of loops) if (loop.instance === instance) detach(id);
@@ -114,7 +115,7 @@ export const realDisks = (folder: string): RealDisks => {
 };
 
 /** Frees the loop devices that a process has left over files of this folder. */
-export const freeLoops = (folder: string): void => {
+export const freeLoopDevices = (folder: string): void => {
   if (!existsSync(folder) || readdirSync(folder).length === 0) return;
   const { stdout } = spawnSync('losetup', ['--list', '--noheadings', '--output', 'NAME,BACK-FILE'], {
     encoding: 'utf8',

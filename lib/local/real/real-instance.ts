@@ -4,17 +4,17 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { unpackedUserData } from '../cloud-init.js';
-import { type Limits, makeCgroups, removeCgroups } from './cgroups.js';
-import type { BuiltImage } from './guest-image.js';
-import { removeFolder } from './leftovers.js';
+import { type CgroupLimits, createCgroups, removeCgroups } from './cgroups.js';
+import type { ImageOverlayFolders } from './guest-image.js';
+import { removeDiskFolder } from './leftovers.js';
 import { hostNameOf } from './metadata-service.js';
 import type { AttachedDisk } from './real-disks.js';
-import { firstLine, type RealHost } from './real-host.js';
-import { killQuietly, mustRun, type Ran, runProgram } from './run-program.js';
+import { firstOutputLine, type NamespaceHost } from './real-host.js';
+import { killQuietly, type ProgramResult, runProgram, runProgramOrThrow } from './run-program.js';
 
 /** The configuration of a machine. Its disk survives stops, until the machine is removed. */
-export interface InstanceParts {
-  readonly host: RealHost;
+export interface RealInstanceSettings {
+  readonly host: NamespaceHost;
   /** The name that separates this process's cgroups from others'. */
   readonly world: string;
   readonly id: string;
@@ -26,7 +26,7 @@ export interface InstanceParts {
   readonly address: string;
   /** The only networks that the instance can reach. */
   readonly networks: readonly string[];
-  readonly limits: Limits;
+  readonly limits: CgroupLimits;
   /** The environment of the user data and of commands. */
   readonly environment: Readonly<Record<string, string>>;
   /** Maps paths in the instance to paths on this machine. */
@@ -34,7 +34,7 @@ export interface InstanceParts {
   /** The raw user data, which may be compressed. */
   readonly userData: Buffer;
   /** With an image, the instance boots systemd and cloud-init. Without one, it runs the user data at each boot, over the host's own root. */
-  readonly image?: BuiltImage | undefined;
+  readonly image?: ImageOverlayFolders | undefined;
   /** Called when the instance has powered itself off. */
   readonly onShutDown: () => void;
 }
@@ -63,7 +63,7 @@ export interface RealInstance {
    * Runs a bash script with a timeout, once the agent is running.
    * @throws when the instance is off.
    */
-  run(script: string, timeoutMs: number): Promise<Ran>;
+  run(script: string, timeoutMs: number): Promise<ProgramResult>;
   /** The boot output so far. */
   console(): string;
   /** Powers the instance off, and removes its link and disk. */
@@ -76,10 +76,10 @@ const LOGS = ['var/log/console.log', 'var/log/cloud-init-output.log', 'var/log/h
 const SIGNALS = { powerOff: 38, reboot: 39 };
 /** A shutdown that takes longer is forced. */
 const SHUTDOWN_MS = 120_000;
-const LOOK_MS = 50;
+const INSTANCE_POLL_MS = 50;
 
 /** An instance in Linux namespaces. */
-export function realInstance(parts: InstanceParts): RealInstance {
+export function realInstance(parts: RealInstanceSettings): RealInstance {
   const { host, world, id, disk, image } = parts;
   const link = `vm${parts.number}`;
   let pid: number | undefined;
@@ -124,7 +124,7 @@ export function realInstance(parts: InstanceParts): RealInstance {
     );
     // A new boot finds none of the cgroups that the last one made.
     removeCgroups(world, id);
-    write('cgroups', makeCgroups(world, id, parts.limits));
+    write('cgroups', createCgroups(world, id, parts.limits));
   };
 
   /** @param signal asks systemd to shut down. Without it, or without systemd, the instance is killed. */
@@ -135,7 +135,7 @@ export function realInstance(parts: InstanceParts): RealInstance {
     const isClean = signal !== undefined && image !== undefined;
     // A process 1 ignores signals until it has handlers for them.
     const ask = () => killQuietly(running, isClean ? signal : 'SIGKILL');
-    const asking = setInterval(() => hasAgent() && ask(), 10 * LOOK_MS);
+    const asking = setInterval(() => hasAgent() && ask(), 10 * INSTANCE_POLL_MS);
     const late = setTimeout(() => killQuietly(running), SHUTDOWN_MS);
     if (!isClean) pid = undefined;
     ask();
@@ -175,7 +175,7 @@ export function realInstance(parts: InstanceParts): RealInstance {
         { stdio: ['ignore', 'pipe', 'pipe'], detached: true },
       );
       ended = once(child, 'exit').catch(() => {});
-      pid = Number(await firstLine(child, `instance ${id}`));
+      pid = Number(await firstOutputLine(child, `instance ${id}`));
       child.once('exit', onEnd);
     } catch (error) {
       isOn = false;
@@ -216,7 +216,13 @@ export function realInstance(parts: InstanceParts): RealInstance {
       inTurn(async () => {
         disks = [...disks.filter(({ name }) => name !== one.name), one];
         if (pid === undefined) return;
-        await mustRun('bash', [host.script('plug-disk.sh'), rootOf(pid), one.name, one.serial, one.device]);
+        await runProgramOrThrow('bash', [
+          host.script('plug-disk.sh'),
+          rootOf(pid),
+          one.name,
+          one.serial,
+          one.device,
+        ]);
       }),
     connect: async (on) => {
       await host.run('ip', 'link', 'set', link, on ? 'up' : 'down');
@@ -224,7 +230,7 @@ export function realInstance(parts: InstanceParts): RealInstance {
     },
     run: async (script, timeoutMs) => {
       await queue;
-      while (isOn && !hasAgent()) await pause(LOOK_MS);
+      while (isOn && !hasAgent()) await pause(INSTANCE_POLL_MS);
       if (pid === undefined) throw new Error(`instance ${id} is off`);
       commands += 1;
       const path = `/run/holdfast/command-${commands}`;
@@ -239,7 +245,7 @@ export function realInstance(parts: InstanceParts): RealInstance {
       await turnOff();
       await host.run('bash', '-c', `ip link del ${link}; ip netns del ${id}; true`);
       removeCgroups(world, id);
-      removeFolder(disk);
+      removeDiskFolder(disk);
     },
   };
 }

@@ -15,7 +15,7 @@ const PROGRAMS = [
 ];
 
 /** The reasons why this machine cannot run real nodes, if any. */
-export const missingForNodes = (programs: readonly string[] = []): readonly string[] => {
+export const missingRealNodeRequirements = (programs: readonly string[] = []): readonly string[] => {
   if (process.platform !== 'linux') return [`${process.platform} has no Linux namespaces`];
   const missing = [...PROGRAMS, ...programs].filter((name) => !isInstalled(name));
   return [

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
-export interface Ran {
+export interface ProgramResult {
   /** The exit code, which is above 128 if a signal ended the program. */
   readonly exitCode: number;
   readonly stdout: string;
@@ -11,7 +11,7 @@ export interface Ran {
 
 /** Output is read for only this long after the exit, because a background process may hold the pipes open. */
 const LATE_OUTPUT_MS = 200;
-const LONGEST_OUTPUT = 1_000_000;
+const MAX_PROGRAM_OUTPUT_BYTES = 1_000_000;
 const KILLED = 137;
 
 /** Runs a program. At the timeout, its whole process group is killed. */
@@ -19,7 +19,7 @@ export const runProgram = (
   program: string,
   args: readonly string[],
   { timeoutMs, signal }: { readonly timeoutMs?: number; readonly signal?: AbortSignal } = {},
-): Promise<Ran> =>
+): Promise<ProgramResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     const stdout = collect(child.stdout);
@@ -56,7 +56,7 @@ export const runProgram = (
   });
 
 /** @throws with the program's stderr when it fails. */
-export const mustRun = async (program: string, args: readonly string[]): Promise<string> => {
+export const runProgramOrThrow = async (program: string, args: readonly string[]): Promise<string> => {
   const { exitCode, stdout, stderr } = await runProgram(program, args);
   if (exitCode === 0) return stdout;
   throw new Error(`${program} ${args.slice(-3).join(' ')} failed with ${exitCode}: ${stderr.trim()}`);
@@ -67,7 +67,7 @@ const collect = (stream: Readable): (() => string) => {
   let length = 0;
   stream.on('data', (chunk: Buffer) => {
     length += chunk.length;
-    if (length <= LONGEST_OUTPUT) chunks.push(chunk);
+    if (length <= MAX_PROGRAM_OUTPUT_BYTES) chunks.push(chunk);
   });
   stream.on('error', () => {});
   return () => Buffer.concat(chunks).toString('utf8');

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { writeAtomically } from '../disk/whole-file.js';
 
 /** Contents of objects by version id; written once, never changed. */
-export interface Blobs {
+export interface ObjectContentStore {
   write(id: string, content: Uint8Array): void;
   read(id: string): Uint8Array;
 }
 
-export function memoryBlobs(): Blobs {
+export function inMemoryContentStore(): ObjectContentStore {
   const contents = new Map<string, Uint8Array>();
   return {
     write: (id, content) => void contents.set(id, content),
@@ -17,7 +17,7 @@ export function memoryBlobs(): Blobs {
 }
 
 /** Stores one file for each version, so that an upload does not rewrite earlier ones. */
-export function fileBlobs(directory: string): Blobs {
+export function fileContentStore(directory: string): ObjectContentStore {
   mkdirSync(directory, { recursive: true });
   return {
     write: (id, content) => writeAtomically(join(directory, id), content),

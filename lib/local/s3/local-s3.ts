@@ -8,36 +8,36 @@ import type {
   ListObjectVersionsCommandInput,
   PutObjectCommandInput,
 } from '@aws-sdk/client-s3';
-import type { Random } from '../../ports/random.js';
-import type { Kept } from '../disk/persist.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { PersistableState } from '../disk/persist.js';
 import type { EmittedEvent } from '../events/event.js';
-import { answerFrom } from '../operations.js';
-import type { Answer } from '../route-client.js';
+import { dispatchOperations } from '../operations.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { type Blobs, memoryBlobs } from './blobs.js';
+import { inMemoryContentStore, type ObjectContentStore } from './blobs.js';
 import {
-  isDeleteMarker,
-  noSuchBucket,
-  noSuchKey,
-  noSuchVersion,
-  notFound,
-  preconditionFailed,
+  deleteMarkerError,
+  headObjectNotFoundError,
+  noSuchBucketError,
+  noSuchKeyError,
+  noSuchVersionError,
+  preconditionFailedError,
 } from './errors.js';
 import { listObjects, listObjectVersions } from './listing.js';
 import { objectEvent } from './object-event.js';
-import { type Version, type Versions, versions } from './versions.js';
+import { type BucketVersions, bucketVersions, type S3ObjectVersion } from './versions.js';
 
-export interface LocalS3 extends Kept {
-  readonly answer: Answer;
+export interface LocalS3 extends PersistableState {
+  readonly answer: SdkOperationHandler;
   /** Creates a private, versioned bucket that sends events to EventBridge, unless it exists. */
   createBucket(name: string): void;
 }
 
-export interface S3World {
+export interface S3Dependencies {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly emit: (event: EmittedEvent) => void;
-  readonly blobs?: Blobs;
+  readonly blobs?: ObjectContentStore;
   /** Called after every change, before it is answered. */
   readonly changed?: () => void;
   /** The most keys in one page. The default is tiny, to expose callers that do not paginate. */
@@ -46,14 +46,14 @@ export interface S3World {
 
 const DEFAULT_PAGE_SIZE = 3;
 
-export function localS3(world: S3World): LocalS3 {
-  const { clock, random, emit, blobs = memoryBlobs(), pageSize = DEFAULT_PAGE_SIZE } = world;
-  const buckets = new Map<string, Versions>();
+export function localS3(world: S3Dependencies): LocalS3 {
+  const { clock, random, emit, blobs = inMemoryContentStore(), pageSize = DEFAULT_PAGE_SIZE } = world;
+  const buckets = new Map<string, BucketVersions>();
   let serial = 0;
 
-  const bucketOf = (name: string | undefined): Versions => {
+  const bucketOf = (name: string | undefined): BucketVersions => {
     const found = buckets.get(name ?? '');
-    if (!found) throw noSuchBucket(name ?? '');
+    if (!found) throw noSuchBucketError(name ?? '');
     return found;
   };
   /** The sequencer increases with every change. It starts with the time, so it also increases across restarts. */
@@ -70,13 +70,13 @@ export function localS3(world: S3World): LocalS3 {
     const key = input.Key ?? '';
     const latest = bucket.latest(key);
     const live = latest && !latest.deleteMarker ? latest : undefined;
-    if (input.IfNoneMatch === '*' && live) throw preconditionFailed('If-None-Match');
+    if (input.IfNoneMatch === '*' && live) throw preconditionFailedError('If-None-Match');
     if (input.IfMatch !== undefined) {
-      if (!live) throw noSuchKey(key);
-      if (unquoted(live.etag) !== unquoted(input.IfMatch)) throw preconditionFailed('If-Match');
+      if (!live) throw noSuchKeyError(key);
+      if (unquoted(live.etag) !== unquoted(input.IfMatch)) throw preconditionFailedError('If-Match');
     }
     const content = contentOf(input.Body);
-    const version: Version = {
+    const version: S3ObjectVersion = {
       key,
       id: versionId(),
       at: clock.now(),
@@ -93,12 +93,15 @@ export function localS3(world: S3World): LocalS3 {
     return { ETag: version.etag, VersionId: version.id };
   };
 
-  const find = (input: GetObjectCommandInput | HeadObjectCommandInput, absent: () => Error): Version => {
+  const find = (
+    input: GetObjectCommandInput | HeadObjectCommandInput,
+    absent: () => Error,
+  ): S3ObjectVersion => {
     const bucket = bucketOf(input.Bucket);
     const key = input.Key ?? '';
     const found = input.VersionId === undefined ? bucket.latest(key) : bucket.get(key, input.VersionId);
-    if (!found) throw input.VersionId === undefined ? absent() : noSuchVersion(input.VersionId);
-    if (found.deleteMarker) throw input.VersionId === undefined ? absent() : isDeleteMarker();
+    if (!found) throw input.VersionId === undefined ? absent() : noSuchVersionError(input.VersionId);
+    if (found.deleteMarker) throw input.VersionId === undefined ? absent() : deleteMarkerError();
     return found;
   };
 
@@ -106,7 +109,7 @@ export function localS3(world: S3World): LocalS3 {
     const bucket = bucketOf(input.Bucket);
     const key = input.Key ?? '';
     if (input.VersionId === undefined) {
-      const marker: Version = {
+      const marker: S3ObjectVersion = {
         key,
         id: versionId(),
         at: clock.now(),
@@ -128,13 +131,13 @@ export function localS3(world: S3World): LocalS3 {
   };
 
   return {
-    answer: answerFrom('S3', {
+    answer: dispatchOperations('S3', {
       PutObject: put,
       GetObject: (input: GetObjectCommandInput) => {
-        const version = find(input, () => noSuchKey(input.Key ?? ''));
+        const version = find(input, () => noSuchKeyError(input.Key ?? ''));
         return { ...described(version), Body: bodyOf(blobs.read(version.id)) };
       },
-      HeadObject: (input: HeadObjectCommandInput) => described(find(input, notFound)),
+      HeadObject: (input: HeadObjectCommandInput) => described(find(input, headObjectNotFoundError)),
       DeleteObject: remove,
       ListObjectsV2: (input: ListObjectsV2CommandInput) =>
         listObjects(bucketOf(input.Bucket), input, pageSize),
@@ -142,13 +145,13 @@ export function localS3(world: S3World): LocalS3 {
         listObjectVersions(bucketOf(input.Bucket), input, pageSize),
     }),
     createBucket: (name) => {
-      if (!buckets.has(name)) buckets.set(name, versions());
+      if (!buckets.has(name)) buckets.set(name, bucketVersions());
       changed();
     },
     snapshot: () => Object.fromEntries([...buckets].map(([name, bucket]) => [name, bucket.all('')])),
     restore: (state) => {
-      for (const [name, kept] of Object.entries(state as Record<string, readonly Version[]>)) {
-        buckets.set(name, versions(kept));
+      for (const [name, kept] of Object.entries(state as Record<string, readonly S3ObjectVersion[]>)) {
+        buckets.set(name, bucketVersions(kept));
       }
     },
   };
@@ -175,7 +178,7 @@ function bodyOf(content: Uint8Array) {
   });
 }
 
-const described = (version: Version) => ({
+const described = (version: S3ObjectVersion) => ({
   VersionId: version.id,
   ETag: version.etag,
   ContentLength: version.size,

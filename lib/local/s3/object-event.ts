@@ -1,13 +1,13 @@
 import type { EmittedEvent } from '../events/event.js';
 import { LOCAL_ACCOUNT } from '../place.js';
-import type { Version } from './versions.js';
+import type { S3ObjectVersion } from './versions.js';
 
 type Change = { readonly kind: 'created' | 'marked' | 'removed' };
 
 /** S3's event as EventBridge carries it (S3 User Guide, "EventBridge event message structure"). */
 export function objectEvent(
   bucket: string,
-  version: Version,
+  version: S3ObjectVersion,
   sequencer: string,
   change: Change,
 ): EmittedEvent {

@@ -1,7 +1,7 @@
 import type { Instant } from '../../core/base/ids.js';
 
 /** One version of an object, or a delete marker. */
-export interface Version {
+export interface S3ObjectVersion {
   readonly key: string;
   readonly id: string;
   readonly at: Instant;
@@ -14,19 +14,19 @@ export interface Version {
 }
 
 /** All object versions of a bucket. */
-export interface Versions {
+export interface BucketVersions {
   /** A key's newest version, which may be a delete marker. */
-  latest(key: string): Version | undefined;
-  get(key: string, id: string): Version | undefined;
-  add(version: Version): void;
+  latest(key: string): S3ObjectVersion | undefined;
+  get(key: string, id: string): S3ObjectVersion | undefined;
+  add(version: S3ObjectVersion): void;
   remove(key: string, id: string): void;
   /** The versions sorted by key in UTF-8 order, with each key's newest first. */
-  all(prefix: string): readonly Version[];
+  all(prefix: string): readonly S3ObjectVersion[];
 }
 
-export function versions(kept: readonly Version[] = []): Versions {
-  const byKey = new Map<string, Version[]>();
-  const add = (version: Version) => {
+export function bucketVersions(kept: readonly S3ObjectVersion[] = []): BucketVersions {
+  const byKey = new Map<string, S3ObjectVersion[]>();
+  const add = (version: S3ObjectVersion) => {
     byKey.set(version.key, [version, ...(byKey.get(version.key) ?? [])]);
   };
   for (const version of [...kept].reverse()) add(version);

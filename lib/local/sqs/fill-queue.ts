@@ -1,10 +1,10 @@
 import type { LocalSqs } from './local-sqs.js';
 
 /** A larger count is assumed to be a typo, and every message is kept in memory. */
-const MOST_MESSAGES = 100_000;
+const MAX_FILLED_MESSAGES = 100_000;
 
 /** Validates a queue's name and its requested number of messages. */
-export const queueIssue = (
+export const validateQueueFill = (
   sqs: Pick<LocalSqs, 'queues'>,
   name: string,
   messages: unknown,
@@ -18,10 +18,10 @@ export const queueIssue = (
     return known === undefined
       ? `there is no queue "${name}"; give a number of messages to create it`
       : undefined;
-  const fits = Number.isInteger(messages) && Number(messages) >= 0 && Number(messages) <= MOST_MESSAGES;
+  const fits = Number.isInteger(messages) && Number(messages) >= 0 && Number(messages) <= MAX_FILLED_MESSAGES;
   return fits
     ? undefined
-    : `Messages is ${JSON.stringify(messages)}; give a whole number from 0 to ${MOST_MESSAGES}`;
+    : `Messages is ${JSON.stringify(messages)}; give a whole number from 0 to ${MAX_FILLED_MESSAGES}`;
 };
 
 /**

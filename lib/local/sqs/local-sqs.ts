@@ -15,34 +15,34 @@ import {
   SQSServiceException,
   TooManyEntriesInBatchRequest,
 } from '@aws-sdk/client-sqs';
-import type { Random } from '../../ports/random.js';
-import type { Kept } from '../disk/persist.js';
-import { answerFrom } from '../operations.js';
-import { arnOf, LOCAL_ACCOUNT, LOCAL_REGION } from '../place.js';
-import type { Answer } from '../route-client.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { PersistableState } from '../disk/persist.js';
+import { dispatchOperations } from '../operations.js';
+import { LOCAL_ACCOUNT, LOCAL_REGION, localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { type Queue, type QueuedMessage, type QueueOptions, queue } from './queue.js';
+import { createLocalQueue, type LocalQueue, type QueuedMessage, type QueueOptions } from './queue.js';
 
-export interface LocalSqs extends Kept {
-  readonly answer: Answer;
+export interface LocalSqs extends PersistableState {
+  readonly answer: SdkOperationHandler;
   /**
    * Creates a queue, or applies these options to a restored one.
    * @returns its URL.
    */
   createQueue(name: string, options?: QueueOptions): string;
   /** @throws {QueueDoesNotExist} */
-  find(nameUrlOrArn: string): Queue;
-  queues(): readonly Queue[];
+  find(nameUrlOrArn: string): LocalQueue;
+  queues(): readonly LocalQueue[];
 }
 
 export const queueUrl = (name: string): string =>
   `https://sqs.${LOCAL_REGION}.amazonaws.com/${LOCAL_ACCOUNT}/${name}`;
-export const queueArn = (name: string): string => arnOf('sqs', name);
+export const queueArn = (name: string): string => localArnOf('sqs', name);
 
 /** The size limit of a message and of a whole batch. It was 256 KiB until August 2025. */
-const LARGEST_BYTES = 1024 * 1024;
-const LARGEST_BATCH = 10;
-const LONGEST_DELAY_SECONDS = 900;
+const MAX_SQS_MESSAGE_BYTES = 1024 * 1024;
+const MAX_SQS_BATCH_ENTRIES = 10;
+const MAX_MESSAGE_DELAY_SECONDS = 900;
 
 const client = { $fault: 'client', $metadata: { httpStatusCode: 400 } } as const;
 const invalid = (message: string) =>
@@ -53,19 +53,24 @@ const md5 = (text: string): string => hash('md5', text);
 /** SQS's standard queues with delays, visibility timeouts and dead-letter queues. */
 export function localSqs(world: {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly changed?: () => void;
 }): LocalSqs {
   const { clock, random } = world;
-  const queues = new Map<string, Queue>();
+  const queues = new Map<string, LocalQueue>();
   let kept: Readonly<Record<string, readonly QueuedMessage[]>> = {};
 
   const create = (name: string, options: QueueOptions = {}): void => {
-    const created = queue(name, options, { clock, random, bury, changed: world.changed ?? (() => {}) });
+    const created = createLocalQueue(name, options, {
+      clock,
+      random,
+      bury,
+      changed: world.changed ?? (() => {}),
+    });
     created.restore(queues.get(name)?.messages() ?? kept[name] ?? []);
     queues.set(name, created);
   };
-  const find = (reference: string | undefined): Queue => {
+  const find = (reference: string | undefined): LocalQueue => {
     const name = (reference ?? '').split(/[/:]/).at(-1) ?? '';
     // A user's queue is restored on demand, because no deployment recreates it after a restart.
     if (!queues.has(name) && kept[name] !== undefined) create(name);
@@ -82,13 +87,13 @@ export function localSqs(world: {
     ]);
   };
   const checkDelay = (seconds: number | undefined) => {
-    if (seconds !== undefined && (seconds < 0 || seconds > LONGEST_DELAY_SECONDS)) {
+    if (seconds !== undefined && (seconds < 0 || seconds > MAX_MESSAGE_DELAY_SECONDS)) {
       throw invalid(
-        `value ${seconds} for parameter DelaySeconds is invalid: use 0 to ${LONGEST_DELAY_SECONDS}`,
+        `value ${seconds} for parameter DelaySeconds is invalid: use 0 to ${MAX_MESSAGE_DELAY_SECONDS}`,
       );
     }
   };
-  const send = (target: Queue, input: Omit<SendMessageCommandInput, 'QueueUrl'>) => {
+  const send = (target: LocalQueue, input: Omit<SendMessageCommandInput, 'QueueUrl'>) => {
     checkDelay(input.DelaySeconds);
     const body = input.MessageBody;
     if (!body) throw invalid('the request must contain the parameter MessageBody');
@@ -100,17 +105,17 @@ export function localSqs(world: {
     const target = find(input.QueueUrl);
     const entries = input.Entries ?? [];
     if (entries.length === 0) throw new EmptyBatchRequest({ message: 'no entries', $metadata: {} });
-    if (entries.length > LARGEST_BATCH) {
+    if (entries.length > MAX_SQS_BATCH_ENTRIES) {
       throw new TooManyEntriesInBatchRequest({
-        message: `${entries.length} entries, at most ${LARGEST_BATCH} are allowed`,
+        message: `${entries.length} entries, at most ${MAX_SQS_BATCH_ENTRIES} are allowed`,
         $metadata: {},
       });
     }
     if (new Set(entries.map(({ Id }) => Id)).size < entries.length) {
       throw new BatchEntryIdsNotDistinct({ message: 'two entries have the same id', $metadata: {} });
     }
-    if (entries.reduce((sum, entry) => sum + bytes(entry.MessageBody), 0) > LARGEST_BYTES) {
-      throw new BatchRequestTooLong({ message: `more than ${LARGEST_BYTES} bytes`, $metadata: {} });
+    if (entries.reduce((sum, entry) => sum + bytes(entry.MessageBody), 0) > MAX_SQS_MESSAGE_BYTES) {
+      throw new BatchRequestTooLong({ message: `more than ${MAX_SQS_MESSAGE_BYTES} bytes`, $metadata: {} });
     }
     const Successful: object[] = [];
     const Failed: object[] = [];
@@ -130,8 +135,10 @@ export function localSqs(world: {
   ): Promise<Omit<ReceiveMessageCommandOutput, '$metadata'>> => {
     const source = find(input.QueueUrl);
     const limit = input.MaxNumberOfMessages ?? 1;
-    if (limit < 1 || limit > LARGEST_BATCH) {
-      throw invalid(`value ${limit} for parameter MaxNumberOfMessages is invalid: use 1 to ${LARGEST_BATCH}`);
+    if (limit < 1 || limit > MAX_SQS_BATCH_ENTRIES) {
+      throw invalid(
+        `value ${limit} for parameter MaxNumberOfMessages is invalid: use 1 to ${MAX_SQS_BATCH_ENTRIES}`,
+      );
     }
     const take = () => source.receive(limit, input.VisibilityTimeout);
     let taken = take();
@@ -142,7 +149,7 @@ export function localSqs(world: {
     }
     return taken.length === 0 ? {} : { Messages: taken.map(asMessage) };
   };
-  const visibleOr = (source: Queue, until: number): Promise<void> =>
+  const visibleOr = (source: LocalQueue, until: number): Promise<void> =>
     new Promise((resolve) => {
       const timer = clock.at(until, () => done());
       const unsubscribe = source.onVisible(() => done());
@@ -154,12 +161,12 @@ export function localSqs(world: {
     });
 
   return {
-    answer: answerFrom('SQS', {
+    answer: dispatchOperations('SQS', {
       SendMessage: (input: SendMessageCommandInput) => {
         const target = find(input.QueueUrl);
-        if (bytes(input.MessageBody) > LARGEST_BYTES) {
+        if (bytes(input.MessageBody) > MAX_SQS_MESSAGE_BYTES) {
           throw invalid(
-            `one or more parameters are invalid: message must be shorter than ${LARGEST_BYTES} bytes`,
+            `one or more parameters are invalid: message must be shorter than ${MAX_SQS_MESSAGE_BYTES} bytes`,
           );
         }
         return send(target, input);
@@ -217,7 +224,7 @@ export const systemAttributes = (message: QueuedMessage): Record<string, string>
   ApproximateFirstReceiveTimestamp: String(message.firstReceivedAt ?? message.sentAt),
 });
 
-function attributesOf(found: Queue): Record<string, string> {
+function attributesOf(found: LocalQueue): Record<string, string> {
   const { visible, inFlight, delayed } = found.counts();
   const { redrive, visibilityTimeoutSeconds = 30, delaySeconds = 0 } = found.options;
   return {

@@ -1,7 +1,7 @@
 import type { MessageAttributeValue } from '@aws-sdk/client-sqs';
 import type { Instant } from '../../core/base/ids.js';
-import type { Random } from '../../ports/random.js';
-import type { LocalClock, Timer } from '../time/clock.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { ClockTimer, LocalClock } from '../time/clock.js';
 
 export interface QueueOptions {
   /** SQS's default is 30 s. */
@@ -26,7 +26,7 @@ export interface QueuedMessage {
   receipt?: string;
 }
 
-export interface Queue {
+export interface LocalQueue {
   readonly name: string;
   readonly options: QueueOptions;
   send(
@@ -52,9 +52,9 @@ export interface Queue {
   restore(messages: readonly QueuedMessage[]): void;
 }
 
-export interface QueueWorld {
+export interface QueueDependencies {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   /** Moves a message that was received too often. */
   readonly bury: (deadLetterQueue: string, message: QueuedMessage) => void;
   readonly changed: () => void;
@@ -64,12 +64,12 @@ const DEFAULT_VISIBILITY_SECONDS = 30;
 const DEFAULT_RETENTION_SECONDS = 4 * 24 * 3600;
 
 /** A standard queue: at least once, in rough order. */
-export function queue(name: string, options: QueueOptions, world: QueueWorld): Queue {
+export function createLocalQueue(name: string, options: QueueOptions, world: QueueDependencies): LocalQueue {
   const { clock, random } = world;
   const retentionMs = (options.retentionSeconds ?? DEFAULT_RETENTION_SECONDS) * 1000;
   let messages: QueuedMessage[] = [];
   let serial = 0;
-  let alarm: Timer | undefined;
+  let alarm: ClockTimer | undefined;
   const listeners = new Set<() => void>();
 
   const announce = () => {

@@ -1,6 +1,6 @@
 import { RE2JS } from 're2js';
 import type { NodeDocument } from '../../ports/flavor.js';
-import type { AgentReport } from '../faults/fault-rule.js';
+import type { AgentFailureMode } from '../faults/fault-rule.js';
 
 /*
  * Emulates how the SSM agent validates a document and reports its output. File paths refer to
@@ -14,7 +14,7 @@ type Values = Readonly<Record<string, readonly string[]>>;
  * as nested repetitions above 1,000. See `agent/framework/docparser/paramvalidator/allowedregexparamvalidator`, and
  * `ParseSendCommandMessage` in `agent/messageservice/utils/messageutil.go`.
  */
-export const refusalOf = ({ parameters }: NodeDocument, values: Values): string | undefined => {
+export const whyAgentRefusesDocument = ({ parameters }: NodeDocument, values: Values): string | undefined => {
   const mistakes = Object.entries(parameters).flatMap(([name, { pattern }]) => {
     const mistake = mistakeOf(pattern, values[name] ?? []);
     return mistake === undefined ? [] : [`${VALIDATOR} while validating parameter /${name}/: ${mistake}`];
@@ -61,13 +61,13 @@ const workerFailed = (error: string): string =>
  * What the agent may report when its root disk is full: nothing, because it collects a script's streams through files
  * (`iomodule/commandoutput.go`), or an error of the channel to its worker (`outofproc/master.go`).
  */
-const MESSAGES: Readonly<Record<AgentReport, string>> = {
+const MESSAGES: Readonly<Record<AgentFailureMode, string>> = {
   'no-space': workerFailed('write /var/lib/amazon/ssm/channels/tmp/master-000: no space left on device'),
   nothing: '',
   'dead-worker': workerFailed('ipc messaging received timeout signal'),
 };
 
-export const agentFailed = (report: AgentReport): NodeResult => ({
+export const agentFailureResult = (report: AgentFailureMode): NodeCommandResult => ({
   exitCode: 1,
   stdout: '',
   stderr: '',
@@ -75,19 +75,19 @@ export const agentFailed = (report: AgentReport): NodeResult => ({
 });
 
 /** The agent appends a line to the stderr of a script that ran and failed. */
-export const withLastWords = (result: NodeResult): NodeResult =>
+export const withAgentFailureLine = (result: NodeCommandResult): NodeCommandResult =>
   result.exitCode === 0 || result.timedOut || result.agentMessage !== undefined
     ? result
     : { ...result, stderr: `${result.stderr}failed to run commands: exit status ${result.exitCode}` };
 
-const LONGEST = 24_000;
+const MAX_AGENT_OUTPUT_BYTES = 24_000;
 const CUT = '--output truncated--';
 
 /** Truncates one output as the agent does (`StringPrefix` in `agent/plugins/pluginutil/pluginutil.go`). */
-export const sent = (output: string): string =>
-  bytes(output) < LONGEST ? output : first(output, LONGEST - CUT.length) + CUT;
+export const truncateAgentOutput = (output: string): string =>
+  bytes(output) < MAX_AGENT_OUTPUT_BYTES ? output : first(output, MAX_AGENT_OUTPUT_BYTES - CUT.length) + CUT;
 
-const LONGEST_OF_BOTH = 2_500;
+const MAX_COMBINED_OUTPUT_BYTES = 2_500;
 const ERROR_TITLE = '\n----------ERROR-------\n';
 const OUTPUT_CUT = '\n---Output truncated---';
 const ERROR_CUT = '\n---Error truncated----';
@@ -96,9 +96,12 @@ const ERROR_CUT = '\n---Error truncated----';
  * Combines stdout and stderr as in a list of invocations (`TruncateOutput` in
  * `agent/framework/processor/executer/iohandler/iohandler.go`).
  */
-export const sentAsOne = ({ stdout, stderr }: Pick<NodeResult, 'stdout' | 'stderr'>): string => {
+export const combinedAgentOutput = ({
+  stdout,
+  stderr,
+}: Pick<NodeCommandResult, 'stdout' | 'stderr'>): string => {
   const title = stderr === '' ? '' : ERROR_TITLE;
-  const room = LONGEST_OF_BOTH - title.length;
+  const room = MAX_COMBINED_OUTPUT_BYTES - title.length;
   const [out, error] = [bytes(stdout), bytes(stderr)];
   if (out + error < room) return stdout + title + stderr;
   if (out > room / 2 && error > room / 2) {
@@ -112,7 +115,7 @@ export const sentAsOne = ({ stdout, stderr }: Pick<NodeResult, 'stdout' | 'stder
 const bytes = (text: string): number => Buffer.byteLength(text);
 const first = (text: string, length: number): string => Buffer.from(text).subarray(0, length).toString();
 
-export interface NodeResult {
+export interface NodeCommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;

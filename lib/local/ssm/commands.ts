@@ -10,11 +10,17 @@ import {
 } from '@aws-sdk/client-ssm';
 import type { Instant } from '../../core/base/ids.js';
 import type { NodeDocument } from '../../ports/flavor.js';
-import type { Random } from '../../ports/random.js';
-import { keptMap, type OpenLog } from '../disk/kept-map.js';
+import type { RandomSource } from '../../ports/random.js';
+import { type ChangeLogOpener, persistentMap } from '../disk/kept-map.js';
 import type { LocalClock } from '../time/clock.js';
-import { type NodeResult, refusalOf, sent, sentAsOne, withLastWords } from './agent.js';
-import type { Documents } from './documents.js';
+import {
+  combinedAgentOutput,
+  type NodeCommandResult,
+  truncateAgentOutput,
+  whyAgentRefusesDocument,
+  withAgentFailureLine,
+} from './agent.js';
+import type { LocalSsmDocuments } from './documents.js';
 
 /** A machine as Systems Manager knows it. */
 export interface ManagedNode {
@@ -26,7 +32,7 @@ export interface ManagedNode {
 }
 
 /** A command on its way to one node. */
-export interface Delivery {
+export interface CommandDelivery {
   /** The document with its script, if it is registered in this cloud. */
   readonly document?: NodeDocument;
   /**
@@ -37,7 +43,7 @@ export interface Delivery {
 }
 
 /** The machines behind Systems Manager, which are either models or real nodes. */
-export interface Nodes {
+export interface SsmNodeBackend {
   /** The existing nodes whose agent has registered. With `wanted`, the list may leave out the others. */
   managed(wanted?: ReadonlySet<string>): readonly ManagedNode[];
   /**
@@ -48,11 +54,11 @@ export interface Nodes {
     instanceId: string,
     document: string,
     parameters: Readonly<Record<string, readonly string[]>>,
-    delivery: Delivery,
-  ): Promise<NodeResult>;
+    delivery: CommandDelivery,
+  ): Promise<NodeCommandResult>;
 }
 
-export const noNodes: Nodes = {
+export const emptyNodeBackend: SsmNodeBackend = {
   managed: () => [],
   runOnNode: async (instanceId) => {
     throw new Error(`no node ${instanceId} in this cloud`);
@@ -68,7 +74,7 @@ interface Run {
   readonly requestedAt: Instant;
   status: Status;
   details?: string;
-  result?: NodeResult;
+  result?: NodeCommandResult;
   endedAt?: Instant;
 }
 
@@ -77,30 +83,30 @@ interface Command {
   readonly requestedAt: Instant;
 }
 
-const MOST_TARGETS = 50;
+const MAX_SEND_COMMAND_TARGETS = 50;
 /** The output limits of GetCommandInvocation, in characters (API reference). */
-const LONGEST_OUTPUT = 24_000;
-const LONGEST_ERROR = 8_000;
+const MAX_INVOCATION_STDOUT_LENGTH = 24_000;
+const MAX_INVOCATION_STDERR_LENGTH = 8_000;
 /** The default of SendCommand's `TimeoutSeconds`, and of a document's `timeoutSeconds`. */
 const DEFAULT_TIMEOUT_SECONDS = 3_600;
 /** Commands are shown for 30 days; here an hour is enough, or `RESTORED_MS` after the end of a longer one. */
-const KEPT_MS = 3_600_000;
+const COMMAND_RETENTION_MS = 3_600_000;
 /** After a restart, older commands stay this long, since their senders could not read them. */
 const RESTORED_MS = 300_000;
 const failed = { $metadata: { httpStatusCode: 400 } };
 
-export function commands(world: {
-  readonly openLog: OpenLog;
+export function localRunCommand(world: {
+  readonly openLog: ChangeLogOpener;
   readonly clock: LocalClock;
-  readonly random: Random;
-  readonly nodes: () => Nodes;
-  readonly documents: Documents;
+  readonly random: RandomSource;
+  readonly nodes: () => SsmNodeBackend;
+  readonly documents: LocalSsmDocuments;
   readonly pageSize: number;
 }) {
   const { clock, random } = world;
   const runs = new Map<string, Map<string, Run>>();
-  const accepted = keptMap<Command>(world.openLog, 'ssm-commands');
-  const finished = keptMap<Run>(world.openLog, 'ssm-invocations');
+  const accepted = persistentMap<Command>(world.openLog, 'ssm-commands');
+  const finished = persistentMap<Run>(world.openLog, 'ssm-invocations');
   const startedAt = clock.now();
 
   /**
@@ -138,7 +144,7 @@ export function commands(world: {
     document: NodeDocument | undefined,
     ended: () => void,
   ) => {
-    const end = (status: Status, result?: NodeResult, details: string = status) => {
+    const end = (status: Status, result?: NodeCommandResult, details: string = status) => {
       if (run.status !== 'InProgress') return;
       timer.cancel();
       run.status = status;
@@ -157,16 +163,16 @@ export function commands(world: {
             ...(document && { document }),
             arrived: () => {
               // The service shows the agent's refusal only as a failed command.
-              if (document && refusalOf(document, parameters) !== undefined) end('Failed');
+              if (document && whyAgentRefusesDocument(document, parameters) !== undefined) end('Failed');
               return run.status === 'InProgress';
             },
           });
         if (result.timedOut) end('TimedOut', { ...result, exitCode: -1 }, 'Execution Timed Out');
-        else end(result.exitCode === 0 ? 'Success' : 'Failed', withLastWords(result));
+        else end(result.exitCode === 0 ? 'Success' : 'Failed', withAgentFailureLine(result));
       } catch (error) {
         end(
           'Failed',
-          withLastWords({
+          withAgentFailureLine({
             exitCode: 1,
             stdout: '',
             stderr: error instanceof Error ? error.message : String(error),
@@ -179,10 +185,10 @@ export function commands(world: {
   const send = (input: SendCommandCommandInput) => {
     const ids = input.InstanceIds ?? [];
     const document = input.DocumentName ?? '';
-    if (ids.length === 0 || ids.length > MOST_TARGETS) {
+    if (ids.length === 0 || ids.length > MAX_SEND_COMMAND_TARGETS) {
       throw new SSMServiceException({
         name: 'ValidationException',
-        message: `${ids.length} instance ids: use 1 to ${MOST_TARGETS}`,
+        message: `${ids.length} instance ids: use 1 to ${MAX_SEND_COMMAND_TARGETS}`,
         $fault: 'client',
         ...failed,
       });
@@ -224,7 +230,7 @@ export function commands(world: {
   const forgetOld = () => {
     if (clock.now() < startedAt + RESTORED_MS) return;
     for (const [id, { requestedAt }] of accepted.entries) {
-      if (requestedAt >= clock.now() - KEPT_MS) return;
+      if (requestedAt >= clock.now() - COMMAND_RETENTION_MS) return;
       const all = [...(runs.get(id)?.values() ?? [])];
       if (
         all.some(({ status, endedAt = 0 }) => status === 'InProgress' || endedAt > clock.now() - RESTORED_MS)
@@ -257,8 +263,14 @@ export function commands(world: {
         Status: run.status,
         StatusDetails: run.details ?? run.status,
         ResponseCode: run.result?.exitCode ?? -1,
-        StandardOutputContent: sent(run.result?.stdout ?? '').slice(0, LONGEST_OUTPUT),
-        StandardErrorContent: sent(run.result?.stderr ?? '').slice(0, LONGEST_ERROR),
+        StandardOutputContent: truncateAgentOutput(run.result?.stdout ?? '').slice(
+          0,
+          MAX_INVOCATION_STDOUT_LENGTH,
+        ),
+        StandardErrorContent: truncateAgentOutput(run.result?.stderr ?? '').slice(
+          0,
+          MAX_INVOCATION_STDERR_LENGTH,
+        ),
         ...(run.endedAt !== undefined && { ExecutionEndDateTime: new Date(run.endedAt).toISOString() }),
       };
     },
@@ -291,7 +303,7 @@ export function commands(world: {
                   Name: 'runShellScript',
                   Status: run.status,
                   ResponseCode: run.result?.exitCode ?? -1,
-                  Output: run.result ? run.result.agentMessage || sentAsOne(run.result) : '',
+                  Output: run.result ? run.result.agentMessage || combinedAgentOutput(run.result) : '',
                 },
               ]
             : [],

@@ -1,11 +1,11 @@
 import { InvalidDocument, InvalidParameters } from '@aws-sdk/client-ssm';
 import type { NodeDocument } from '../../ports/flavor.js';
-import { keptMap, type OpenLog } from '../disk/kept-map.js';
-import { forgetful } from '../disk/persist.js';
+import { type ChangeLogOpener, persistentMap } from '../disk/kept-map.js';
+import { noPersistence } from '../disk/persist.js';
 
 type Values = Readonly<Record<string, readonly string[]>>;
 
-export interface Documents {
+export interface LocalSsmDocuments {
   /** Registers a document. Once any is registered, only registered documents may be sent. */
   put(name: string, document: NodeDocument): void;
   get(name: string): NodeDocument | undefined;
@@ -17,8 +17,8 @@ export interface Documents {
 }
 
 /** The account's own SSM documents. */
-export function documents(openLog: OpenLog = forgetful.openLog): Documents {
-  const stored = keptMap<NodeDocument>(openLog, 'ssm-documents');
+export function localSsmDocuments(openLog: ChangeLogOpener = noPersistence.openLog): LocalSsmDocuments {
+  const stored = persistentMap<NodeDocument>(openLog, 'ssm-documents');
   return {
     put: stored.set,
     get: (name) => stored.entries.get(name),

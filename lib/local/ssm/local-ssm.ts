@@ -1,18 +1,18 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import type { Random } from '../../ports/random.js';
-import type { OpenLog } from '../disk/kept-map.js';
-import type { Kept } from '../disk/persist.js';
-import { answerFrom } from '../operations.js';
-import type { Answer } from '../route-client.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { ChangeLogOpener } from '../disk/kept-map.js';
+import type { PersistableState } from '../disk/persist.js';
+import { dispatchOperations } from '../operations.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { commands, type Nodes, noNodes } from './commands.js';
-import { documents } from './documents.js';
-import { parameters } from './parameters.js';
+import { emptyNodeBackend, localRunCommand, type SsmNodeBackend } from './commands.js';
+import { localSsmDocuments } from './documents.js';
+import { localParameterStore } from './parameters.js';
 
-export interface LocalSsm extends Kept {
-  readonly answer: Answer;
+export interface LocalSsm extends PersistableState {
+  readonly answer: SdkOperationHandler;
   /** Puts machines behind it, instead of those before, and sends them the commands that a restart interrupted. */
-  useNodes(nodes: Nodes): void;
+  useNodes(nodes: SsmNodeBackend): void;
   /** Registers a document. Once any is registered, only registered documents may be sent. */
   putDocument(name: string, document: NodeDocument): void;
   /** A parameter's value, as EC2 resolves `resolve:ssm:` images. */
@@ -21,10 +21,10 @@ export interface LocalSsm extends Kept {
   secureStrings(): ReadonlyMap<string, string | undefined>;
 }
 
-export interface SsmWorld {
-  readonly openLog: OpenLog;
+export interface SsmDependencies {
+  readonly openLog: ChangeLogOpener;
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly publicParameter?: (name: string) => string | undefined;
   /** Called after every change of a parameter, before it is answered. */
   readonly changed?: () => void;
@@ -34,11 +34,11 @@ export interface SsmWorld {
 const DEFAULT_PAGE_SIZE = 3;
 
 /** Parameter Store and Run Command. */
-export function localSsm(world: SsmWorld): LocalSsm {
+export function localSsm(world: SsmDependencies): LocalSsm {
   const { clock, random, openLog, pageSize = DEFAULT_PAGE_SIZE } = world;
-  let nodes = noNodes;
-  const own = documents(openLog);
-  const { resume, ...runCommand } = commands({
+  let nodes = emptyNodeBackend;
+  const own = localSsmDocuments(openLog);
+  const { resume, ...runCommand } = localRunCommand({
     clock,
     random,
     openLog,
@@ -46,14 +46,14 @@ export function localSsm(world: SsmWorld): LocalSsm {
     nodes: () => nodes,
     documents: own,
   });
-  const store = parameters({
+  const store = localParameterStore({
     clock,
     pageSize,
     publicParameter: world.publicParameter ?? (() => undefined),
     changed: world.changed ?? (() => {}),
   });
   return {
-    answer: answerFrom('SSM', {
+    answer: dispatchOperations('SSM', {
       ...store.operations,
       ...runCommand,
     }),

@@ -11,9 +11,9 @@ import {
 } from '@aws-sdk/client-ssm';
 import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Kept } from '../disk/persist.js';
-import { markOf, tokenOf } from '../page-token.js';
-import { arnOf } from '../place.js';
+import type { PersistableState } from '../disk/persist.js';
+import { decodePageToken, encodePageToken } from '../page-token.js';
+import { localArnOf } from '../place.js';
 
 interface StoredParameter {
   readonly name: string;
@@ -25,7 +25,7 @@ interface StoredParameter {
   readonly at: Instant;
 }
 
-export interface ParameterWorld {
+export interface ParameterStoreDependencies {
   readonly clock: Clock;
   /** Resolves AWS's public parameters, such as a distribution's latest image. */
   readonly publicParameter: (name: string) => string | undefined;
@@ -33,12 +33,12 @@ export interface ParameterWorld {
   readonly pageSize: number;
 }
 
-const LONGEST_STANDARD_VALUE = 4096;
-const MOST_NAMES = 10;
+const MAX_STANDARD_VALUE_LENGTH = 4096;
+const MAX_NAMES_PER_SSM_REQUEST = 10;
 const failed = { $metadata: { httpStatusCode: 400 } };
 
 /** Emulates standard parameters. A SecureString is not encrypted. */
-export function parameters(world: ParameterWorld) {
+export function localParameterStore(world: ParameterStoreDependencies) {
   const stored = new Map<string, StoredParameter>();
   const read = (name: string): StoredParameter | undefined => {
     const value = world.publicParameter(name);
@@ -51,8 +51,8 @@ export function parameters(world: ParameterWorld) {
     return known;
   };
   const atMostTen = (names: readonly string[]) => {
-    if (names.length >= 1 && names.length <= MOST_NAMES) return;
-    throw validation(`${names.length} names: use 1 to ${MOST_NAMES}`);
+    if (names.length >= 1 && names.length <= MAX_NAMES_PER_SSM_REQUEST) return;
+    throw validation(`${names.length} names: use 1 to ${MAX_NAMES_PER_SSM_REQUEST}`);
   };
 
   const put = (input: PutParameterCommandInput) => {
@@ -61,8 +61,8 @@ export function parameters(world: ParameterWorld) {
     if (name.startsWith('/aws/') || name.startsWith('aws'))
       throw validation(`no access to the name "${name}"`);
     if (value === '') throw validation('the value is empty');
-    if (value.length > LONGEST_STANDARD_VALUE)
-      throw validation(`a standard parameter holds ${LONGEST_STANDARD_VALUE} characters`);
+    if (value.length > MAX_STANDARD_VALUE_LENGTH)
+      throw validation(`a standard parameter holds ${MAX_STANDARD_VALUE_LENGTH} characters`);
     if (known && !input.Overwrite) {
       throw new ParameterAlreadyExists({ message: 'the parameter already exists: set Overwrite', ...failed });
     }
@@ -90,18 +90,18 @@ export function parameters(world: ParameterWorld) {
           name.startsWith(path) && (input.Recursive === true || !name.slice(path.length).includes('/')),
       )
       .sort();
-    const mark = input.NextToken === undefined ? '' : markOf(input.NextToken);
+    const mark = input.NextToken === undefined ? '' : decodePageToken(input.NextToken);
     const from = names.findIndex((name) => name > mark);
     const limit = Math.min(input.MaxResults ?? 10, world.pageSize);
     const page = from < 0 ? [] : names.slice(from, from + limit);
     const more = from >= 0 && from + limit < names.length;
     return {
       Parameters: page.flatMap((name) => shown(stored.get(name))),
-      ...(more && { NextToken: tokenOf(page.at(-1) ?? '') }),
+      ...(more && { NextToken: encodePageToken(page.at(-1) ?? '') }),
     };
   };
 
-  const kept: Kept = {
+  const kept: PersistableState = {
     snapshot: () => [...stored.values()],
     restore: (state) => {
       for (const one of state as readonly StoredParameter[]) stored.set(one.name, one);
@@ -163,7 +163,7 @@ const shown = (parameter: StoredParameter | undefined) =>
           Value: parameter.value,
           Version: parameter.version,
           LastModifiedDate: new Date(parameter.at),
-          ARN: arnOf('ssm', `parameter${parameter.name.startsWith('/') ? '' : '/'}${parameter.name}`),
+          ARN: localArnOf('ssm', `parameter${parameter.name.startsWith('/') ? '' : '/'}${parameter.name}`),
           DataType: 'text',
         },
       ]

@@ -1,4 +1,4 @@
-import type { ImagePlace } from '../ec2/world.js';
+import type { LocalImage } from '../ec2/world.js';
 
 /** Aliases under which AWS and distributions publish their newest images; each ends in, or holds, an architecture. */
 const ALIASES: readonly RegExp[] = [
@@ -13,7 +13,7 @@ const UBUNTU_SUFFIX = 'ubuntu';
  * The last listed image with the alias's architecture, or `undefined` for an unknown alias. Ubuntu has another root device
  * than Amazon Linux and Debian, so its aliases name a copy of that image, which the account may not have yet.
  */
-export function publicImage(name: string, images: readonly ImagePlace[]): ImagePlace | undefined {
+export function resolvePublicImageAlias(name: string, images: readonly LocalImage[]): LocalImage | undefined {
   const architecture = ALIASES.map((alias) => alias.exec(name)?.[1]).find((found) => found !== undefined);
   if (architecture === undefined) return undefined;
   const wanted = architecture === 'arm64' ? 'arm64' : 'x86_64';

@@ -1,4 +1,4 @@
-import { StateFailed } from './state-failed.js';
+import { StateFailedError } from './state-failed.js';
 
 /** Exceptions that the API of a service declares; Step Functions gives each its own name. */
 const DECLARED: Readonly<Record<'Lambda' | 'StepFunctions', readonly string[]>> = {
@@ -25,15 +25,21 @@ const DECLARED: Readonly<Record<'Lambda' | 'StepFunctions', readonly string[]>> 
  * any other error response is `Lambda.AWSLambdaException`, and no response is `Lambda.SdkClientException`. These are
  * the Java SDK's names (Developer Guide, "Handle transient Lambda service exceptions").
  */
-export function callFailed(service: 'Lambda' | 'StepFunctions', error: unknown): StateFailed {
+export function stateErrorForFailedCall(
+  service: 'Lambda' | 'StepFunctions',
+  error: unknown,
+): StateFailedError {
   const { name, message, $metadata } = Object(error) as Partial<
     Error & { $metadata: { httpStatusCode?: number } }
   >;
   const explanation = message ?? String(error);
   if ($metadata?.httpStatusCode === undefined)
-    return new StateFailed(`${service}.SdkClientException`, explanation);
+    return new StateFailedError(`${service}.SdkClientException`, explanation);
   if (name === undefined || !DECLARED[service].includes(name)) {
-    return new StateFailed(`${service}.AWS${service}Exception`, explanation);
+    return new StateFailedError(`${service}.AWS${service}Exception`, explanation);
   }
-  return new StateFailed(`${service}.${name.endsWith('Exception') ? name : `${name}Exception`}`, explanation);
+  return new StateFailedError(
+    `${service}.${name.endsWith('Exception') ? name : `${name}Exception`}`,
+    explanation,
+  );
 }

@@ -1,7 +1,7 @@
 /** JSON in which strings of the form `{% … %}` are JSONata. */
-export type Template = unknown;
+export type JsonataTemplate = unknown;
 
-export interface Retrier {
+export interface AslRetrier {
   readonly errors: readonly string[];
   readonly intervalSeconds: number;
   /** Retries, not counting the first attempt. */
@@ -13,24 +13,24 @@ export interface Retrier {
 }
 
 /** The next state, with optional assignments and output. */
-export interface Transition {
+export interface StateTransition {
   readonly next: string;
-  readonly assign?: Template;
-  readonly output?: Template;
+  readonly assign?: JsonataTemplate;
+  readonly output?: JsonataTemplate;
 }
 
-export interface Catcher extends Transition {
+export interface AslCatcher extends StateTransition {
   readonly errors: readonly string[];
 }
 
-export interface Rule extends Transition {
-  readonly condition: Template;
+export interface ChoiceRule extends StateTransition {
+  readonly condition: JsonataTemplate;
 }
 
 interface Common {
   readonly name: string;
-  readonly assign?: Template;
-  readonly output?: Template;
+  readonly assign?: JsonataTemplate;
+  readonly output?: JsonataTemplate;
 }
 
 /** `next` is absent in a state that ends the execution. */
@@ -41,36 +41,36 @@ interface Flowing extends Common {
 export interface TaskState extends Flowing {
   readonly type: 'Task';
   readonly resource: string;
-  readonly arguments: Template;
-  readonly timeoutSeconds?: Template;
-  readonly retry: readonly Retrier[];
-  readonly catch: readonly Catcher[];
+  readonly arguments: JsonataTemplate;
+  readonly timeoutSeconds?: JsonataTemplate;
+  readonly retry: readonly AslRetrier[];
+  readonly catch: readonly AslCatcher[];
 }
 
 export interface ChoiceState extends Common {
   readonly type: 'Choice';
-  readonly choices: readonly Rule[];
+  readonly choices: readonly ChoiceRule[];
   readonly default?: string;
 }
 
 export interface FailState {
   readonly type: 'Fail';
   readonly name: string;
-  readonly error?: Template;
-  readonly cause?: Template;
+  readonly error?: JsonataTemplate;
+  readonly cause?: JsonataTemplate;
 }
 
-export type State =
+export type AslState =
   | (Flowing & { readonly type: 'Pass' })
   | TaskState
-  | (Flowing & { readonly type: 'Wait'; readonly seconds: Template })
+  | (Flowing & { readonly type: 'Wait'; readonly seconds: JsonataTemplate })
   | ChoiceState
   | (Common & { readonly type: 'Succeed' })
   | FailState;
 
 /** A state machine in Amazon States Language, as far as it is interpreted here. */
-export interface Definition {
+export interface AslDefinition {
   readonly startAt: string;
   readonly timeoutSeconds?: number;
-  readonly states: ReadonlyMap<string, State>;
+  readonly states: ReadonlyMap<string, AslState>;
 }

@@ -1,4 +1,4 @@
 /** How an execution ended. */
-export type Ending =
+export type ExecutionOutcome =
   | { readonly status: 'SUCCEEDED'; readonly output: string }
   | { readonly status: 'FAILED' | 'ABORTED' | 'TIMED_OUT'; readonly error?: string; readonly cause?: string };

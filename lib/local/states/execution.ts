@@ -1,22 +1,22 @@
 import type { HistoryEvent, HistoryEventType } from '@aws-sdk/client-sfn';
 import type { Instant } from '../../core/base/ids.js';
-import type { Definition } from './definition.js';
-import type { Ending } from './ending.js';
-import { type EventDetails, HistoryFullError, history } from './history.js';
-import { interpret } from './interpret.js';
+import type { AslDefinition } from './definition.js';
+import type { ExecutionOutcome } from './ending.js';
+import { executionHistory, type HistoryEventDetails, HistoryFullError } from './history.js';
+import { interpretStateMachine } from './interpret.js';
 import { InterruptedError } from './interruptible.js';
-import { checkSize, StateFailed } from './state-failed.js';
-import type { RunWorld } from './visit.js';
+import { checkStateDataSize, StateFailedError } from './state-failed.js';
+import type { ExecutionContext } from './visit.js';
 
-export interface StateMachine {
+export interface LocalStateMachine {
   readonly arn: string;
   readonly name: string;
   readonly role: string;
-  readonly definition: Definition;
+  readonly definition: AslDefinition;
 }
 
 /** The facts that are fixed when an execution starts. */
-export interface Started {
+export interface ExecutionStartFacts {
   readonly arn: string;
   readonly name: string;
   readonly machineArn: string;
@@ -26,37 +26,37 @@ export interface Started {
 }
 
 /** An execution that runs or has ended. */
-export interface Execution {
-  readonly started: Started;
+export interface LocalExecution {
+  readonly started: ExecutionStartFacts;
   /** Absent while it runs. */
-  readonly end?: { readonly ending: Ending; readonly at: Instant };
+  readonly end?: { readonly ending: ExecutionOutcome; readonly at: Instant };
   events(): readonly HistoryEvent[];
 }
 
-export interface RunningExecution extends Execution {
+export interface RunningExecution extends LocalExecution {
   /** Aborts the execution, unless it has ended. */
   stop(error: string | undefined, cause: string | undefined): void;
   /** Suspends the execution without ending it, because the cloud is stopping. */
   halt(): void;
 }
 
-export interface ExecutionWorld extends Pick<RunWorld, 'clock' | 'tasks' | 'spawn'> {
+export interface ExecutionDependencies extends Pick<ExecutionContext, 'clock' | 'tasks' | 'spawn'> {
   /** Called once, when the execution has ended. */
-  readonly onEnd: (execution: Execution) => void;
+  readonly onEnd: (execution: LocalExecution) => void;
   /** Receives bugs of the engine, as opposed to failures of states. */
   readonly onError: (error: unknown) => void;
 }
 
 /** Starts an execution; it keeps the definition that the machine has now. It runs from the clock's next turn on. */
 export function startExecution(
-  machine: StateMachine,
-  started: Started,
-  world: ExecutionWorld,
+  machine: LocalStateMachine,
+  started: ExecutionStartFacts,
+  world: ExecutionDependencies,
 ): RunningExecution {
   const { clock } = world;
   const aborter = new AbortController();
-  const past = history(clock.now);
-  let end: Execution['end'];
+  const past = executionHistory(clock.now);
+  let end: LocalExecution['end'];
   const execution: RunningExecution = {
     started,
     get end() {
@@ -77,7 +77,7 @@ export function startExecution(
       ? undefined
       : clock.at(started.startedAt + timeoutSeconds * 1000, () => finish({ status: 'TIMED_OUT' }));
 
-  const finish = (ending: Ending) => {
+  const finish = (ending: ExecutionOutcome) => {
     if (end || aborter.signal.aborted) return;
     deadline?.cancel();
     const interrupted = past
@@ -86,7 +86,7 @@ export function startExecution(
       ?.type?.match(/^(Task|Wait)/)?.[1];
     if (ending.status === 'ABORTED' && interrupted)
       past.close(interrupted === 'Task' ? 'TaskStateAborted' : 'WaitStateAborted');
-    past.close(...endEvent(ending));
+    past.close(...finalHistoryEvent(ending));
     end = { ending, at: clock.now() };
     aborter.abort();
     world.onEnd(execution);
@@ -106,18 +106,18 @@ export function startExecution(
       StateMachine: { Id: machine.arn, Name: machine.name },
     };
     try {
-      const output = await interpret(machine.definition, input, {
+      const output = await interpretStateMachine(machine.definition, input, {
         ...world,
         history: past,
         context,
         signal: aborter.signal,
       });
-      checkSize('the output', output);
+      checkStateDataSize('the output', output);
       finish({ status: 'SUCCEEDED', output: JSON.stringify(output) });
     } catch (error) {
       finish(endingOf(error));
       const isExpected =
-        error instanceof StateFailed ||
+        error instanceof StateFailedError ||
         error instanceof HistoryFullError ||
         error instanceof InterruptedError;
       if (!isExpected) world.onError(error);
@@ -130,8 +130,8 @@ export function startExecution(
   return execution;
 }
 
-const endingOf = (error: unknown): Ending =>
-  error instanceof StateFailed
+const endingOf = (error: unknown): ExecutionOutcome =>
+  error instanceof StateFailedError
     ? { status: 'FAILED', error: error.error, cause: error.explanation }
     : {
         status: 'FAILED',
@@ -140,7 +140,7 @@ const endingOf = (error: unknown): Ending =>
       };
 
 /** The last event of a history. */
-export function endEvent(ending: Ending): [HistoryEventType, EventDetails] {
+export function finalHistoryEvent(ending: ExecutionOutcome): [HistoryEventType, HistoryEventDetails] {
   switch (ending.status) {
     case 'SUCCEEDED':
       return ['ExecutionSucceeded', { executionSucceededEventDetails: { output: ending.output } }];

@@ -1,32 +1,32 @@
 import type { HistoryEvent } from '@aws-sdk/client-sfn';
 import type { Instant } from '../../core/base/ids.js';
-import type { Ending } from './ending.js';
-import { type Execution, endEvent, type Started } from './execution.js';
-import { history } from './history.js';
+import type { ExecutionOutcome } from './ending.js';
+import { type ExecutionStartFacts, finalHistoryEvent, type LocalExecution } from './execution.js';
+import { executionHistory } from './history.js';
 
 /** A name is free again, and its execution forgotten, this long after the end (Step Functions quotas, "90 days"). */
 const RETENTION_MS = 90 * 86_400_000;
 
 /** The persisted part of an execution. */
-interface Kept {
-  readonly started: Started;
-  readonly end?: { readonly ending: Ending; readonly at: Instant };
+interface PersistedExecution {
+  readonly started: ExecutionStartFacts;
+  readonly end?: { readonly ending: ExecutionOutcome; readonly at: Instant };
 }
 
 /** All executions of the last 90 days. */
-export interface Executions {
-  find(arn: string): Execution | undefined;
-  add(execution: Execution): void;
+export interface ExecutionStore {
+  find(arn: string): LocalExecution | undefined;
+  add(execution: LocalExecution): void;
   /** A state machine's executions, newest first. */
-  of(machineArn: string): readonly Execution[];
-  snapshot(): readonly Kept[];
+  of(machineArn: string): readonly LocalExecution[];
+  snapshot(): readonly PersistedExecution[];
   /** Executions that were running are restored as `ABORTED`, because their process is gone. */
-  restore(state: readonly Kept[]): void;
+  restore(state: readonly PersistedExecution[]): void;
 }
 
-export function executions(now: () => Instant): Executions {
-  const all = new Map<string, Execution>();
-  const current = (): readonly Execution[] => {
+export function executionStore(now: () => Instant): ExecutionStore {
+  const all = new Map<string, LocalExecution>();
+  const current = (): readonly LocalExecution[] => {
     for (const [arn, { end }] of all) if (end && end.at + RETENTION_MS < now()) all.delete(arn);
     return [...all.values()];
   };
@@ -49,14 +49,17 @@ export function executions(now: () => Instant): Executions {
   };
 }
 
-const KILLED: Ending = { status: 'ABORTED', cause: 'the local cloud stopped while it ran' };
+const KILLED: ExecutionOutcome = { status: 'ABORTED', cause: 'the local cloud stopped while it ran' };
 
 /** After a restart, a history has only its first and last event. Step Functions keeps all events for 90 days. */
-function outlineOf(started: Started, end: NonNullable<Execution['end']>): readonly HistoryEvent[] {
+function outlineOf(
+  started: ExecutionStartFacts,
+  end: NonNullable<LocalExecution['end']>,
+): readonly HistoryEvent[] {
   let at = started.startedAt;
-  const outline = history(() => at);
+  const outline = executionHistory(() => at);
   outline.record('ExecutionStarted', { executionStartedEventDetails: { input: started.input } });
   at = end.at;
-  outline.close(...endEvent(end.ending));
+  outline.close(...finalHistoryEvent(end.ending));
   return outline.events();
 }

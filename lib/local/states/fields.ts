@@ -1,20 +1,20 @@
 import { InvalidDefinition } from '@aws-sdk/client-sfn';
 
-export const invalid = (path: string, problem: string): InvalidDefinition =>
+export const invalidDefinitionError = (path: string, problem: string): InvalidDefinition =>
   new InvalidDefinition({
     message: `invalid state machine definition: ${path}: ${problem}`,
     $metadata: { httpStatusCode: 400 },
   });
 
 /** Reads the fields of one object of a definition. `end` refuses any field that was not read. */
-export class Fields {
+export class DefinitionFieldReader {
   readonly path: string;
   private readonly values: Readonly<Record<string, unknown>>;
   private readonly unread: Set<string>;
 
   constructor(path: string, value: unknown) {
     if (typeof value !== 'object' || value === null || Array.isArray(value))
-      throw invalid(path, 'is not an object');
+      throw invalidDefinitionError(path, 'is not an object');
     this.path = path;
     this.values = { ...value };
     this.unread = new Set(Object.keys(value));
@@ -54,14 +54,14 @@ export class Fields {
   }
 
   /** Empty when absent. */
-  list(name: string): readonly Fields[] {
+  list(name: string): readonly DefinitionFieldReader[] {
     const value = this.any(name) ?? [];
     if (!Array.isArray(value)) return this.refuse(name, 'is not a list');
-    return value.map((it, index) => new Fields(`${this.path}.${name}[${index}]`, it));
+    return value.map((it, index) => new DefinitionFieldReader(`${this.path}.${name}[${index}]`, it));
   }
 
   refuse(name: string, problem: string): never {
-    throw invalid(`${this.path}.${name}`, problem);
+    throw invalidDefinitionError(`${this.path}.${name}`, problem);
   }
 
   /** @throws {InvalidDefinition} when a field was not read. */

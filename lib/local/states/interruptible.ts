@@ -18,7 +18,7 @@ interface Settle<T> {
  * either case.
  * @throws {InterruptedError}
  */
-export function interruptible<T>(
+export function waitUnlessAborted<T>(
   clock: LocalClock,
   signal: AbortSignal,
   begin: (settle: Settle<T>) => () => void,
@@ -42,5 +42,13 @@ export function interruptible<T>(
 }
 
 /** @throws {InterruptedError} */
-export const pause = (clock: LocalClock, signal: AbortSignal, milliseconds: number): Promise<void> =>
-  interruptible(clock, signal, ({ resolve }) => clock.at(clock.now() + milliseconds, () => resolve()).cancel);
+export const sleepUnlessAborted = (
+  clock: LocalClock,
+  signal: AbortSignal,
+  milliseconds: number,
+): Promise<void> =>
+  waitUnlessAborted(
+    clock,
+    signal,
+    ({ resolve }) => clock.at(clock.now() + milliseconds, () => resolve()).cancel,
+  );

@@ -1,17 +1,22 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Random } from '../../ports/random.js';
-import type { Clients } from '../clients.js';
-import type { Kept } from '../disk/persist.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { LocalSdkClients } from '../clients.js';
+import type { PersistableState } from '../disk/persist.js';
 import type { EmittedEvent } from '../events/event.js';
-import { answerFrom } from '../operations.js';
-import { arnOf } from '../place.js';
-import type { Answer } from '../route-client.js';
+import { dispatchOperations } from '../operations.js';
+import { localArnOf } from '../place.js';
+import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import { type Execution, type RunningExecution, type StateMachine, startExecution } from './execution.js';
-import { executions } from './executions.js';
-import { statesOperations } from './operations.js';
+import {
+  type LocalExecution,
+  type LocalStateMachine,
+  type RunningExecution,
+  startExecution,
+} from './execution.js';
+import { executionStore } from './executions.js';
+import { stepFunctionsOperations } from './operations.js';
 import { parseDefinition } from './parse-definition.js';
-import { statusEvent } from './status-event.js';
+import { executionStatusEvent } from './status-event.js';
 
 export interface StateMachineInput {
   readonly name: string;
@@ -21,8 +26,8 @@ export interface StateMachineInput {
   readonly definition: string;
 }
 
-export interface LocalStates extends Kept {
-  readonly answer: Answer;
+export interface LocalStepFunctions extends PersistableState {
+  readonly answer: SdkOperationHandler;
   /**
    * Creates or updates a state machine. Running executions keep their definition and role.
    * @returns its ARN.
@@ -33,12 +38,12 @@ export interface LocalStates extends Kept {
   stop(): void;
 }
 
-export interface StatesWorld {
+export interface StepFunctionsDependencies {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   readonly emit: (event: EmittedEvent) => void;
   /** The clients that a role's calls are made with. */
-  readonly clients: (role: string) => Pick<Clients, 'lambda' | 'sfn'>;
+  readonly clients: (role: string) => Pick<LocalSdkClients, 'lambda' | 'sfn'>;
   /** Called after every change of an execution, before it is answered. */
   readonly changed?: () => void;
   /** The most items in one page. The default is tiny, to expose callers that do not paginate. */
@@ -46,15 +51,15 @@ export interface StatesWorld {
   readonly onError?: (error: unknown) => void;
 }
 
-export const stateMachineArn = (name: string): string => arnOf('states', `stateMachine:${name}`);
+export const stateMachineArn = (name: string): string => localArnOf('states', `stateMachine:${name}`);
 
 const DEFAULT_PAGE_SIZE = 3;
 
 /** Standard workflows of Step Functions: state machines, and executions on the clock. */
-export function localStates(world: StatesWorld): LocalStates {
+export function localStepFunctions(world: StepFunctionsDependencies): LocalStepFunctions {
   const { clock, random, emit, pageSize = DEFAULT_PAGE_SIZE, changed = () => {}, onError = () => {} } = world;
-  const machines = new Map<string, StateMachine>();
-  const known = executions(clock.now);
+  const machines = new Map<string, LocalStateMachine>();
+  const known = executionStore(clock.now);
   const running = new Map<string, RunningExecution>();
   const waiting = new Map<string, Set<() => void>>();
   /** An execution runs outside its caller's async context, because it outlives the function that started it. */
@@ -76,17 +81,17 @@ export function localStates(world: StatesWorld): LocalStates {
       }),
     );
   };
-  const onEnd = (execution: Execution) => {
+  const onEnd = (execution: LocalExecution) => {
     const { arn } = execution.started;
     running.delete(arn);
     changed();
-    emit(statusEvent(execution));
+    emit(executionStatusEvent(execution));
     for (const tell of waiting.get(arn) ?? []) tell();
     waiting.delete(arn);
   };
-  const start = (machine: StateMachine, name: string, input: string): Execution => {
+  const start = (machine: LocalStateMachine, name: string, input: string): LocalExecution => {
     const started = {
-      arn: arnOf('states', `execution:${machine.name}:${name}`),
+      arn: localArnOf('states', `execution:${machine.name}:${name}`),
       name,
       machineArn: machine.arn,
       input,
@@ -102,14 +107,14 @@ export function localStates(world: StatesWorld): LocalStates {
     known.add(execution);
     running.set(started.arn, execution);
     changed();
-    emit(statusEvent(execution));
+    emit(executionStatusEvent(execution));
     return execution;
   };
 
   return {
-    answer: answerFrom(
+    answer: dispatchOperations(
       'SFN',
-      statesOperations({
+      stepFunctionsOperations({
         pageSize,
         newName: random.id,
         machine: (arn) => machines.get(arn),

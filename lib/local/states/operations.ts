@@ -5,45 +5,45 @@ import type {
   StartExecutionCommandInput,
   StopExecutionCommandInput,
 } from '@aws-sdk/client-sfn';
-import type { Operations } from '../operations.js';
-import { arnOf } from '../place.js';
+import type { OperationHandlers } from '../operations.js';
+import { localArnOf } from '../place.js';
 import {
   executionAlreadyExists,
   executionDoesNotExist,
-  invalidArn,
+  invalidArnError,
   invalidExecutionInput,
-  invalidName,
-  invalidToken,
+  invalidNameError,
+  invalidTokenError,
   stateMachineDoesNotExist,
 } from './errors.js';
-import type { Execution, RunningExecution, StateMachine } from './execution.js';
-import type { Executions } from './executions.js';
+import type { LocalExecution, LocalStateMachine, RunningExecution } from './execution.js';
+import type { ExecutionStore } from './executions.js';
 
-export interface StatesBooks {
+export interface StepFunctionsBackend {
   readonly pageSize: number;
   readonly newName: () => string;
-  readonly executions: Executions;
-  machine(arn: string): StateMachine | undefined;
+  readonly executions: ExecutionStore;
+  machine(arn: string): LocalStateMachine | undefined;
   running(arn: string): RunningExecution | undefined;
-  start(machine: StateMachine, name: string, input: string): Execution;
+  start(machine: LocalStateMachine, name: string, input: string): LocalExecution;
 }
 
 /** No white space, brackets, wildcards, control or special characters (API Reference, StartExecution). */
 const NAME = /^[^\s<>{}[\]?*"#%\\^|~`$&,;:/\p{Cc}]{1,80}$/u;
-const LARGEST_INPUT_BYTES = 256 * 1024;
+const MAX_EXECUTION_INPUT_BYTES = 256 * 1024;
 const DEFAULT_RESULTS = 100;
-const MOST_RESULTS = 1_000;
+const MAX_LISTED_EXECUTION_RESULTS = 1_000;
 
 /** The operations of Step Functions that concern executions. */
-export function statesOperations(books: StatesBooks): Operations {
-  const machineOf = (arn: string | undefined): StateMachine => {
-    if (!arn?.startsWith('arn:aws:states:')) throw invalidArn(arn ?? '');
+export function stepFunctionsOperations(books: StepFunctionsBackend): OperationHandlers {
+  const machineOf = (arn: string | undefined): LocalStateMachine => {
+    if (!arn?.startsWith('arn:aws:states:')) throw invalidArnError(arn ?? '');
     const found = books.machine(arn);
     if (!found) throw stateMachineDoesNotExist(arn);
     return found;
   };
-  const executionOf = (arn: string | undefined): Execution => {
-    if (!arn?.startsWith('arn:aws:states:')) throw invalidArn(arn ?? '');
+  const executionOf = (arn: string | undefined): LocalExecution => {
+    if (!arn?.startsWith('arn:aws:states:')) throw invalidArnError(arn ?? '');
     const found = books.executions.find(arn);
     if (!found) throw executionDoesNotExist(arn);
     return found;
@@ -51,8 +51,8 @@ export function statesOperations(books: StatesBooks): Operations {
   /** One page of items. The token is the index at which the next page starts. */
   const paged = <Item>(items: readonly Item[], maxResults: number | undefined, token: string | undefined) => {
     const from = token === undefined ? 0 : Number(token);
-    if (!Number.isInteger(from) || from < 0 || from > items.length) throw invalidToken(token ?? '');
-    const size = Math.min(maxResults || DEFAULT_RESULTS, MOST_RESULTS, books.pageSize);
+    if (!Number.isInteger(from) || from < 0 || from > items.length) throw invalidTokenError(token ?? '');
+    const size = Math.min(maxResults || DEFAULT_RESULTS, MAX_LISTED_EXECUTION_RESULTS, books.pageSize);
     const to = from + size;
     return { page: items.slice(from, to), nextToken: to < items.length ? String(to) : undefined };
   };
@@ -61,10 +61,10 @@ export function statesOperations(books: StatesBooks): Operations {
     StartExecution: (input: StartExecutionCommandInput) => {
       const machine = machineOf(input.stateMachineArn);
       const name = input.name ?? books.newName();
-      if (!NAME.test(name)) throw invalidName(name);
+      if (!NAME.test(name)) throw invalidNameError(name);
       const given = input.input ?? '{}';
       checkInput(given);
-      const arn = arnOf('states', `execution:${machine.name}:${name}`);
+      const arn = localArnOf('states', `execution:${machine.name}:${name}`);
       const known = books.executions.find(arn);
       if (known && (known.end || known.started.input !== given)) throw executionAlreadyExists(arn);
       const { started } = known ?? books.start(machine, name, given);
@@ -103,7 +103,7 @@ export function statesOperations(books: StatesBooks): Operations {
   };
 }
 
-const listed = ({ started, end }: Execution) => ({
+const listed = ({ started, end }: LocalExecution) => ({
   executionArn: started.arn,
   stateMachineArn: started.machineArn,
   name: started.name,
@@ -114,8 +114,8 @@ const listed = ({ started, end }: Execution) => ({
 });
 
 function checkInput(text: string): void {
-  if (Buffer.byteLength(text) > LARGEST_INPUT_BYTES) {
-    throw invalidExecutionInput(`more than ${LARGEST_INPUT_BYTES} bytes`);
+  if (Buffer.byteLength(text) > MAX_EXECUTION_INPUT_BYTES) {
+    throw invalidExecutionInput(`more than ${MAX_EXECUTION_INPUT_BYTES} bytes`);
   }
   try {
     JSON.parse(text);

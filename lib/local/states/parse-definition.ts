@@ -1,19 +1,19 @@
-import type { Catcher, Definition, Retrier, State } from './definition.js';
-import { checkExpressions } from './expressions.js';
-import { Fields, invalid } from './fields.js';
-import { TASKS } from './tasks.js';
+import type { AslCatcher, AslDefinition, AslRetrier, AslState } from './definition.js';
+import { validateJsonataExpressions } from './expressions.js';
+import { DefinitionFieldReader, invalidDefinitionError } from './fields.js';
+import { TASK_INTEGRATIONS } from './tasks.js';
 
 /**
  * Parses a state machine. It refuses, by name, anything that is invalid or that this engine does not support.
  * @throws {InvalidDefinition}
  */
-export function parseDefinition(text: string): Definition {
-  const fields = new Fields('$', parsed(text));
+export function parseDefinition(text: string): AslDefinition {
+  const fields = new DefinitionFieldReader('$', parsed(text));
   if (fields.any('QueryLanguage') !== 'JSONata') fields.refuse('QueryLanguage', 'use "JSONata"');
-  const listed = new Fields('$.States', fields.any('States'));
+  const listed = new DefinitionFieldReader('$.States', fields.any('States'));
   const states = new Map(listed.names().map((name) => [name, stateOf(name, listed.any(name))]));
   const timeout = fields.number('TimeoutSeconds', 1, Number.POSITIVE_INFINITY);
-  const definition: Definition = {
+  const definition: AslDefinition = {
     startAt: fields.text('StartAt'),
     states,
     ...(Number.isFinite(timeout) && { timeoutSeconds: timeout }),
@@ -29,21 +29,21 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw invalid('$', `is not JSON: ${String(error)}`);
+    throw invalidDefinitionError('$', `is not JSON: ${String(error)}`);
   }
 }
 
-function stateOf(name: string, value: unknown): State {
+function stateOf(name: string, value: unknown): AslState {
   const path = `$.States['${name}']`;
-  if (name.length > 80) throw invalid(path, 'has more than 80 characters');
-  const fields = new Fields(path, value);
+  if (name.length > 80) throw invalidDefinitionError(path, 'has more than 80 characters');
+  const fields = new DefinitionFieldReader(path, value);
   const state = read(name, fields);
   fields.end();
-  checkExpressions(path, value);
+  validateJsonataExpressions(path, value);
   return state;
 }
 
-function read(name: string, fields: Fields): State {
+function read(name: string, fields: DefinitionFieldReader): AslState {
   const type = fields.text('Type');
   switch (type) {
     case 'Pass':
@@ -74,11 +74,11 @@ function read(name: string, fields: Fields): State {
   }
 }
 
-const required = (fields: Fields, name: string): unknown =>
+const required = (fields: DefinitionFieldReader, name: string): unknown =>
   fields.any(name) ?? fields.refuse(name, 'is missing');
 
 function optional<Key extends string>(
-  fields: Fields,
+  fields: DefinitionFieldReader,
   name: string,
   key: Key,
 ): { readonly [it in Key]?: unknown } {
@@ -86,7 +86,7 @@ function optional<Key extends string>(
   return value === undefined ? {} : ({ [key]: value } as { readonly [it in Key]?: unknown });
 }
 
-const passed = (fields: Fields) => {
+const passed = (fields: DefinitionFieldReader) => {
   const assign = optional(fields, 'Assign', 'assign');
   if (assign.assign !== undefined && 'states' in Object(assign.assign)) {
     fields.refuse('Assign', '"states" is reserved');
@@ -94,24 +94,24 @@ const passed = (fields: Fields) => {
   return { ...assign, ...optional(fields, 'Output', 'output') };
 };
 
-function flow(fields: Fields) {
+function flow(fields: DefinitionFieldReader) {
   const next = fields.optionalText('Next');
   const end = fields.any('End');
   if ((next === undefined) !== (end === true)) fields.refuse('Next', 'give either Next or "End": true');
   return { ...passed(fields), ...(next !== undefined && { next }) };
 }
 
-function task(fields: Fields) {
+function task(fields: DefinitionFieldReader) {
   const resource = fields.text('Resource');
-  const known = TASKS[resource];
+  const known = TASK_INTEGRATIONS[resource];
   if (!known) {
     return fields.refuse(
       'Resource',
-      `"${resource}" is not supported: use ${Object.keys(TASKS).join(' or ')}`,
+      `"${resource}" is not supported: use ${Object.keys(TASK_INTEGRATIONS).join(' or ')}`,
     );
   }
   const given = required(fields, 'Arguments');
-  const called = new Fields(`${fields.path}.Arguments`, given);
+  const called = new DefinitionFieldReader(`${fields.path}.Arguments`, given);
   for (const name of known.fields) called.any(name);
   called.end();
   return {
@@ -123,10 +123,10 @@ function task(fields: Fields) {
   };
 }
 
-function retrier(fields: Fields): Retrier {
+function retrier(fields: DefinitionFieldReader): AslRetrier {
   const jitter = fields.any('JitterStrategy') ?? 'NONE';
   if (jitter !== 'NONE' && jitter !== 'FULL') fields.refuse('JitterStrategy', 'use "NONE" or "FULL"');
-  const read: Retrier = {
+  const read: AslRetrier = {
     errors: fields.texts('ErrorEquals'),
     intervalSeconds: fields.number('IntervalSeconds', 1, 1),
     maxAttempts: fields.number('MaxAttempts', 0, 3),
@@ -138,30 +138,34 @@ function retrier(fields: Fields): Retrier {
   return read;
 }
 
-function catcher(fields: Fields): Catcher {
-  const read: Catcher = { errors: fields.texts('ErrorEquals'), next: fields.text('Next'), ...passed(fields) };
+function catcher(fields: DefinitionFieldReader): AslCatcher {
+  const read: AslCatcher = {
+    errors: fields.texts('ErrorEquals'),
+    next: fields.text('Next'),
+    ...passed(fields),
+  };
   fields.end();
   return read;
 }
 
 /** Checks that every referenced state exists, and that every state is reachable. */
-function checkFlow({ startAt, states }: Definition): void {
+function checkFlow({ startAt, states }: AslDefinition): void {
   const reached = new Set<string>();
   const open: { readonly name: string; readonly from: string }[] = [{ name: startAt, from: '$.StartAt' }];
   for (let visit = open.pop(); visit; visit = open.pop()) {
     const { name, from } = visit;
     const state = states.get(name);
-    if (!state) throw invalid(from, `there is no state "${name}"`);
+    if (!state) throw invalidDefinitionError(from, `there is no state "${name}"`);
     if (reached.has(name)) continue;
     reached.add(name);
     open.push(...targets(state).map((next) => ({ name: next, from: `$.States['${name}']` })));
   }
   for (const name of states.keys()) {
-    if (!reached.has(name)) throw invalid(`$.States['${name}']`, 'cannot be reached');
+    if (!reached.has(name)) throw invalidDefinitionError(`$.States['${name}']`, 'cannot be reached');
   }
 }
 
-function targets(state: State): readonly string[] {
+function targets(state: AslState): readonly string[] {
   switch (state.type) {
     case 'Choice':
       return [

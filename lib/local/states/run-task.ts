@@ -1,55 +1,74 @@
 import { LOCAL_REGION } from '../place.js';
-import type { Retrier, TaskState } from './definition.js';
-import { evaluate } from './expressions.js';
-import { interruptible, pause } from './interruptible.js';
-import { checkSize, evaluationFailed, matchesError, StateFailed } from './state-failed.js';
-import { TASKS } from './tasks.js';
-import { bindingsOf, type Left, leave, type Visit } from './visit.js';
+import type { AslRetrier, TaskState } from './definition.js';
+import { evaluateJsonataTemplate } from './expressions.js';
+import { sleepUnlessAborted, waitUnlessAborted } from './interruptible.js';
+import {
+  checkStateDataSize,
+  matchesErrorEquals,
+  queryEvaluationError,
+  StateFailedError,
+} from './state-failed.js';
+import { TASK_INTEGRATIONS } from './tasks.js';
+import { evaluateStateResult, jsonataBindingsOf, type StateResult, type StateVisit } from './visit.js';
 
 /**
  * Runs a task with its retriers, and then its catchers.
  * @throws {StateFailed}
  */
-export async function runTask(state: TaskState, visit: Visit): Promise<Left> {
+export async function runTaskState(state: TaskState, visit: StateVisit): Promise<StateResult> {
   const { clock, signal, tasks } = visit.world;
-  const used = new Map<Retrier, number>();
+  const used = new Map<AslRetrier, number>();
   for (let retries = 0; ; retries += 1) {
     try {
       const result = await attempt(state, visit, retries);
-      return await leave(state, visit, bindingsOf(visit, state.name, { result, retries }), result);
+      return await evaluateStateResult(
+        state,
+        visit,
+        jsonataBindingsOf(visit, state.name, { result, retries }),
+        result,
+      );
     } catch (error) {
-      if (!(error instanceof StateFailed)) throw error;
-      const retrier = state.retry.find(({ errors }) => matchesError(errors, error.error));
+      if (!(error instanceof StateFailedError)) throw error;
+      const retrier = state.retry.find(({ errors }) => matchesErrorEquals(errors, error.error));
       const times = retrier ? (used.get(retrier) ?? 0) : 0;
       if (!retrier || times >= retrier.maxAttempts) return caught(state, visit, error);
       used.set(retrier, times + 1);
-      await pause(clock, signal, delayMs(retrier, times, tasks.random.fraction()));
+      await sleepUnlessAborted(clock, signal, retrierDelayMs(retrier, times, tasks.random.fraction()));
     }
   }
 }
 
-async function caught(state: TaskState, visit: Visit, failed: StateFailed): Promise<Left> {
-  const catcher = state.catch.find(({ errors }) => matchesError(errors, failed.error));
+async function caught(state: TaskState, visit: StateVisit, failed: StateFailedError): Promise<StateResult> {
+  const catcher = state.catch.find(({ errors }) => matchesErrorEquals(errors, failed.error));
   if (!catcher) throw failed;
   const errorOutput = { Error: failed.error, Cause: failed.explanation };
-  return leave(catcher, visit, bindingsOf(visit, state.name, { errorOutput }), errorOutput);
+  return evaluateStateResult(
+    catcher,
+    visit,
+    jsonataBindingsOf(visit, state.name, { errorOutput }),
+    errorOutput,
+  );
 }
 
 /** The delay before the next attempt, after `times` retries by this retrier. */
-export function delayMs(retrier: Retrier, times: number, fraction: number): number {
+export function retrierDelayMs(retrier: AslRetrier, times: number, fraction: number): number {
   const { intervalSeconds, backoffRate, maxDelaySeconds, jitter } = retrier;
   const seconds = Math.min(intervalSeconds * backoffRate ** times, maxDelaySeconds);
   return Math.round(1000 * seconds * (jitter === 'FULL' ? fraction : 1));
 }
 
-async function attempt(state: TaskState, visit: Visit, retries: number): Promise<unknown> {
+async function attempt(state: TaskState, visit: StateVisit, retries: number): Promise<unknown> {
   const { history } = visit.world;
-  const bindings = bindingsOf(visit, state.name, { retries });
-  const given: Readonly<Record<string, unknown>> = Object(await evaluate(state.arguments, bindings));
+  const bindings = jsonataBindingsOf(visit, state.name, { retries });
+  const given: Readonly<Record<string, unknown>> = Object(
+    await evaluateJsonataTemplate(state.arguments, bindings),
+  );
   const seconds =
-    state.timeoutSeconds === undefined ? undefined : await evaluate(state.timeoutSeconds, bindings);
+    state.timeoutSeconds === undefined
+      ? undefined
+      : await evaluateJsonataTemplate(state.timeoutSeconds, bindings);
   if (seconds !== undefined && !(typeof seconds === 'number' && seconds > 0)) {
-    throw evaluationFailed(`TimeoutSeconds is ${JSON.stringify(seconds)}, not a number above 0`);
+    throw queryEvaluationError(`TimeoutSeconds is ${JSON.stringify(seconds)}, not a number above 0`);
   }
   const about = nameOfResource(state.resource);
   history.record('TaskScheduled', {
@@ -64,13 +83,13 @@ async function attempt(state: TaskState, visit: Visit, retries: number): Promise
   const submission = { done: false };
   try {
     const result = await attend(state, visit, given, seconds, submission);
-    checkSize('the result', result);
+    checkStateDataSize('the result', result);
     history.record('TaskSucceeded', {
       taskSucceededEventDetails: { ...about, output: JSON.stringify(result) },
     });
     return result;
   } catch (error) {
-    if (!(error instanceof StateFailed)) throw error;
+    if (!(error instanceof StateFailedError)) throw error;
     const details = { ...about, error: error.error, cause: error.explanation };
     if (error.error === 'States.Timeout')
       history.record('TaskTimedOut', { taskTimedOutEventDetails: details });
@@ -84,7 +103,7 @@ async function attempt(state: TaskState, visit: Visit, retries: number): Promise
 /** Runs a task against its timeout. Work that it has submitted is stopped when its result is no longer needed. */
 async function attend(
   state: TaskState,
-  visit: Visit,
+  visit: StateVisit,
   given: Readonly<Record<string, unknown>>,
   seconds: number | undefined,
   submission: { done: boolean },
@@ -106,20 +125,20 @@ async function attend(
     });
   };
   const run = async (): Promise<unknown> => {
-    const result = await TASKS[state.resource]?.run(given, tasks, { submitted });
+    const result = await TASK_INTEGRATIONS[state.resource]?.run(given, tasks, { submitted });
     stop = undefined;
     return result;
   };
   const work = spawn(run, state.name).catch((error: unknown) => {
-    if (error instanceof StateFailed) stop = undefined;
+    if (error instanceof StateFailedError) stop = undefined;
     throw error;
   });
   work.catch(() => undefined);
   try {
-    return await interruptible<unknown>(clock, signal, ({ resolve, reject }) => {
+    return await waitUnlessAborted<unknown>(clock, signal, ({ resolve, reject }) => {
       work.then(resolve, reject);
       if (seconds === undefined) return () => {};
-      const late = () => reject(new StateFailed('States.Timeout', `no answer within ${seconds} s`));
+      const late = () => reject(new StateFailedError('States.Timeout', `no answer within ${seconds} s`));
       return clock.at(clock.now() + seconds * 1000, late).cancel;
     });
   } catch (error) {

@@ -4,21 +4,25 @@ import {
   StartExecutionCommand,
   StopExecutionCommand,
 } from '@aws-sdk/client-sfn';
-import { callFailed } from './call-failed.js';
-import { StateFailed } from './state-failed.js';
-import type { Task, TaskWorld } from './task.js';
+import { stateErrorForFailedCall } from './call-failed.js';
+import { StateFailedError } from './state-failed.js';
+import type { TaskDependencies, TaskIntegration } from './task.js';
 
 /** The assumed delay before a failed DescribeExecution is retried. */
-const ASK_AGAIN_MS = 10_000;
+const DESCRIBE_RETRY_MS = 10_000;
 /** The assumed interval at which Step Functions polls an execution when no completion event arrives. */
-const LOOK_AGAIN_MS = 60_000;
+const EXECUTION_POLL_MS = 60_000;
 
 /**
  * `states:startExecution.sync:2`: runs a nested execution to its end, which must be a success. Input and output are
  * parsed in the result. Its role needs to start, describe and stop executions (Developer Guide, "Start a new AWS Step
  * Functions state machine from a running execution").
  */
-export const startExecutionSync: Task = async ({ StateMachineArn, Name, Input }, world, attempt) => {
+export const startExecutionSync: TaskIntegration = async (
+  { StateMachineArn, Name, Input },
+  world,
+  attempt,
+) => {
   const { sfn } = world.clients;
   const start = new StartExecutionCommand({
     stateMachineArn: String(StateMachineArn),
@@ -26,7 +30,7 @@ export const startExecutionSync: Task = async ({ StateMachineArn, Name, Input },
     ...(Name !== undefined && { name: String(Name) }),
   });
   const { executionArn = '', startDate } = await sfn.send(start).catch((error: unknown) => {
-    throw callFailed('StepFunctions', error);
+    throw stateErrorForFailedCall('StepFunctions', error);
   });
   attempt.submitted({ ExecutionArn: executionArn, StartDate: startDate }, async () => {
     await sfn.send(new StopExecutionCommand({ executionArn }));
@@ -48,22 +52,24 @@ export const startExecutionSync: Task = async ({ StateMachineArn, Name, Input },
     Status: described.status,
     StopDate: described.stopDate?.getTime(),
   };
-  if (described.status !== 'SUCCEEDED') throw new StateFailed('States.TaskFailed', JSON.stringify(result));
+  if (described.status !== 'SUCCEEDED')
+    throw new StateFailedError('States.TaskFailed', JSON.stringify(result));
   return result;
 };
 
 async function endOf(
   executionArn: string,
-  { clients, clock, ended }: TaskWorld,
+  { clients, clock, ended }: TaskDependencies,
 ): Promise<DescribeExecutionCommandOutput> {
   for (;;) {
-    await ended(executionArn, LOOK_AGAIN_MS);
+    await ended(executionArn, EXECUTION_POLL_MS);
     try {
       const described = await clients.sfn.send(new DescribeExecutionCommand({ executionArn }));
       if (described.status !== 'RUNNING') return described;
     } catch (error) {
-      if (Object(error).name === 'AccessDeniedException') throw callFailed('StepFunctions', error);
-      await clock.sleep(ASK_AGAIN_MS);
+      if (Object(error).name === 'AccessDeniedException')
+        throw stateErrorForFailedCall('StepFunctions', error);
+      await clock.sleep(DESCRIBE_RETRY_MS);
     }
   }
 }

@@ -1,5 +1,5 @@
 /** A state that failed, by its error name in Amazon States Language, such as `States.Timeout`. */
-export class StateFailed extends Error {
+export class StateFailedError extends Error {
   readonly error: string;
   readonly explanation: string;
 
@@ -11,27 +11,27 @@ export class StateFailed extends Error {
   }
 }
 
-export const evaluationFailed = (explanation: string): StateFailed =>
-  new StateFailed('States.QueryEvaluationError', explanation);
+export const queryEvaluationError = (explanation: string): StateFailedError =>
+  new StateFailedError('States.QueryEvaluationError', explanation);
 
 /** The errors that no wildcard catches (Developer Guide, "Handling errors in Step Functions workflows"). */
 const NEVER_CAUGHT = new Set(['States.DataLimitExceeded', 'States.Runtime']);
 
 /** Whether an `ErrorEquals` names the error, itself or by a wildcard. */
-export const matchesError = (wanted: readonly string[], error: string): boolean =>
+export const matchesErrorEquals = (wanted: readonly string[], error: string): boolean =>
   wanted.includes(error) ||
   (!NEVER_CAUGHT.has(error) &&
     (wanted.includes('States.ALL') || (wanted.includes('States.TaskFailed') && error !== 'States.Timeout')));
 
 /** The size limit of an input, a result or an output (Step Functions quotas). */
-const LARGEST_BYTES = 256 * 1024;
+const MAX_STATE_DATA_BYTES = 256 * 1024;
 
 /** @throws {StateFailed} when the value exceeds the size limit. */
-export function checkSize(what: string, value: unknown): void {
+export function checkStateDataSize(what: string, value: unknown): void {
   const bytes = Buffer.byteLength(JSON.stringify(value) ?? '');
-  if (bytes <= LARGEST_BYTES) return;
-  throw new StateFailed(
+  if (bytes <= MAX_STATE_DATA_BYTES) return;
+  throw new StateFailedError(
     'States.DataLimitExceeded',
-    `${what} has ${bytes} bytes, at most ${LARGEST_BYTES} are allowed`,
+    `${what} has ${bytes} bytes, at most ${MAX_STATE_DATA_BYTES} are allowed`,
   );
 }

@@ -1,11 +1,11 @@
 import type { EmittedEvent } from '../events/event.js';
-import type { Execution } from './execution.js';
+import type { LocalExecution } from './execution.js';
 
 /**
  * The event "Step Functions Execution Status Change". Times are milliseconds, and unset fields are null (Developer
  * Guide).
  */
-export function statusEvent({ started, end }: Execution): EmittedEvent {
+export function executionStatusEvent({ started, end }: LocalExecution): EmittedEvent {
   const ending = end?.ending;
   const failed = ending && ending.status !== 'SUCCEEDED' ? ending : undefined;
   return {

@@ -1,26 +1,26 @@
-import type { Random } from '../../ports/random.js';
-import type { Clients } from '../clients.js';
+import type { RandomSource } from '../../ports/random.js';
+import type { LocalSdkClients } from '../clients.js';
 import type { LocalClock } from '../time/clock.js';
 
 /** A task's dependencies. */
-export interface TaskWorld {
+export interface TaskDependencies {
   readonly clock: LocalClock;
-  readonly random: Random;
+  readonly random: RandomSource;
   /** The clients of the state machine's role. */
-  readonly clients: Pick<Clients, 'lambda' | 'sfn'>;
+  readonly clients: Pick<LocalSdkClients, 'lambda' | 'sfn'>;
   /** Resolves when an execution has ended, or `milliseconds` later. */
   readonly ended: (executionArn: string, milliseconds: number) => Promise<void>;
 }
 
 /** One attempt of one task, as the execution sees it. */
-export interface Attempt {
+export interface TaskAttempt {
   /** Reports that the task has started asynchronous work. `stop` is called when its result is no longer needed. */
   submitted(answer: unknown, stop: () => Promise<void>): void;
 }
 
 /** @throws {StateFailed} with the error name that Step Functions has for it. */
-export type Task = (
+export type TaskIntegration = (
   given: Readonly<Record<string, unknown>>,
-  world: TaskWorld,
-  attempt: Attempt,
+  world: TaskDependencies,
+  attempt: TaskAttempt,
 ) => Promise<unknown>;

@@ -1,15 +1,15 @@
 import type { LocalClock } from '../time/clock.js';
-import type { Transition } from './definition.js';
-import { type Bindings, evaluate } from './expressions.js';
-import type { History } from './history.js';
-import { checkSize } from './state-failed.js';
-import type { TaskWorld } from './task.js';
+import type { StateTransition } from './definition.js';
+import { evaluateJsonataTemplate, type JsonataBindings } from './expressions.js';
+import type { ExecutionHistory } from './history.js';
+import { checkStateDataSize } from './state-failed.js';
+import type { TaskDependencies } from './task.js';
 
 /** The context that all states of one execution share. */
-export interface RunWorld {
+export interface ExecutionContext {
   readonly clock: LocalClock;
-  readonly history: History;
-  readonly tasks: TaskWorld;
+  readonly history: ExecutionHistory;
+  readonly tasks: TaskDependencies;
   /** The fixed parts of the context object. Each visit adds `State`. */
   readonly context: Readonly<Record<'Execution' | 'StateMachine', object>>;
   /** Aborts when the execution ends other than through its last state. */
@@ -19,42 +19,42 @@ export interface RunWorld {
 }
 
 /** One visit of one state. */
-export interface Visit {
-  readonly world: RunWorld;
+export interface StateVisit {
+  readonly world: ExecutionContext;
   readonly input: unknown;
-  readonly variables: Bindings;
+  readonly variables: JsonataBindings;
   /** ISO 8601. */
   readonly enteredTime: string;
 }
 
 /** The result of a state. `next` is absent at the end of the execution. */
-export interface Left {
+export interface StateResult {
   readonly output: unknown;
-  readonly variables: Bindings;
+  readonly variables: JsonataBindings;
   readonly next?: string;
 }
 
 /** The bindings for a state's expressions. `more` adds `result` or `errorOutput`. */
-export const bindingsOf = (
-  { world, input, variables, enteredTime }: Visit,
+export const jsonataBindingsOf = (
+  { world, input, variables, enteredTime }: StateVisit,
   name: string,
   more: { readonly result?: unknown; readonly errorOutput?: unknown; readonly retries?: number } = {},
-): Bindings => {
+): JsonataBindings => {
   const { retries = 0, ...outcome } = more;
   const State = { EnteredTime: enteredTime, Name: name, RetryCount: retries };
   return { ...variables, states: { input, ...outcome, context: { ...world.context, State } } };
 };
 
 /** Evaluates Assign and Output independently of each other. `otherwise` is the default output. */
-export async function leave(
-  { assign, output, next }: Partial<Transition>,
-  visit: Visit,
-  bindings: Bindings,
+export async function evaluateStateResult(
+  { assign, output, next }: Partial<StateTransition>,
+  visit: StateVisit,
+  bindings: JsonataBindings,
   otherwise: unknown,
-): Promise<Left> {
-  const assigned = assign === undefined ? {} : Object(await evaluate(assign, bindings));
-  const passedOn = output === undefined ? otherwise : await evaluate(output, bindings);
-  checkSize('the output', passedOn);
+): Promise<StateResult> {
+  const assigned = assign === undefined ? {} : Object(await evaluateJsonataTemplate(assign, bindings));
+  const passedOn = output === undefined ? otherwise : await evaluateJsonataTemplate(output, bindings);
+  checkStateDataSize('the output', passedOn);
   return {
     output: passedOn,
     variables: { ...visit.variables, ...assigned },

@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.js';
 import { timerQueue } from './timer-queue.js';
 
 /** A callback on the clock that has not run yet. */
-export interface Timer {
+export interface ClockTimer {
   readonly at: Instant;
   /** Cancels the timer, unless its callback has started. */
   cancel(): void;
@@ -24,7 +24,7 @@ export interface LocalClock extends Clock {
    * Runs `callback` as its own process at that time, or as soon as possible if the time has passed. Equal times run in
    * insertion order. Exceptions are reported by `advance`, or by the real clock's `onError`.
    */
-  at(time: Instant, callback: () => void | Promise<void>): Timer;
+  at(time: Instant, callback: () => void | Promise<void>): ClockTimer;
   /** Starts a process; `name` appears when it stalls. Settles as the process does. */
   run<T>(process: () => Promise<T>, name?: string): Promise<T>;
   /**
@@ -88,7 +88,7 @@ export function virtualClock(start: Instant, options: { readonly stallMs?: numbe
     if (running.size === 0) onQuiet?.();
   };
 
-  const schedule = (time: Instant, callback: () => void | Promise<void>): Timer => {
+  const schedule = (time: Instant, callback: () => void | Promise<void>): ClockTimer => {
     const at = Math.max(time, now);
     return { at, cancel: timers.add(at, callback) };
   };

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Instant } from '../../core/base/ids.js';
-import { readKept, writeAtomically } from '../disk/whole-file.js';
-import type { PacedClock } from './paced-clock.js';
+import { readStateFile, writeAtomically } from '../disk/whole-file.js';
+import type { AdjustableSpeedClock } from './paced-clock.js';
 
 /** Persists a clock that is ahead of the system's, so that a restart never precedes stored timestamps. */
-export interface TimeKeeper {
+export interface ClockPersister {
   setSpeed(speed: number): void;
   /** Persists the clock's current time. */
   close(): void;
@@ -19,15 +19,15 @@ const EVERY_MS = 4_000;
 const fileIn = (directory: string): string => join(directory, 'clock.json');
 
 /** The most downtime that a restart simulates. Modelled boots and commands finish within it. */
-export const CATCH_UP_MS = 60_000;
+export const MAX_CLOCK_CATCH_UP_MS = 60_000;
 const CATCH_UP_STEP_MS = 250;
 /** The coarsest resolution of a file's time, which is FAT's. */
 const FILE_TIME_MS = 2_000;
 
 /** Where the clock of a folder begins: up to `behindMs` ago, and never before a time that the folder records. */
-export function startOf(directory: string, behindMs = 0): Instant {
+export function clockStartTimeOf(directory: string, behindMs = 0): Instant {
   const file = fileIn(directory);
-  const { until } = Object(existsSync(file) ? readKept(file) : undefined);
+  const { until } = Object(existsSync(file) ? readStateFile(file) : undefined);
   const written = (behindMs === 0 ? [] : readdirSync(directory)).map(
     (name) =>
       Math.ceil(statSync(join(directory, name), { throwIfNoEntry: false })?.mtimeMs ?? 0) + FILE_TIME_MS,
@@ -40,7 +40,7 @@ export function startOf(directory: string, behindMs = 0): Instant {
  * Fast-forwards a clock to the machine's time. On AWS, instances finish their boots and commands while the control plane is down. Without
  * this, the first pass after a restart would find them unfinished and past their deadlines.
  */
-export async function catchUp(clock: PacedClock): Promise<void> {
+export async function catchUpWithSystemTime(clock: AdjustableSpeedClock): Promise<void> {
   for (let behind = Date.now() - clock.now(); behind > 0; behind = Date.now() - clock.now()) {
     clock.skip(Math.min(behind, CATCH_UP_STEP_MS));
     await pause(1);
@@ -51,7 +51,7 @@ export async function catchUp(clock: PacedClock): Promise<void> {
  * Persists an upper bound of the clock in advance, so that a restart after a kill continues beyond it. It writes
  * nothing unless the clock is ahead of the system's.
  */
-export function keepTime(clock: PacedClock, directory: string): TimeKeeper {
+export function persistClock(clock: AdjustableSpeedClock, directory: string): ClockPersister {
   const write = (until: Instant) => {
     mkdirSync(directory, { recursive: true });
     writeAtomically(fileIn(directory), JSON.stringify({ until }));

@@ -2,7 +2,7 @@ import type { Instant } from '../../core/base/ids.js';
 import type { RealClock } from './clock.js';
 
 /** Real time at an adjustable speed. It can pause and run fast, but never goes backwards. */
-export interface PacedClock extends RealClock {
+export interface AdjustableSpeedClock extends RealClock {
   /** The seconds on this clock for each real second, or 0 while it is paused. */
   readonly speed: number;
   /** Pending timers and sleeps follow the new speed at once. */
@@ -11,7 +11,7 @@ export interface PacedClock extends RealClock {
   skip(milliseconds: number): void;
 }
 
-export interface Pacing {
+export interface AdjustableClockOptions {
   readonly onError: (error: unknown) => void;
   /**
    * The start time.
@@ -21,14 +21,17 @@ export interface Pacing {
 }
 
 /** The longest delay that setTimeout takes; longer ones are reached in steps. */
-const LONGEST_TIMEOUT_MS = 2_147_483_647;
+const MAX_SET_TIMEOUT_MS = 2_147_483_647;
 
 interface Waiting {
   arm(): void;
   disarm(): void;
 }
 
-export function pacedClock({ onError, startAt = Date.now() }: Pacing): PacedClock {
+export function adjustableSpeedClock({
+  onError,
+  startAt = Date.now(),
+}: AdjustableClockOptions): AdjustableSpeedClock {
   const waiting = new Set<Waiting>();
   let speed = 1;
   let since = { real: Date.now(), at: startAt };
@@ -45,7 +48,7 @@ export function pacedClock({ onError, startAt = Date.now() }: Pacing): PacedCloc
     const delay = (): number | undefined => {
       const left = Math.max(0, time - now());
       if (left === 0) return 0;
-      return speed === 0 ? undefined : Math.min(Math.ceil(left / speed), LONGEST_TIMEOUT_MS);
+      return speed === 0 ? undefined : Math.min(Math.ceil(left / speed), MAX_SET_TIMEOUT_MS);
     };
     const own: Waiting = {
       arm: () => {
@@ -101,4 +104,4 @@ export function pacedClock({ onError, startAt = Date.now() }: Pacing): PacedCloc
   };
 }
 
-export const realClock = (onError: (error: unknown) => void): RealClock => pacedClock({ onError });
+export const realClock = (onError: (error: unknown) => void): RealClock => adjustableSpeedClock({ onError });

@@ -5,7 +5,7 @@ import { GROUP_TAG, LOGICAL_ID_TAG, ORDER_TAG, STACK_TAG } from '../../core/memb
 import { NoSuchMethodError, rpcResult } from '../../core/spec/flavor-rpc.js';
 import {
   DEFAULT_PROVISION_SECONDS,
-  INSTANCE_CALL_MS,
+  INSTANCE_CALL_TIMEOUT_MS,
   type InstanceCapabilities,
   type InstanceMethod,
   type InstanceRpc,
@@ -41,7 +41,8 @@ export function need(holds: boolean, message: string): asserts holds {
 export function pluginClient(handler: InstancesHandler, context: object = {}) {
   const ask = async (method: string, params: object): Promise<Json> => {
     const request = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params: { Type: '', ...params } });
-    const limit = INSTANCE_CALL_MS[method as InstanceMethod] ?? INSTANCE_CALL_MS['Instance.Validate'];
+    const limit =
+      INSTANCE_CALL_TIMEOUT_MS[method as InstanceMethod] ?? INSTANCE_CALL_TIMEOUT_MS['Instance.Validate'];
     let timer: ReturnType<typeof setTimeout> | undefined;
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => reject(new Error(`${method} took longer than ${limit / 1000} s`)), limit);

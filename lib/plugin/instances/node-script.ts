@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../core/base/json.js';
-import { startDeadline } from '../../core/command-deadline.js';
+import { commandStartDeadline } from '../../core/command-deadline.js';
 
 export interface NodeScript {
   readonly acts: boolean;
@@ -35,7 +35,7 @@ export async function nodeScript(
       throw new Error(`the parameter ${key} of ${name} must be a string that matches ${pattern}`);
     return `${key}='${value.replaceAll("'", "'\\''")}'`;
   });
-  if (document.expires) variables.push(`Deadline='${startDeadline(Date.now(), deliverySeconds)}'`);
+  if (document.expires) variables.push(`Deadline='${commandStartDeadline(Date.now(), deliverySeconds)}'`);
   return {
     acts: document.kind === 'act',
     script: ['#!/bin/bash', ...variables, document.script].join('\n'),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type Engine, filters } from './engine.js';
+import { type DockerEngine, dockerFiltersQuery } from './engine.js';
 
 /** Marks the containers and networks of one local cloud. */
 export const OWNER_LABEL = 'holdfast.cloud';
@@ -13,16 +13,16 @@ const launchSchema = z.object({
   networks: z.array(z.string()),
 });
 
-export type Launch = z.infer<typeof launchSchema>;
+export type ContainerLaunch = z.infer<typeof launchSchema>;
 
-export interface Container {
+export interface DockerContainer {
   /** The short form, as `docker ps` prints it. */
   readonly id: string;
   /** Docker's status: created, running, paused, restarting, exited, removing or dead. */
   readonly status: string;
   /** Has a meaning only for the status `exited`. */
   readonly exitCode: number;
-  readonly launch: Launch;
+  readonly launch: ContainerLaunch;
   /** The networks that it is connected to by now. */
   readonly connected: readonly string[];
   readonly address: string | undefined;
@@ -36,8 +36,11 @@ interface Common {
 }
 
 /** All containers of a local cloud, in any state. */
-export async function listContainers(engine: Engine, owner: string): Promise<readonly Container[]> {
-  const path = `/containers/json?all=1&${filters({ label: [`${OWNER_LABEL}=${owner}`] })}`;
+export async function listContainers(
+  engine: DockerEngine,
+  owner: string,
+): Promise<readonly DockerContainer[]> {
+  const path = `/containers/json?all=1&${dockerFiltersQuery({ label: [`${OWNER_LABEL}=${owner}`] })}`;
   const all = await engine.call<readonly (Common & { State: string; Status: string; Labels: Labels })[]>(
     'GET',
     path,
@@ -49,10 +52,10 @@ export async function listContainers(engine: Engine, owner: string): Promise<rea
 
 /** @throws when the container is not this local cloud's. */
 export async function findContainer(
-  engine: Engine,
+  engine: DockerEngine,
   owner: string,
   idOrName: string,
-): Promise<Container | undefined> {
+): Promise<DockerContainer | undefined> {
   const found = await engine.lookUp<
     Common & { State: { Status: string; ExitCode: number }; Config: { Labels: Labels } }
   >(`/containers/${encodeURIComponent(idOrName)}/json`);
@@ -67,7 +70,7 @@ function containerOf(
   labels: Labels,
   status: string,
   exitCode: number,
-): Container {
+): DockerContainer {
   const launch = launchSchema.parse(JSON.parse(labels?.[LAUNCH_LABEL] ?? ''));
   const networks = NetworkSettings?.Networks ?? {};
   const address = networks[launch.networks[0] ?? 'bridge']?.IPAddress || undefined;

@@ -6,22 +6,22 @@ import {
   type ProviderInstance,
   type ProvisionRequest,
 } from '../../plugin/index.js';
-import { addressesOf } from '../addresses.js';
+import { ipv4LogicalIds } from '../addresses.js';
 import { type GuestAgent, guestAgent } from '../guest/guest-agent.js';
-import { guestCommands } from '../guest/guest-commands.js';
+import { guestCommandRunner } from '../guest/guest-commands.js';
 import type { GuestExec } from '../guest/guest-process.js';
 import {
-  GUEST_PROMISES,
+  GUEST_PROVIDER_PROMISES,
   type LocalProvider,
-  type LocalProviderParts,
-  mistakesOf,
-  oneAtATime,
-  ownerOf,
+  type LocalProviderDependencies,
+  localCloudIdOf,
+  serialTaskRunner,
+  zodErrorMessages,
 } from '../local-provider.js';
-import { type Container, findContainer, listContainers } from './container.js';
-import { dockerEngine, EngineError, unlessStatus } from './engine.js';
-import { createContainer, refusalOf, startContainer } from './launch-container.js';
-import { addressMistakes, removeUnusedNetworks } from './networks.js';
+import { type DockerContainer, findContainer, listContainers } from './container.js';
+import { DockerEngineError, dockerEngine, ignoreEngineStatus } from './engine.js';
+import { createContainer, providerErrorFromEngine, startContainer } from './launch-container.js';
+import { dockerAddressMistakes, removeUnusedNetworks } from './networks.js';
 import { dockerSchema } from './properties.js';
 
 /** How long a listing waits for a new agent, so that a restart of `holdfast up` does not show running containers as offline. */
@@ -35,32 +35,32 @@ const STOP_SECONDS = 10;
 const STOPPED_CODES = [0, 143, 255];
 
 /** `instance-docker`: instances are containers on the user's Docker engine. All state is in their labels. */
-export function dockerProvider(parts: LocalProviderParts): LocalProvider {
+export function dockerProvider(parts: LocalProviderDependencies): LocalProvider {
   const { directory, env, parameterStore } = parts;
   const engine = dockerEngine(env);
-  const owner = () => ownerOf(directory);
+  const owner = () => localCloudIdOf(directory);
   const agents = new Map<string, GuestAgent>();
   /** Each start is tried once. Its result is the engine's refusal, if any. */
-  const starts = new Map<string, Promise<EngineError | undefined>>();
+  const starts = new Map<string, Promise<DockerEngineError | undefined>>();
   /** A network must not be removed between its creation and that of its first container. */
-  const exclusively = oneAtATime();
+  const exclusively = serialTaskRunner();
   let isClosed = false;
 
   const execOf =
     (id: string): GuestExec =>
     (argv) =>
       spawn('docker', ['exec', '--interactive', '--user', '0', '--', id, ...argv], { env });
-  const commands = guestCommands(async (id) => execOf(id));
+  const commands = guestCommandRunner(async (id) => execOf(id));
 
-  const start = (container: Container) => {
+  const start = (container: DockerContainer) => {
     const started =
       starts.get(container.id) ??
       startContainer(engine, container).then(
         () => undefined,
         (error: unknown) => {
           // The engine lists a container a moment before it can start it. The next listing tries again.
-          const isEarly = error instanceof EngineError && /^no such container/i.test(error.message);
-          if (error instanceof EngineError && !isEarly) return error;
+          const isEarly = error instanceof DockerEngineError && /^no such container/i.test(error.message);
+          if (error instanceof DockerEngineError && !isEarly) return error;
           starts.delete(container.id);
           if (isEarly) return undefined;
           throw error;
@@ -69,7 +69,7 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
     starts.set(container.id, started);
     return started;
   };
-  const connect = ({ id, launch, address }: Container): GuestAgent | undefined => {
+  const connect = ({ id, launch, address }: DockerContainer): GuestAgent | undefined => {
     const known = agents.get(id);
     if (isClosed || (known !== undefined && (known.state !== 'ended' || lacksProgram(known))))
       return undefined;
@@ -78,9 +78,11 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
     return agent;
   };
   const remove = async (id: string) => {
-    await engine.call('POST', `/containers/${id}/stop?t=${STOP_SECONDS}`).catch(unlessStatus(404, 409, 500));
+    await engine
+      .call('POST', `/containers/${id}/stop?t=${STOP_SECONDS}`)
+      .catch(ignoreEngineStatus(404, 409, 500));
     // 409: the removal is in progress.
-    await engine.call('DELETE', `/containers/${id}?force=1&v=1`).catch(unlessStatus(404, 409));
+    await engine.call('DELETE', `/containers/${id}?force=1&v=1`).catch(ignoreEngineStatus(404, 409));
     agents.get(id)?.close();
     agents.delete(id);
     starts.delete(id);
@@ -88,7 +90,7 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
   const tidy = () => exclusively(() => removeUnusedNetworks(engine, owner()));
 
   /** Also resumes what an earlier process left: a container that was never started, and the connection to one that runs. */
-  const observe = async (container: Container): Promise<ProviderInstance> => {
+  const observe = async (container: DockerContainer): Promise<ProviderInstance> => {
     const { id, status } = container;
     const soon = <T>(work: Promise<T>) => Promise.race([work, pause(CONNECT_MS, undefined, { ref: false })]);
     const refusal = status === 'created' ? await soon(start(container)) : undefined;
@@ -103,7 +105,7 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
       const existing = await find();
       if (existing !== undefined) return existing;
       const parsed = dockerSchema.safeParse(request.properties);
-      if (!parsed.success) throw new ProviderError('refused', mistakesOf(parsed.error).join('; '));
+      if (!parsed.success) throw new ProviderError('refused', zodErrorMessages(parsed.error).join('; '));
       try {
         await createContainer(engine, owner(), { ...request, properties: parsed.data });
       } catch (error) {
@@ -117,7 +119,7 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
     if (refusal !== undefined) {
       await remove(container.id);
       await tidy();
-      throw refusalOf(refusal);
+      throw providerErrorFromEngine(refusal);
     }
     const started = await find();
     if (started?.status === 'running') connect(started);
@@ -125,18 +127,18 @@ export function dockerProvider(parts: LocalProviderParts): LocalProvider {
   };
 
   const handler = instances<unknown>({
-    promises: { ...GUEST_PROMISES, provisionSeconds: 120 },
+    promises: { ...GUEST_PROVIDER_PROMISES, provisionSeconds: 120 },
     validate: async ({ properties, allocation }) => {
       const parsed = dockerSchema.safeParse(properties);
-      if (!parsed.success) return mistakesOf(parsed.error);
+      if (!parsed.success) return zodErrorMessages(parsed.error);
       const { Image } = parsed.data.Config;
       const image = await engine.lookUp(`/images/${Image}/json`);
       return [
         ...(image === undefined ? [`Docker has no image "${Image}"; run "docker pull ${Image}"`] : []),
-        ...(await addressMistakes(
+        ...(await dockerAddressMistakes(
           engine,
           parsed.data,
-          addressesOf(allocation?.logicalIds),
+          ipv4LogicalIds(allocation?.logicalIds),
           parts.interfaces(),
         )),
       ];
@@ -178,9 +180,9 @@ const lacksProgram = ({ exit }: GuestAgent): boolean =>
   [126, 127].includes(exit?.exitCode ?? 0) && /lacks|not found/.test(exit?.message ?? '');
 
 function instanceOf(
-  { id, status, exitCode, launch, address }: Container,
+  { id, status, exitCode, launch, address }: DockerContainer,
   agent: GuestAgent | undefined,
-  refusal?: EngineError,
+  refusal?: DockerEngineError,
 ): ProviderInstance {
   const base = { id, tags: launch.tags, address, online: false };
   switch (status) {

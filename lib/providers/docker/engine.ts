@@ -4,7 +4,7 @@ import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 
 /** The engine has answered with an error. Any other error leaves open what it did. */
-export class EngineError extends Error {
+export class DockerEngineError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -13,7 +13,7 @@ export class EngineError extends Error {
   }
 }
 
-export interface Engine {
+export interface DockerEngine {
   /** @throws {EngineError} for a status of 400 or more. */
   call<T = void>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<T>;
   /** A GET that gives `undefined` when the engine says that there is no such thing. */
@@ -30,7 +30,7 @@ const POOL_MS = 10_000;
  * Docker's Engine API, through `docker system dial-stdio`. The command finds the user's engine by its contexts, TLS settings and `ssh://`
  * hosts. The API has status codes where the command has only text, and takes `Config` and `HostConfig` as they are.
  */
-export function dockerEngine(env: NodeJS.ProcessEnv): Engine {
+export function dockerEngine(env: NodeJS.ProcessEnv): DockerEngine {
   const open = new Set<Duplex>();
   let isClosed = false;
   let pool: { readonly agent: Agent; readonly since: number; version?: string } | undefined;
@@ -57,12 +57,12 @@ export function dockerEngine(env: NodeJS.ProcessEnv): Engine {
     const { statusCode = 0 } = response;
     const json = answer !== '' && response.headers['content-type']?.includes('json') && JSON.parse(answer);
     if (statusCode < 400) return (json || undefined) as T;
-    if (typeof json?.message === 'string') throw new EngineError(statusCode, json.message);
+    if (typeof json?.message === 'string') throw new DockerEngineError(statusCode, json.message);
     throw new Error(`Docker answered ${method} ${path} with ${statusCode}: ${answer.slice(0, 200)}`);
   };
   return {
     call,
-    lookUp: <T>(path: string) => call<T>('GET', path).catch(unlessStatus(404)),
+    lookUp: <T>(path: string) => call<T>('GET', path).catch(ignoreEngineStatus(404)),
     close: () => {
       isClosed = true;
       for (const connection of open) connection.destroy();
@@ -71,14 +71,14 @@ export function dockerEngine(env: NodeJS.ProcessEnv): Engine {
 }
 
 /** For `catch`: ignores these answers of the engine. */
-export const unlessStatus =
+export const ignoreEngineStatus =
   (...statuses: readonly number[]) =>
   (error: unknown): undefined => {
-    if (error instanceof EngineError && statuses.includes(error.status)) return undefined;
+    if (error instanceof DockerEngineError && statuses.includes(error.status)) return undefined;
     throw error;
   };
 
-export const filters = (by: Readonly<Record<string, readonly string[]>>): string =>
+export const dockerFiltersQuery = (by: Readonly<Record<string, readonly string[]>>): string =>
   `filters=${encodeURIComponent(JSON.stringify(by))}`;
 
 const send = (agent: Agent, method: string, path: string, body?: object): Promise<IncomingMessage> =>

@@ -1,19 +1,19 @@
 import { ProviderError, type ProvisionRequest } from '../../plugin/index.js';
-import { addressesOf } from '../addresses.js';
-import { type Container, LAUNCH_LABEL, type Launch, OWNER_LABEL } from './container.js';
-import { type Engine, EngineError } from './engine.js';
-import { attachmentsOf, createMissingNetworks } from './networks.js';
+import { ipv4LogicalIds } from '../addresses.js';
+import { type ContainerLaunch, type DockerContainer, LAUNCH_LABEL, OWNER_LABEL } from './container.js';
+import { type DockerEngine, DockerEngineError } from './engine.js';
+import { createMissingNetworks, networkAttachmentsOf } from './networks.js';
 import type { DockerProperties } from './properties.js';
 
 /** Creates a container and its networks, without starting it. @throws {ProviderError} when the engine refuses the request. */
 export async function createContainer(
-  engine: Engine,
+  engine: DockerEngine,
   owner: string,
   { name, properties, tags, init, logicalId }: ProvisionRequest<DockerProperties>,
 ): Promise<void> {
-  const [address] = addressesOf(logicalId === undefined ? [] : [logicalId]);
-  const attachments = attachmentsOf(properties, address);
-  const launch: Launch = { member: name, tags, init, networks: attachments.map(({ Name }) => Name) };
+  const [address] = ipv4LogicalIds(logicalId === undefined ? [] : [logicalId]);
+  const attachments = networkAttachmentsOf(properties, address);
+  const launch: ContainerLaunch = { member: name, tags, init, networks: attachments.map(({ Name }) => Name) };
   const [network] = launch.networks;
   const { Config, HostConfig } = properties;
   try {
@@ -34,19 +34,22 @@ export async function createContainer(
     });
   } catch (error) {
     // 409: an earlier call has created it in the meantime.
-    if (error instanceof EngineError && error.status !== 409) throw refusalOf(error);
+    if (error instanceof DockerEngineError && error.status !== 409) throw providerErrorFromEngine(error);
     throw error;
   }
 }
 
 /** Connects a created container to its other networks, which engines before 25 cannot do at creation, and starts it. */
-export async function startContainer(engine: Engine, { id, launch, connected }: Container): Promise<void> {
+export async function startContainer(
+  engine: DockerEngine,
+  { id, launch, connected }: DockerContainer,
+): Promise<void> {
   for (const network of launch.networks.filter((name) => !connected.includes(name)))
     await engine.call('POST', `/networks/${network}/connect`, { Container: id });
   await engine.call('POST', `/containers/${id}/start`);
 }
 
-export const refusalOf = (error: EngineError): ProviderError =>
+export const providerErrorFromEngine = (error: DockerEngineError): ProviderError =>
   new ProviderError(
     /already (?:in use|allocated)/i.test(error.message) ? 'in-use' : 'refused',
     error.message,

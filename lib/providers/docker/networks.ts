@@ -1,10 +1,10 @@
 import type { networkInterfaces } from 'node:os';
-import { contains, newNetworkMistakes, overlaps, subnetOf } from '../addresses.js';
+import { cidrContainsAddress, cidrsOverlap, newNetworkMistakes, subnet24Of } from '../addresses.js';
 import { OWNER_LABEL } from './container.js';
-import { type Engine, filters, unlessStatus } from './engine.js';
+import { type DockerEngine, dockerFiltersQuery, ignoreEngineStatus } from './engine.js';
 import type { DockerProperties } from './properties.js';
 
-export type Attachment = NonNullable<DockerProperties['NetworkAttachments']>[number];
+export type DockerNetworkAttachment = NonNullable<DockerProperties['NetworkAttachments']>[number];
 
 interface Network {
   readonly Id: string;
@@ -14,29 +14,29 @@ interface Network {
 }
 
 /** A container's networks. A fixed address is in the first, and has a network of its own if the document names none. */
-export const attachmentsOf = (
+export const networkAttachmentsOf = (
   { NetworkAttachments = [] }: DockerProperties,
   address: string | undefined,
-): readonly Attachment[] =>
+): readonly DockerNetworkAttachment[] =>
   NetworkAttachments.length > 0 || address === undefined
     ? NetworkAttachments
-    : [{ Name: `holdfast-${subnetOf(address).replace('/24', '')}` }];
+    : [{ Name: `holdfast-${subnet24Of(address).replace('/24', '')}` }];
 
-const allNetworks = (engine: Engine) => engine.call<readonly Network[]>('GET', '/networks');
+const allNetworks = (engine: DockerEngine) => engine.call<readonly Network[]>('GET', '/networks');
 
 const subnetsOf = ({ IPAM }: Network): readonly string[] =>
   (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []);
 
 /** Says why a group's addresses cannot be used. */
-export async function addressMistakes(
-  engine: Engine,
+export async function dockerAddressMistakes(
+  engine: DockerEngine,
   properties: DockerProperties,
   addresses: readonly string[],
   interfaces: ReturnType<typeof networkInterfaces>,
 ): Promise<readonly string[]> {
   const [first] = addresses;
   if (first === undefined) return [];
-  const name = attachmentsOf(properties, first)[0]?.Name;
+  const name = networkAttachmentsOf(properties, first)[0]?.Name;
   if (name === 'bridge')
     return ['the network "bridge" has no fixed addresses; name another in NetworkAttachments'];
   const networks = await allNetworks(engine);
@@ -44,7 +44,7 @@ export async function addressMistakes(
   if (named !== undefined) {
     const subnets = subnetsOf(named);
     return addresses.flatMap((address) => {
-      if (!subnets.some((cidr) => contains(cidr, address)))
+      if (!subnets.some((cidr) => cidrContainsAddress(cidr, address)))
         return [
           `${address} is outside the network "${name}", which has ${subnets.join(', ') || 'no subnet'}`,
         ];
@@ -52,7 +52,7 @@ export async function addressMistakes(
       return isGateway ? [`${address} is the gateway of the network "${name}"; choose another address`] : [];
     });
   }
-  const other = networks.find((it) => subnetsOf(it).some((cidr) => overlaps(cidr, subnetOf(first))));
+  const other = networks.find((it) => subnetsOf(it).some((cidr) => cidrsOverlap(cidr, subnet24Of(first))));
   if (other === undefined) return newNetworkMistakes(addresses, interfaces);
   return [
     `${first} is inside Docker's network "${other.Name}"; name it in NetworkAttachments, or choose addresses in another network`,
@@ -60,16 +60,16 @@ export async function addressMistakes(
 }
 
 export async function createMissingNetworks(
-  engine: Engine,
+  engine: DockerEngine,
   owner: string,
-  attachments: readonly Attachment[],
+  attachments: readonly DockerNetworkAttachment[],
   address: string | undefined,
 ): Promise<void> {
   const existing = attachments.length === 0 ? [] : await allNetworks(engine);
   for (const [index, { Name, Driver }] of attachments.entries()) {
     if (existing.some((it) => it.Name === Name)) continue;
     const fixed = index === 0 &&
-      address !== undefined && { IPAM: { Config: [{ Subnet: subnetOf(address) }] } };
+      address !== undefined && { IPAM: { Config: [{ Subnet: subnet24Of(address) }] } };
     const network = {
       Name,
       Driver,
@@ -77,18 +77,19 @@ export async function createMissingNetworks(
       Attachable: true,
       Labels: { [OWNER_LABEL]: owner },
     };
-    await engine.call('POST', '/networks/create', { ...network, ...fixed }).catch(unlessStatus(409));
+    await engine.call('POST', '/networks/create', { ...network, ...fixed }).catch(ignoreEngineStatus(409));
   }
 }
 
 /** Removes the networks that this local cloud created and that no container names, not even a stopped one. */
-export async function removeUnusedNetworks(engine: Engine, owner: string): Promise<void> {
+export async function removeUnusedNetworks(engine: DockerEngine, owner: string): Promise<void> {
   for (const { Id, Name, Labels } of await allNetworks(engine)) {
     if (Labels?.[OWNER_LABEL] !== owner) continue;
     const users = await engine.call<readonly unknown[]>(
       'GET',
-      `/containers/json?all=1&${filters({ network: [Name] })}`,
+      `/containers/json?all=1&${dockerFiltersQuery({ network: [Name] })}`,
     );
-    if (users.length === 0) await engine.call('DELETE', `/networks/${Id}`).catch(unlessStatus(403, 404, 409));
+    if (users.length === 0)
+      await engine.call('DELETE', `/networks/${Id}`).catch(ignoreEngineStatus(403, 404, 409));
   }
 }

@@ -1,18 +1,18 @@
 import { isIPv4 } from 'node:net';
 import { shellFile } from '../../flavors/shell-file.js';
-import { type GuestExec, type GuestExit, guestProcess } from './guest-process.js';
+import { type GuestExec, type GuestExit, startGuestProcess } from './guest-process.js';
 
 const AGENT = shellFile(import.meta.url, './agent.sh');
 const NODE_FILE = shellFile(import.meta.url, './node-file.sh');
 
 /** Answers a node's call of Parameter Store, with an HTTP status and one line of JSON. */
-export type ParameterStore = (
+export type GuestParameterHandler = (
   member: string,
   operation: string,
   request: string,
 ) => Promise<{ readonly status: number; readonly body: string }>;
 
-export interface Guest {
+export interface GuestInstance {
   readonly member: string;
   /** @default the first address that the guest reports */
   readonly address?: string | undefined;
@@ -33,7 +33,11 @@ export interface GuestAgent {
  * Connects to a guest: writes its node file, starts its boot script if that is due, and answers its calls of Parameter Store. The calls
  * travel over this connection, so the host opens no port, the guest needs no route to it, and no guest can speak as another.
  */
-export function guestAgent(exec: GuestExec, guest: Guest, parameterStore: ParameterStore): GuestAgent {
+export function guestAgent(
+  exec: GuestExec,
+  guest: GuestInstance,
+  parameterStore: GuestParameterHandler,
+): GuestAgent {
   let settle = () => {};
   const agent: { -readonly [Key in keyof GuestAgent]: GuestAgent[Key] } = {
     state: 'connecting',
@@ -52,7 +56,7 @@ export function guestAgent(exec: GuestExec, guest: Guest, parameterStore: Parame
     }));
     running.write(`${call} ${status} ${body}\n`);
   };
-  const running = guestProcess(exec, AGENT, [guest.member, guest.address ?? ''], (words) => {
+  const running = startGuestProcess(exec, AGENT, [guest.member, guest.address ?? ''], (words) => {
     const [kind, first = '', operation = '', request = ''] = words;
     if (kind === 'call') void answer(first, operation, request);
     if (kind !== 'ready') return;

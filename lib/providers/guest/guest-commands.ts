@@ -1,12 +1,12 @@
 import { shellFile } from '../../flavors/shell-file.js';
 import type { RunRequest, RunResult } from '../../plugin/index.js';
 import { messageOf } from '../../plugin/rpc-handler.js';
-import { type GuestExec, type GuestProcess, guestProcess } from './guest-process.js';
+import { type GuestExec, type GuestProcess, startGuestProcess } from './guest-process.js';
 
 const COMMAND = shellFile(import.meta.url, './command.sh');
 
 /** An older result is read from its guest again. */
-const KEPT_RESULTS = 500;
+const MAX_CACHED_RESULTS = 500;
 
 type Command = Pick<RunRequest, 'id' | 'command'>;
 
@@ -15,7 +15,7 @@ type Command = Pick<RunRequest, 'id' | 'command'>;
  * can be read by the next one.
  * @param execOf rejects for a guest that cannot be reached.
  */
-export function guestCommands(execOf: (id: string) => Promise<GuestExec>) {
+export function guestCommandRunner(execOf: (id: string) => Promise<GuestExec>) {
   const results = new Map<string, RunResult>();
   const open = new Set<GuestProcess>();
   let isClosed = false;
@@ -37,7 +37,7 @@ export function guestCommands(execOf: (id: string) => Promise<GuestExec>) {
     let result: RunResult | undefined;
     let wasSent = false;
     const limits = start === undefined ? [] : [start.timeoutSeconds, Buffer.byteLength(start.script)];
-    const running = guestProcess(exec, COMMAND, [command, ...limits.map(String)], (words) => {
+    const running = startGuestProcess(exec, COMMAND, [command, ...limits.map(String)], (words) => {
       result ??= resultOf(words);
       if (words[0] !== 'send' || start === undefined) return;
       wasSent = true;
@@ -55,7 +55,7 @@ export function guestCommands(execOf: (id: string) => Promise<GuestExec>) {
     if (known !== undefined) return known;
     results.set(key, { state: 'running' });
     const [oldest] = results.keys();
-    if (results.size > KEPT_RESULTS && oldest !== undefined) results.delete(oldest);
+    if (results.size > MAX_CACHED_RESULTS && oldest !== undefined) results.delete(oldest);
     void follow(request, start).then(
       (result) => (result === undefined ? results.delete(key) : results.set(key, result)),
       (error: unknown) => results.set(key, { state: 'failed', reason: messageOf(error) }),

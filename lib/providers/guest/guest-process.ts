@@ -17,10 +17,10 @@ export interface GuestProcess {
   close(): void;
 }
 
-const KEPT_CHARACTERS = 400;
+const MAX_GUEST_MESSAGE_LENGTH = 400;
 
 /** Runs a script in a guest, and passes the words of each line that it prints to `onLine`. */
-export function guestProcess(
+export function startGuestProcess(
   exec: GuestExec,
   script: string,
   args: readonly string[],
@@ -30,12 +30,12 @@ export function guestProcess(
   let errors = '';
   let lastLine = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    errors = `${errors}${text}`.slice(-KEPT_CHARACTERS);
+    errors = `${errors}${text}`.slice(-MAX_GUEST_MESSAGE_LENGTH);
   });
   // A write to a connection that has ended fails; `ended` reports why it ended.
   child.stdin.on('error', () => {});
   createInterface(child.stdout).on('line', (line) => {
-    lastLine = line.slice(-KEPT_CHARACTERS);
+    lastLine = line.slice(-MAX_GUEST_MESSAGE_LENGTH);
     onLine(line.split(' '));
   });
   return {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { contains } from '../addresses.js';
+import { cidrContainsAddress } from '../addresses.js';
 import type { VagrantProperties } from './properties.js';
 
 /** @throws when a program that the provider runs is missing. */
@@ -22,7 +22,7 @@ const foldersIn = (folder: string): readonly string[] =>
  * The providers for which a box is installed. `vagrant box list` can take longer than a commit waits, so this reads Vagrant's folder:
  * `boxes/<name>/<version>/<provider>`, with an architecture before the provider since Vagrant 2.4 (lavabit/robox, issue 288).
  */
-export function providersOf(
+export function providersWithBoxInstalled(
   { Box, BoxVersion, Provider }: VagrantProperties,
   env: NodeJS.ProcessEnv,
 ): readonly string[] {
@@ -39,7 +39,7 @@ export function providersOf(
 }
 
 /** The advice names a URL because Vagrant's public registry closes (hashicorp/vagrant, issue 13836). */
-export function missingBox({ Box, BoxVersion, Provider }: VagrantProperties): string {
+export function missingBoxMessage({ Box, BoxVersion, Provider }: VagrantProperties): string {
   const options = `${BoxVersion ? ` --box-version ${BoxVersion}` : ''}${Provider ? ` --provider ${Provider}` : ''}`;
   // Only a catalog has versions: Vagrant refuses --box-version for a box file.
   const source = BoxVersion ? 'catalog (metadata.json)' : '.box file';
@@ -52,7 +52,9 @@ const VIRTUALBOX_RANGES_FILE = '/etc/vbox/networks.conf';
 /** VirtualBox allows one range unless a file names others (Vagrant's `plugins/providers/virtualbox/action/network.rb`). */
 export const virtualBoxMistakes = (addresses: readonly string[]): readonly string[] =>
   addresses
-    .filter((address) => !existsSync(VIRTUALBOX_RANGES_FILE) && !contains(VIRTUALBOX_RANGE, address))
+    .filter(
+      (address) => !existsSync(VIRTUALBOX_RANGES_FILE) && !cidrContainsAddress(VIRTUALBOX_RANGE, address),
+    )
     .slice(0, 1)
     .map(
       (it) =>
@@ -60,5 +62,5 @@ export const virtualBoxMistakes = (addresses: readonly string[]): readonly strin
     );
 
 /** Whether an interface of the host leads to a hypervisor's private network, which an earlier member may have caused. */
-export const isHypervisors = (name: string): boolean =>
+export const isHypervisorInterface = (name: string): boolean =>
   /^(?:virbr|vboxnet|vmnet|vnic|bridge1\d\d)/.test(name);

@@ -36,7 +36,7 @@ const launchSchema = z.object({
   provider: z.string().optional(),
 });
 
-export type Launch = z.infer<typeof launchSchema>;
+export type MachineLaunch = z.infer<typeof launchSchema>;
 
 const NAME = /^i-x[0-9a-f]{16}$/;
 
@@ -47,7 +47,7 @@ export const machineNames = (directory: string): readonly string[] =>
   existsSync(directory) ? readdirSync(directory).filter(isMachineName) : [];
 
 /** The folder appears at once with its tags, before anything is started. */
-export function createMachineFolder(folder: string, settings: MachineSettings, launch: Launch): void {
+export function createMachineFolder(folder: string, settings: MachineSettings, launch: MachineLaunch): void {
   const draft = beside(folder, 'new');
   mkdirSync(draft, { recursive: true, mode: 0o700 });
   const files = {
@@ -59,7 +59,7 @@ export function createMachineFolder(folder: string, settings: MachineSettings, l
   renameSync(draft, folder);
 }
 
-export function readLaunch(folder: string): Launch {
+export function readMachineLaunch(folder: string): MachineLaunch {
   const file = join(folder, 'launch.json');
   try {
     return launchSchema.parse(JSON.parse(readFileSync(file, 'utf8')));

@@ -5,9 +5,9 @@ import type { ProviderInstance } from '../../plugin/index.js';
 import { messageOf } from '../../plugin/rpc-handler.js';
 import { type GuestAgent, guestAgent } from '../guest/guest-agent.js';
 import type { GuestExec } from '../guest/guest-process.js';
-import type { LocalProviderParts } from '../local-provider.js';
-import { readLaunch, removeMachineFolder } from './machine-folder.js';
-import { upState, vagrantCli } from './vagrant-cli.js';
+import type { LocalProviderDependencies } from '../local-provider.js';
+import { readMachineLaunch, removeMachineFolder } from './machine-folder.js';
+import { readVagrantUpState, vagrantCli } from './vagrant-cli.js';
 
 export interface VagrantTiming {
   /** The interval between status queries for a VM that is not connected. Each costs seconds of CPU. */
@@ -16,7 +16,8 @@ export interface VagrantTiming {
   readonly pollMs: number;
 }
 
-export interface MachineParts extends Pick<LocalProviderParts, 'env' | 'parameterStore' | 'say'> {
+export interface MachineDependencies
+  extends Pick<LocalProviderDependencies, 'env' | 'parameterStore' | 'say'> {
   readonly timing: VagrantTiming;
   /** Aborted when the provider closes. */
   readonly signal: AbortSignal;
@@ -24,15 +25,15 @@ export interface MachineParts extends Pick<LocalProviderParts, 'env' | 'paramete
   readonly inTurn: (task: () => Promise<void>) => Promise<void>;
 }
 
-export type Machine = ReturnType<typeof vagrantMachine>;
+export type VagrantMachine = ReturnType<typeof vagrantMachine>;
 
 /** One VM. Its folder says what is to be done, so a new process continues where the last one ended. */
 export function vagrantMachine(
   folder: string,
-  { env, parameterStore, say, timing, signal, inTurn }: MachineParts,
+  { env, parameterStore, say, timing, signal, inTurn }: MachineDependencies,
 ) {
   const name = basename(folder);
-  const launch = readLaunch(folder);
+  const launch = readMachineLaunch(folder);
   const cli = vagrantCli(folder, env, signal);
   const destroyMark = join(folder, 'destroy');
   let agent: GuestAgent | undefined;
@@ -47,10 +48,10 @@ export function vagrantMachine(
   const isDoomed = () => existsSync(destroyMark);
 
   const bringUp = async () => {
-    if (!existsSync(folder) || upState(folder).kind !== 'waiting') return;
+    if (!existsSync(folder) || readVagrantUpState(folder).kind !== 'waiting') return;
     say(`${name}: vagrant up; its output goes to ${join(folder, 'up.log')}`);
     await cli.up(launch.provider);
-    const up = upState(folder);
+    const up = readVagrantUpState(folder);
     if (up.kind === 'failed') say(`${name}: ${up.reason}`);
   };
   const connect = async () => {
@@ -78,15 +79,15 @@ export function vagrantMachine(
     removeMachineFolder(folder);
   };
   const work = async () => {
-    if (upState(folder).kind === 'waiting') await inTurn(bringUp);
-    while (upState(folder).kind === 'running') await pause(timing.pollMs, undefined, { signal });
-    if (!isDoomed() && upState(folder).kind === 'done') await connect();
+    if (readVagrantUpState(folder).kind === 'waiting') await inTurn(bringUp);
+    while (readVagrantUpState(folder).kind === 'running') await pause(timing.pollMs, undefined, { signal });
+    if (!isDoomed() && readVagrantUpState(folder).kind === 'done') await connect();
     if (isDoomed()) await remove();
   };
 
   /** Starts the next step unless one is in progress, and resolves when it has ended. */
   const tend = (): Promise<void> => {
-    const isIdle = !isDoomed() && (isOnline() || upState(folder).kind === 'failed');
+    const isIdle = !isDoomed() && (isOnline() || readVagrantUpState(folder).kind === 'failed');
     if (working === undefined && !isIdle && !signal.aborted && performance.now() >= notBefore)
       working = work()
         .catch((error: unknown) => {
@@ -107,7 +108,7 @@ export function vagrantMachine(
     describe: (): ProviderInstance => {
       const base = { id: name, tags: launch.tags, address: agent?.address ?? launch.address, online: false };
       if (isDoomed()) return { ...base, state: 'ending', reason: trouble };
-      const up = upState(folder);
+      const up = readVagrantUpState(folder);
       if (up.kind === 'failed') return { ...base, state: 'failed', reason: up.reason };
       if (up.kind !== 'done') return { ...base, state: 'pending' };
       if (trouble !== undefined) throw new Error(`${name}: ${trouble}`);
@@ -115,7 +116,7 @@ export function vagrantMachine(
     },
     destroy: (): void => {
       // Its turn has not come, so there is no VM.
-      if (upState(folder).kind === 'waiting') {
+      if (readVagrantUpState(folder).kind === 'waiting') {
         removeMachineFolder(folder);
         return;
       }
@@ -124,7 +125,7 @@ export function vagrantMachine(
       void tend();
     },
     exec: async (): Promise<GuestExec> => {
-      if (!isOnline() && upState(folder).kind === 'done') await tend();
+      if (!isOnline() && readVagrantUpState(folder).kind === 'done') await tend();
       if (!isOnline()) throw new Error(found.reason ?? 'the VM is not connected');
       return cli.ssh('command');
     },

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { GuestExec } from '../guest/guest-process.js';
 import { shellQuoted } from '../local-provider.js';
 
-export type UpState =
+export type VagrantUpState =
   | { readonly kind: 'waiting' | 'running' | 'done' }
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -66,7 +66,7 @@ export function vagrantCli(folder: string, given: NodeJS.ProcessEnv, signal: Abo
 }
 
 /** How far `vagrant up` is in a folder, whichever process started it. */
-export function upState(folder: string): UpState {
+export function readVagrantUpState(folder: string): VagrantUpState {
   const read = (name: string) =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '';
   // The process is checked first: it writes its outcome before it ends.

@@ -3,49 +3,51 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { instances, ProviderError, type ProvisionRequest } from '../../plugin/index.js';
-import { addressesOf, newNetworkMistakes } from '../addresses.js';
-import { guestCommands } from '../guest/guest-commands.js';
+import { ipv4LogicalIds, newNetworkMistakes } from '../addresses.js';
+import { guestCommandRunner } from '../guest/guest-commands.js';
 import {
-  GUEST_PROMISES,
+  GUEST_PROVIDER_PROMISES,
   type LocalProvider,
-  type LocalProviderParts,
-  mistakesOf,
-  oneAtATime,
-  ownerOf,
+  type LocalProviderDependencies,
+  localCloudIdOf,
+  serialTaskRunner,
+  zodErrorMessages,
 } from '../local-provider.js';
 import {
-  isHypervisors,
-  missingBox,
-  providersOf,
+  isHypervisorInterface,
+  missingBoxMessage,
+  providersWithBoxInstalled,
   requirePrograms,
   virtualBoxMistakes,
 } from './installation.js';
-import { type Machine, type VagrantTiming, vagrantMachine } from './machine.js';
+import { type VagrantMachine, type VagrantTiming, vagrantMachine } from './machine.js';
 import { createMachineFolder, isMachineName, machineNames } from './machine-folder.js';
 import { vagrantSchema } from './properties.js';
-import { upState } from './vagrant-cli.js';
+import { readVagrantUpState } from './vagrant-cli.js';
 
 const TIMING: VagrantTiming = { retryMs: 20_000, pollMs: 1_000 };
 
 /** `instance-vagrant`: instances are VMs of Vagrant, each with a folder of its own. No call waits for Vagrant. */
-export function vagrantProvider(parts: LocalProviderParts, timing = TIMING): LocalProvider {
+export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMING): LocalProvider {
   const { env } = parts;
   const directory = resolve(parts.directory);
   const closing = new AbortController();
   const { signal } = closing;
   setMaxListeners(0, signal);
-  const machines = new Map<string, Machine>();
-  const queue = oneAtATime();
+  const machines = new Map<string, VagrantMachine>();
+  const queue = serialTaskRunner();
 
   /** Providers of Vagrant race for ports and networks when machines of different folders start together. */
   const inTurn = (task: () => Promise<void>) =>
     queue(async () => {
-      while (machineNames(directory).some((name) => upState(join(directory, name)).kind === 'running'))
+      while (
+        machineNames(directory).some((name) => readVagrantUpState(join(directory, name)).kind === 'running')
+      )
         await pause(timing.pollMs, undefined, { signal });
       signal.throwIfAborted();
       await task();
     });
-  const machineOf = (name: string): Machine | undefined => {
+  const machineOf = (name: string): VagrantMachine | undefined => {
     if (!isMachineName(name)) throw new Error(`${JSON.stringify(name)} is not an ID of instance-vagrant`);
     const folder = join(directory, name);
     if (!existsSync(folder)) {
@@ -58,7 +60,7 @@ export function vagrantProvider(parts: LocalProviderParts, timing = TIMING): Loc
     return machine;
   };
   const all = () => machineNames(directory).flatMap((name) => machineOf(name) ?? []);
-  const commands = guestCommands(async (id) => {
+  const commands = guestCommandRunner(async (id) => {
     const machine = machineOf(id);
     if (machine === undefined) throw new Error('the VM does not exist');
     return machine.exec();
@@ -66,12 +68,12 @@ export function vagrantProvider(parts: LocalProviderParts, timing = TIMING): Loc
 
   const create = ({ name, properties, tags, init, logicalId }: ProvisionRequest<unknown>) => {
     const parsed = vagrantSchema.safeParse(properties);
-    if (!parsed.success) throw new ProviderError('refused', mistakesOf(parsed.error).join('; '));
+    if (!parsed.success) throw new ProviderError('refused', zodErrorMessages(parsed.error).join('; '));
     const { Box, BoxVersion, CPUs, Memory } = parsed.data;
     // Vagrant would download a box that is missing.
-    const providers = providersOf(parsed.data, env);
-    if (providers.length === 0) throw new ProviderError('refused', missingBox(parsed.data));
-    const [address] = addressesOf(logicalId === undefined ? [] : [logicalId]);
+    const providers = providersWithBoxInstalled(parsed.data, env);
+    if (providers.length === 0) throw new ProviderError('refused', missingBoxMessage(parsed.data));
+    const [address] = ipv4LogicalIds(logicalId === undefined ? [] : [logicalId]);
     if (address !== undefined && all().some((it) => it.address === address))
       throw new ProviderError('in-use', `another VM has the address ${address}`);
     createMachineFolder(
@@ -83,16 +85,16 @@ export function vagrantProvider(parts: LocalProviderParts, timing = TIMING): Loc
 
   const handler = instances<unknown>({
     // VMs start one at a time, and the last one's wait counts.
-    promises: { ...GUEST_PROMISES, provisionSeconds: 3_600 },
+    promises: { ...GUEST_PROVIDER_PROMISES, provisionSeconds: 3_600 },
     validate: ({ properties, allocation }) => {
       const parsed = vagrantSchema.safeParse(properties);
-      if (!parsed.success) return mistakesOf(parsed.error);
+      if (!parsed.success) return zodErrorMessages(parsed.error);
       requirePrograms(env);
-      const providers = providersOf(parsed.data, env);
-      const addresses = addressesOf(allocation?.logicalIds);
+      const providers = providersWithBoxInstalled(parsed.data, env);
+      const addresses = ipv4LogicalIds(allocation?.logicalIds);
       return [
-        ...(providers.length === 0 ? [missingBox(parsed.data)] : []),
-        ...newNetworkMistakes(addresses, parts.interfaces(), isHypervisors),
+        ...(providers.length === 0 ? [missingBoxMessage(parsed.data)] : []),
+        ...newNetworkMistakes(addresses, parts.interfaces(), isHypervisorInterface),
         ...(providers.join() === 'virtualbox' ? virtualBoxMistakes(addresses) : []),
       ];
     },
@@ -113,7 +115,7 @@ export function vagrantProvider(parts: LocalProviderParts, timing = TIMING): Loc
       return found.map((machine) => machine.describe());
     },
     find: ({ id }) => machineOf(id)?.describe(),
-    scope: () => `Vagrant, cloud ${ownerOf(directory)}`,
+    scope: () => `Vagrant, cloud ${localCloudIdOf(directory)}`,
     run: commands.run,
     readRun: commands.readRun,
   });

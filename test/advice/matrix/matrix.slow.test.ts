@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ADVICE } from '../../../lib/core/state/advice/steps-for.js';
+import { ADVICE_BY_CAUSE } from '../../../lib/core/state/advice/steps-for.js';
 import { LIMIT_MS } from '../../support/scenario/scenario.js';
 import { CELLS, cellOf, coveringSample } from './cells.js';
 import { listedReason } from './listed.js';
@@ -30,9 +30,9 @@ describe('an operator who follows `status` ends the outage', () => {
 it(
   'fails a cell whose only step loses writes',
   async () => {
-    const original = { ...ADVICE };
-    onTestFinished(() => void Object.assign(ADVICE, original));
-    Object.assign(ADVICE, {
+    const original = { ...ADVICE_BY_CAUSE };
+    onTestFinished(() => void Object.assign(ADVICE_BY_CAUSE, original));
+    Object.assign(ADVICE_BY_CAUSE, {
       'majority-stopped': original['majority-terminated'],
       'cluster-stopped': () => [],
     });

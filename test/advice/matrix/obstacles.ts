@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { holdfast } from '../command-line.js';
 import { fault, ID, refusing } from '../story.js';
@@ -27,7 +27,7 @@ export interface Obstacle {
   /** Runs some time before the outage. */
   prepare?(scene: Scene): Promise<void>;
   /** Runs just before the outage. Without a cure, the way back needs only commands of `status`, or time. */
-  begin?(scene: Scene, hit: readonly InstanceSight[]): Cure | undefined | Promise<Cure | undefined>;
+  begin?(scene: Scene, hit: readonly TrueInstanceState[]): Cure | undefined | Promise<Cure | undefined>;
 }
 
 const once = (end: () => unknown) => {

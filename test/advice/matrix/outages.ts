@@ -1,4 +1,4 @@
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { IMAGES, type Settings, TYPES } from './kinds.js';
 import type { Scene } from './scene.js';
 
@@ -13,11 +13,11 @@ export interface Outage {
   /** `most`: just enough members to take the service, with the leader. `released`: those that a new release has reached by then. */
   readonly hits: 'most' | 'all' | 'released';
   /** Runs before the first member is hit. */
-  begin?(scene: Scene, hit: readonly InstanceSight[]): BootFault;
+  begin?(scene: Scene, hit: readonly TrueInstanceState[]): BootFault;
   /** Happens once to each member that is hit. */
-  strike?(scene: Scene, member: InstanceSight): void;
+  strike?(scene: Scene, member: TrueInstanceState): void;
   /** The server of such an instance dies at every start, and its log says why. */
-  dies?(member: InstanceSight): boolean;
+  dies?(member: TrueInstanceState): boolean;
   /** The change that the log suggests. */
   readonly fix?: Partial<Settings>;
 }

@@ -1,4 +1,4 @@
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { holdfast } from '../command-line.js';
 import type { Cell } from './cells.js';
 import { IMAGES } from './kinds.js';
@@ -49,7 +49,7 @@ const serviceOf = ({ kind, nodes, members, volumeOf }: Scene): (() => boolean) =
 };
 
 /** The members that the outage hits. A release is rolled out until it has enough of them. */
-const victimsOf = async (scene: Scene, { kind, outage }: Cell): Promise<readonly InstanceSight[]> => {
+const victimsOf = async (scene: Scene, { kind, outage }: Cell): Promise<readonly TrueInstanceState[]> => {
   const { nodes, members } = scene;
   const most = kind.hasLeader ? kind.size : Math.floor(kind.size / 2) + 1;
   if (outage.hits === 'released') {
@@ -67,14 +67,14 @@ const victimsOf = async (scene: Scene, { kind, outage }: Cell): Promise<readonly
   const leaders = nodes
     .clusters()
     .flatMap((it) => it.members.flatMap(({ leader, instance }) => (leader ? instance : [])));
-  const leads = ({ id }: InstanceSight) => Number(leaders.includes(id));
+  const leads = ({ id }: TrueInstanceState) => Number(leaders.includes(id));
   return [...members()]
     .sort((a, b) => leads(b) - leads(a))
     .slice(0, outage.hits === 'all' ? kind.size : most);
 };
 
-const strike = (scene: Scene, { outage }: Cell, hit: readonly InstanceSight[]): void => {
-  const killIfDoomed = (member: InstanceSight) => {
+const strike = (scene: Scene, { outage }: Cell, hit: readonly TrueInstanceState[]): void => {
+  const killIfDoomed = (member: TrueInstanceState) => {
     if (outage.dies?.(member)) scene.nodes.kill(member.id);
   };
   scene.world.cloud.ec2.onBoot(killIfDoomed);
@@ -93,7 +93,7 @@ const play = async (scene: Scene, cell: Cell, isTraced: boolean): Promise<Played
   // Instances that EC2 terminates before they boot are not Holdfast's doing.
   const booted = new Map<string, string>();
   world.cloud.ec2.onBoot(({ id, privateIp, launchedAt }) => {
-    const isIt = (it: InstanceSight) => it.id === id;
+    const isIt = (it: TrueInstanceState) => it.id === id;
     if (launchedAt > began && members().some(isIt) && !hit.some(isIt)) booted.set(id, privateIp);
   });
   strike(scene, cell, hit);

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
-import { type Models, models } from '../../../lib/local/models/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
+import { models, type SimulatedMachines } from '../../../lib/local/models/index.js';
 import { AWS_TIMINGS } from '../../support/aws-timings.js';
 import { startWorld, type World } from '../../support/world.js';
 import { holdfast } from '../command-line.js';
@@ -11,7 +11,7 @@ import { backgroundStack } from './stack.js';
 /** A converged group at AWS's timings, and the way in which its owner changes it. */
 export interface Scene {
   readonly world: World;
-  readonly nodes: Models;
+  readonly nodes: SimulatedMachines;
   readonly kind: Kind;
   /** A deployment goes on meanwhile, so use this instead of the world's. */
   advance(seconds: number): Promise<void>;
@@ -25,7 +25,7 @@ export interface Scene {
   /** The reason of a deployment that has failed since the last call. */
   takeFailure(): string | undefined;
   volumeOf(instance: string): ReturnType<World['cloud']['ec2']['volumes']>[number] | undefined;
-  members(): readonly InstanceSight[];
+  members(): readonly TrueInstanceState[];
 }
 
 export const startMatrixWorld = (): Promise<World> =>

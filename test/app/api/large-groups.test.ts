@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { dispatch } from '../../../lib/app/api/dispatch.js';
-import { fitResponse } from '../../../lib/app/api/fit-response.js';
-import type { Params, Result } from '../../../lib/app/api-types.js';
+import { dispatchApiRequest } from '../../../lib/app/api/dispatch.js';
+import { fitResponseToLimit } from '../../../lib/app/api/fit-response.js';
+import type { ApiParams, ApiResult } from '../../../lib/app/api-types.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
-import { allInstances } from '../../../lib/cli/all-instances.js';
-import { Failure } from '../../../lib/cli/failure.js';
+import { describeAllInstances } from '../../../lib/cli/all-instances.js';
+import { CommandFailure } from '../../../lib/cli/failure.js';
 import { groupId, instanceId, logicalId, volumeId } from '../../../lib/core/base/ids.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 import { call, directRuntime } from '../../support/direct-api.js';
@@ -88,16 +88,17 @@ describe('an API response', () => {
     tags,
     launchedAt: 0,
   }));
-  const ask = async (params: Params<'Instance.DescribeInstances'>) => {
+  const ask = async (params: ApiParams<'Instance.DescribeInstances'>) => {
     const large = { ...runtime, instances: { ...runtime.instances, fleet: async () => fleet } };
-    const response = await dispatch(
+    const response = await dispatchApiRequest(
       large,
       { ok: true, id: 1, method: 'Instance.DescribeInstances', params },
       'read',
     );
     expect(JSON.stringify(response).length).toBeLessThanOrEqual(LAMBDA_BYTES);
-    if ('error' in response) throw new Failure(response.error.data?.name ?? '', response.error.message);
-    return response.result as Result<'Instance.DescribeInstances'>;
+    if ('error' in response)
+      throw new CommandFailure(response.error.data?.name ?? '', response.error.message);
+    return response.result as ApiResult<'Instance.DescribeInstances'>;
   };
 
   it('is refused when it is too large for Lambda, and says how to get the data', async () => {
@@ -106,13 +107,13 @@ describe('an API response', () => {
 
   it('is paginated with each instance listed once, and the CLI follows the pages', async () => {
     expect(await ask({ Limit: 2 })).toMatchObject({ Instances: { length: 2 }, Next: expect.any(String) });
-    const { Instances } = await allInstances(ask, {});
+    const { Instances } = await describeAllInstances(ask, {});
     expect(Instances.map(({ ID }) => ID)).toEqual(fleet.map(({ id }) => id).sort());
   });
 
   it('keeps every group of a commit, and shortens the plans', () => {
     const Groups = ids('g', 1_000, 8).map((ID) => ({ ID, Plan: 'p'.repeat(7_000), Changed: true }));
-    const response = fitResponse('Group.CommitGroups', { jsonrpc: '2.0', id: 1, result: { Groups } });
+    const response = fitResponseToLimit('Group.CommitGroups', { jsonrpc: '2.0', id: 1, result: { Groups } });
     expect(JSON.stringify(response).length).toBeLessThanOrEqual(LAMBDA_BYTES);
     expect(response).toMatchObject({ result: { Groups: Groups.map(({ ID }) => ({ ID, Changed: true })) } });
   });

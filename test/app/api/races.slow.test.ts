@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseAll } from '../../../lib/app/api/declared.js';
-import { METHODS } from '../../../lib/app/api/methods.js';
-import { READING } from '../../../lib/app/api-access.js';
-import type { Method, SpecDocument } from '../../../lib/app/api-types.js';
+import { parseAllSpecs } from '../../../lib/app/api/declared.js';
+import { API_HANDLERS } from '../../../lib/app/api/methods.js';
+import { READ_ONLY_METHODS } from '../../../lib/app/api-access.js';
+import type { ApiMethod, SpecDocument } from '../../../lib/app/api-types.js';
 import { commitGroups } from '../../../lib/app/commit/commit-groups.js';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
 import { paramsSchema } from '../../../lib/config/requests/api-params.js';
 import { HoldfastError } from '../../../lib/core/base/errors.js';
@@ -33,7 +33,7 @@ const upload =
   (spec: SpecDocument, sequencer: string): Command =>
   (runtime) =>
     commitGroups(runtime, {
-      specs: parseAll(runtime, [spec]),
+      specs: parseAllSpecs(runtime, [spec]),
       pretend: false,
       confirm: true,
       origin: { name: 's3:groups/web.json', upload: { key: 'groups/web.json', sequencer } },
@@ -50,7 +50,7 @@ const completing =
   };
 
 const by =
-  <M extends Method>(method: M, params: Parameters<typeof call<M>>[2]): Command =>
+  <M extends ApiMethod>(method: M, params: Parameters<typeof call<M>>[2]): Command =>
   (runtime, request) =>
     call(runtime, method, { ...params, ...request });
 
@@ -249,7 +249,9 @@ const interrupted = (table: MemoryTable, moment: Moment, other: () => Promise<un
 
 describe('two commands that race on one group', () => {
   it('are tested for every method that writes', () => {
-    const writing = Object.keys(METHODS).filter((method) => !READING.includes(method as Method));
+    const writing = Object.keys(API_HANDLERS).filter(
+      (method) => !READ_ONLY_METHODS.includes(method as ApiMethod),
+    );
     expect(Object.keys(COMMANDS)).toEqual(expect.arrayContaining(writing));
   });
 
@@ -328,10 +330,14 @@ describe('a commit of several groups that is finished after a crash', () => {
   const finish = async (runtime: Runtime) => {
     const [open] = await runtime.store.openCommits();
     const until = open?.until ?? 0;
-    await finishCommit({ ...runtime, clock: { ...runtime.clock, now: () => until } }, open?.id ?? '', {
-      id: 'r',
-      deadline: until,
-    });
+    await finishInterruptedCommit(
+      { ...runtime, clock: { ...runtime.clock, now: () => until } },
+      open?.id ?? '',
+      {
+        id: 'r',
+        deadline: until,
+      },
+    );
   };
 
   it('writes a group that nobody has changed', async () => {
@@ -376,7 +382,7 @@ describe('a fleet command that is retried after the opposite command', () => {
 
 describe('a request that is repeated with its RequestId', () => {
   // Those of single instances need EC2, and are in instances.test.ts.
-  const methods = (Object.keys(METHODS) as Method[]).filter(
+  const methods = (Object.keys(API_HANDLERS) as ApiMethod[]).filter(
     (method) =>
       JSON.stringify(paramsSchema(method)).includes('"RequestId"') && !method.startsWith('Instance.'),
   );

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { relapseNotices } from '../../../lib/app/api/relapse-notices.js';
+import { repeatedDivergenceNotices } from '../../../lib/app/api/relapse-notices.js';
 import { relapsingSince } from '../../../lib/core/state/relapse.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { sampleGroup } from '../../contract/sample-group.js';
@@ -24,6 +24,8 @@ it.each([
       relapsingSince: relapsingSince(paused, true, again),
     };
     const clock = virtualClock(at * 1000);
-    expect(await relapseNotices({ clock }, [{ ...group, status, openOrders: 0 }])).toHaveLength(notices);
+    expect(await repeatedDivergenceNotices({ clock }, [{ ...group, status, openOrders: 0 }])).toHaveLength(
+      notices,
+    );
   },
 );

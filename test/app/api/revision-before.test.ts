@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { revisionBefore } from '../../../lib/app/api/revision-before.js';
+import { requireRollbackTarget } from '../../../lib/app/api/revision-before.js';
 import { configHash, specHash } from '../../../lib/core/base/ids.js';
 import type { CommittedRevision, GroupRecord } from '../../../lib/core/group/group-record.js';
-import { withRevision } from '../../../lib/core/revision/history.js';
+import { historyWithRevision } from '../../../lib/core/revision/history.js';
 import { groupOf, NOON } from '../../support/planner/planner-samples.js';
 
 /** A history such as `A B A:rollback`, oldest first; the numbers count from 1. */
@@ -18,7 +18,7 @@ const grouped = (said: string, finished: readonly number[], more: Partial<GroupR
       at: NOON,
       origin,
     };
-    history = withRevision({ history }, entry);
+    history = historyWithRevision({ history }, entry);
   }
   const [last] = history;
   if (last === undefined) throw new Error('no history');
@@ -33,7 +33,7 @@ const grouped = (said: string, finished: readonly number[], more: Partial<GroupR
     ...more,
   });
 };
-const goesTo = (...about: Parameters<typeof grouped>) => revisionBefore(grouped(...about)).number;
+const goesTo = (...about: Parameters<typeof grouped>) => requireRollbackTarget(grouped(...about)).number;
 
 describe('revisionBefore', () => {
   it('is the last finished revision when the current one has not finished', () => {
@@ -72,7 +72,7 @@ describe('revisionBefore', () => {
 
   it('asks for a number when an earlier release recorded only the last finished revision', () => {
     const stored = grouped('A B', [2], { finished: undefined as never });
-    expect(() => revisionBefore(stored)).toThrow(
+    expect(() => requireRollbackTarget(stored)).toThrow(
       'no revision with another config has converged; or name one of 1: holdfast group rollback web REVISION',
     );
     expect(() => goesTo('A', [1])).toThrow(/another config has converged$/);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { clusterChecks } from '../../../lib/console/cluster-check.js';
+import { createClusterChecker } from '../../../lib/console/cluster-check.js';
 import { aTarget } from '../../console/server/a-target.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
@@ -74,7 +74,7 @@ describe("the console's check of a cluster without a member list", () => {
     const check = await plane.api('Flavor.Healthy', { ID: 'kv' });
     const target = aTarget({ 'Flavor.Healthy': () => check, 'Group.DescribeGroup': () => view });
     const options = { now: () => 0, isStanding: () => false, askClusterMs: 1, onAnswer: () => {} };
-    clusterChecks(target, 'kv', options)(view, 0);
+    createClusterChecker(target, 'kv', options)(view, 0);
     await new Promise(setImmediate);
     expect(target.calls.filter(([method]) => method === 'Group.DescribeGroup')).toHaveLength(wakes);
   });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { lastResourceDeleted } from '../../../lib/app/api/stack-delete.js';
+import { lastResourceDeleteChange } from '../../../lib/app/api/stack-delete.js';
 import { ConflictError } from '../../../lib/core/base/errors.js';
 import { groupOf } from '../../support/planner/planner-samples.js';
 
 it("refuses the last resource's Delete if another resource has declared the group meanwhile", () => {
   const deleted = (...ids: readonly string[]) =>
-    lastResourceDeleted(groupOf({ stackResources: ids.map((id) => ({ id })) }), { Resource: 'old' });
+    lastResourceDeleteChange(groupOf({ stackResources: ids.map((id) => ({ id })) }), { Resource: 'old' });
   expect(deleted('old')).toEqual({ stackResources: [{ id: 'old', deleted: true }] });
   expect(() => deleted('new', 'old')).toThrow(ConflictError);
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseAll } from '../../../lib/app/api/declared.js';
+import { parseAllSpecs } from '../../../lib/app/api/declared.js';
 import { commitGroups } from '../../../lib/app/commit/commit-groups.js';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
 import { call, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
@@ -22,7 +22,7 @@ const commit = (runtime: Runtime, sizes: Record<string, number>, RequestId?: str
 
 const upload = (runtime: Runtime, sizes: Record<string, number>) =>
   commitGroups(runtime, {
-    specs: parseAll(runtime, specsOf(sizes)),
+    specs: parseAllSpecs(runtime, specsOf(sizes)),
     pretend: false,
     confirm: true,
     origin: { name: 's3:groups/all.json', upload: { key: 'groups/all.json', sequencer: '01' } },
@@ -100,7 +100,7 @@ describe('the checks of a whole commit', () => {
       const runtime = await interrupted();
       const [{ id = '', until = 0 } = {}] = await runtime.store.openCommits();
       const later = { ...runtime, clock: { ...runtime.clock, now: () => until } };
-      await finishCommit(later, id, { id: 'sweep', deadline: until + 60_000 });
+      await finishInterruptedCommit(later, id, { id: 'sweep', deadline: until + 60_000 });
       expect(await sizesIn(runtime)).toEqual({ web: 4, db: 4, cache: 6 });
     });
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseAll } from '../../../lib/app/api/declared.js';
-import type { Params, SpecDocument } from '../../../lib/app/api-types.js';
-import { commitChanged } from '../../../lib/app/commit/commit-changed.js';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { parseAllSpecs } from '../../../lib/app/api/declared.js';
+import type { ApiParams, SpecDocument } from '../../../lib/app/api-types.js';
+import { commitChangedGroups } from '../../../lib/app/commit/commit-changed.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import { documentReader } from '../../../lib/config/document-reader.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import type { Json } from '../../../lib/core/base/json.js';
@@ -16,7 +16,7 @@ const { api, commit, converge, record, run, scale, stored, use } = directGroup()
 
 const web = (image: string, size = 3, properties: Record<string, Json> = {}) =>
   cattle(ID, size, { run: { ImageId: `ami-0${image}` }, properties });
-const merge = (spec: SpecDocument, more: Params<'Group.CommitGroups'> = {}) =>
+const merge = (spec: SpecDocument, more: ApiParams<'Group.CommitGroups'> = {}) =>
   commit(spec, { OnlyChanged: true, ...more });
 const edit = async (spec: SpecDocument) => commit(spec, { IfRevision: (await record()).revision });
 const asAlice = () => use({ by: { kind: 'caller', name: 'arn:aws:iam::123456789012:user/alice' } });
@@ -33,12 +33,12 @@ const upload = (key: string, spec: SpecDocument) =>
   run(async (runtime) => {
     const origin = { name: `s3:${key}`, upload: { key, sequencer: '01' }, strict: true } as const;
     const request = {
-      specs: parseAll(runtime, [spec]),
+      specs: parseAllSpecs(runtime, [spec]),
       pretend: key.startsWith('proposed/'),
       confirm: false,
       origin,
     };
-    return (await commitChanged(runtime, { ...request, basis: 'document' }))[0];
+    return (await commitChangedGroups(runtime, { ...request, basis: 'document' }))[0];
   });
 
 describe.each([
@@ -167,7 +167,7 @@ describe('--changed', () => {
       await expect(call({ ...runtime, store }, 'Group.CommitGroups', params)).rejects.toThrow('killed');
       for (const open of await store.openCommits()) {
         await store.putOpenCommit(open.id, { ...open, until: 0 });
-        await finishCommit(runtime, open.id, { deadline: open.until } as never);
+        await finishInterruptedCommit(runtime, open.id, { deadline: open.until } as never);
       }
     });
     expect(await stored()).toEqual(web('b'));

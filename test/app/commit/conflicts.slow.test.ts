@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Params, SpecDocument } from '../../../lib/app/api-types.js';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import type { ApiParams, SpecDocument } from '../../../lib/app/api-types.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 import { call } from '../../support/direct-api.js';
@@ -30,7 +30,7 @@ const live = async (): Promise<Keys> => {
     tag: Tags.team,
   };
 };
-const merge = (spec: SpecDocument, more: Params<'Group.CommitGroups'> = {}) =>
+const merge = (spec: SpecDocument, more: ApiParams<'Group.CommitGroups'> = {}) =>
   commit(spec, { OnlyChanged: true, Strict: true, ...more });
 const edit = async (spec: SpecDocument) => commit(spec, { IfRevision: (await record()).revision });
 const OVERWRITE = { Allow: ['overwrite'] };
@@ -176,7 +176,9 @@ describe('a revert while an alarm fires', () => {
       await expect(call({ ...runtime, store }, 'Group.CommitGroups', { Specs })).rejects.toThrow('killed');
       for (const open of await store.openCommits()) {
         await store.putOpenCommit(open.id, { ...open, until: 0 });
-        await finishCommit({ ...runtime, ...alarmIs('OK') }, open.id, { deadline: open.until } as never);
+        await finishInterruptedCommit({ ...runtime, ...alarmIs('OK') }, open.id, {
+          deadline: open.until,
+        } as never);
       }
     });
     expect((await record()).history[0]).toMatchObject({ number: 3, origin: 'rollback', restores: 1 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
 import { groupId, instanceId } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
@@ -143,7 +143,7 @@ describe('a document with Scaling', () => {
       const Specs = [spec(written, 'b'), spec(1, 'b', {}, 'other')];
       await expect(call(crashing, 'Group.CommitGroups', { Specs })).rejects.toThrow();
       const [{ id = '', until = 0 } = {}] = await runtime.store.openCommits();
-      await finishCommit({ ...runtime, clock: { ...runtime.clock, now: () => until } }, id, {
+      await finishInterruptedCommit({ ...runtime, clock: { ...runtime.clock, now: () => until } }, id, {
         deadline: until,
       } as never);
       expect((await runtime.store.read(ID))?.revision).toBe(3);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import { documentReader } from '../../../lib/config/document-reader.js';
 import { fallbackLimitOf } from '../../../lib/core/revision/fallback-limit.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
@@ -76,7 +76,7 @@ const interrupted = () =>
     await expect(call({ ...runtime, store }, 'Group.CommitGroups', params)).rejects.toThrow('killed');
     for (const open of await store.openCommits()) {
       await store.putOpenCommit(open.id, { ...open, until: 0 });
-      await finishCommit(runtime, open.id, { deadline: open.until } as never);
+      await finishInterruptedCommit(runtime, open.id, { deadline: open.until } as never);
     }
   });
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { askFlavor } from '../../../lib/app/health/ask-flavor.js';
+import { checkFlavorHealth } from '../../../lib/app/health/ask-flavor.js';
 import { ec2InstanceProvider } from '../../../lib/aws/ec2/ec2-instance-provider.js';
 import { ssmClusterParameters } from '../../../lib/aws/ssm-cluster-parameters.js';
 import { ssmNodeShell } from '../../../lib/aws/ssm-node-shell.js';
-import { revisionOf } from '../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../lib/config/revision-of.js';
 import { groupId, instanceId, specHash } from '../../../lib/core/base/ids.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { goodProperties } from '../../config/group-text.js';
@@ -25,7 +25,7 @@ it('it waits at most ten seconds for node commands', async () => {
       return { exitCode: 0, stdout: '', stderr: '' };
     },
   });
-  const revision = revisionOf(
+  const revision = revisionFromStoredSpec(
     { id: groupId('web'), properties: goodProperties(), pins: { images: {}, subnets: [] } },
     { number: 1, specHash: specHash('spec-1') },
     flavorRegistry(),
@@ -40,7 +40,7 @@ it('it waits at most ten seconds for node commands', async () => {
   };
   const at = cloud.clock.now();
   const asked = cloud.clock.run(async () => {
-    const { reports } = await askFlavor(runtime, tenant, revision, [
+    const { reports } = await checkFlavorHealth(runtime, tenant, revision, [
       { id: QUICK },
       { id: SLOW },
       { id: ENDED },

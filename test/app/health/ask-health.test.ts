@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { askMembers } from '../../../lib/app/health/ask-health.js';
+import { checkMembersHealth } from '../../../lib/app/health/ask-health.js';
 import { ec2InstanceProvider } from '../../../lib/aws/ec2/ec2-instance-provider.js';
 import { elbTargetGroups } from '../../../lib/aws/elb-target-groups.js';
 import { lambdaHookFunctions } from '../../../lib/aws/lambda/lambda-hook-functions.js';
 import { ssmClusterParameters } from '../../../lib/aws/ssm-cluster-parameters.js';
 import { ssmNodeShell } from '../../../lib/aws/ssm-node-shell.js';
-import { revisionOf } from '../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../lib/config/revision-of.js';
 import { specParser } from '../../../lib/config/spec-parser.js';
 import { groupId, instanceId, orderId, specHash } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
@@ -66,7 +66,7 @@ const setup = async (
     },
   };
   const naming = (...TargetGroupARNs: string[]) =>
-    revisionOf(
+    revisionFromStoredSpec(
       {
         id: WEB,
         properties: {
@@ -84,7 +84,7 @@ const setup = async (
   const ask = async (...arns: string[]) => {
     const record = sampleInstance({ id });
     const named = arns.length === 0 ? [arn] : arns;
-    const asked = await askMembers(runtime, naming(...named), [record], [], cloud.clock.now());
+    const asked = await checkMembersHealth(runtime, naming(...named), [record], [], cloud.clock.now());
     return { ...asked.reports.get(id), impaired: asked.impaired.includes(id) };
   };
   return { cloud, arn, id, ask, published, targetGroups: runtime.targetGroups };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lateAnswers } from '../../../lib/app/health/late-answers.js';
+import { lateAnswerReader } from '../../../lib/app/health/late-answers.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { NodeAnswer, NodeShell } from '../../../lib/ports/node-shell.js';
@@ -22,7 +22,7 @@ const second = async ({ seconds = 40, isQuorum = false, changed = '', occasion =
   };
   const records = [SLOW, 'i-peer'].map((id) => healthy(id, id === changed ? { healthSince: NOON + 1 } : {}));
   const check = (command: string, why: string) =>
-    lateAnswers(runtime, revision, records, why)(
+    lateAnswerReader(runtime, revision, records, why)(
       shell,
       LOOK,
       [{ command, targets: [SLOW] }],

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ANY_MONDAY, replayLoad } from '../../../lib/app/load/replay-load.js';
-import { shortLines } from '../../../lib/cli/render/short.js';
+import { replayLoad, UNDATED_LOAD_START } from '../../../lib/app/load/replay-load.js';
+import { forecastLines } from '../../../lib/cli/render/short.js';
 import { parseGroup } from '../../../lib/config/parse-group.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
@@ -59,7 +59,7 @@ describe('Scaling.Short on the local cloud', () => {
     expect(short?.MinutesShort, 'the minutes of the first boot').toBe(
       Math.round((short?.BootSeconds ?? 0) / 60),
     );
-    expect(shortLines(described).join('\n')).toMatch(
+    expect(forecastLines(described).join('\n')).toMatch(
       /^ {2}forecast 2\.5 instances and 0\.5 in reserve at .*\n {2}short in \d of \d\d minutes \(.*%\); 1% is allowed$/,
     );
   });
@@ -147,7 +147,10 @@ describe('Scaling.Short on the local cloud', () => {
       bootSeconds,
       scoreFrom: past + 5,
     };
-    const { instanceHours } = replayLoad({ ...replay, startsAt: ANY_MONDAY + (start % (1_440 * MINUTE_MS)) });
+    const { instanceHours } = replayLoad({
+      ...replay,
+      startsAt: UNDATED_LOAD_START + (start % (1_440 * MINUTE_MS)),
+    });
     expect(new Set(sizes).size).toBeGreaterThan(4);
     expect(sizes.slice(5).reduce((sum, size) => sum + size)).toBe(Math.round(instanceHours * 60));
   });

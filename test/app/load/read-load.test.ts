@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { readLoad } from '../../../lib/app/load/read-load.js';
-import type { LoadRuntime } from '../../../lib/app/runtime.js';
+import type { LoadReaderRuntime } from '../../../lib/app/runtime.js';
 import { ThrottledError } from '../../../lib/core/base/errors.js';
 import type { LoadSource } from '../../../lib/core/scaling/load-source.js';
-import type { Points } from '../../../lib/core/scaling/read-points.js';
+import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { MetricQuery } from '../../../lib/ports/metric-reader.js';
 import { recordingLog } from '../../aws/recording-log.js';
@@ -14,13 +14,13 @@ const WEB = { targetGroup: 'arn:aws:elasticloadbalancing:eu-west-1:123456789012:
 const SESSIONS = {
   metric: { namespace: 'App', name: 'Sessions', dimensions: {}, stat: 'Sum', whenMissing: 'unknown' },
 } satisfies LoadSource;
-const SILENT: Points = Array(8).fill(undefined);
-const steady = (value: number): Points => Array(8).fill(value);
+const SILENT: MetricPoints = Array(8).fill(undefined);
+const steady = (value: number): MetricPoints => Array(8).fill(value);
 
 let reads: readonly (readonly string[])[];
-let said: Record<string, Points | undefined>;
+let said: Record<string, MetricPoints | undefined>;
 let recording: ReturnType<typeof recordingLog>;
-let runtime: LoadRuntime;
+let runtime: LoadReaderRuntime;
 
 beforeEach(() => {
   reads = [];
@@ -79,7 +79,7 @@ describe('readLoad', () => {
   });
 
   it('reports an unreadable source as unknown, says so, and reads the others', async () => {
-    const failing: LoadRuntime = {
+    const failing: LoadReaderRuntime = {
       ...runtime,
       queues: { messages: () => Promise.reject(new ThrottledError('busy')) },
       targetGroups: { ...runtime.targetGroups, balancer: async () => undefined },

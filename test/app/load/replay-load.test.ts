@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { playOf } from '../../../bench/scaling/compare-systems.js';
 import { generatedLoads } from '../../../bench/scaling/loads.js';
 import { withShort } from '../../../bench/scaling/systems.js';
-import { ANY_MONDAY, replayLoad } from '../../../lib/app/load/replay-load.js';
+import { replayLoad, UNDATED_LOAD_START } from '../../../lib/app/load/replay-load.js';
 import { parseGroup } from '../../../lib/config/parse-group.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import type { Points } from '../../../lib/core/scaling/read-points.js';
+import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import { thoroughly } from '../../support/thorough.js';
 
 const METRIC = { Namespace: 'App', Name: 'Load', Stat: 'Sum' };
-const runs = (...parts: readonly (readonly [number, number | undefined])[]): Points =>
+const runs = (...parts: readonly (readonly [number, number | undefined])[]): MetricPoints =>
   parts.flatMap(([count, value]) => Array(count).fill(value));
 
-const replay = (size: number, Scaling: JsonObject, ...loads: Points[]) => {
+const replay = (size: number, Scaling: JsonObject, ...loads: MetricPoints[]) => {
   const properties = {
     Scaling: { Min: 1, Max: 50, Track: [{ Metric: METRIC, PerInstance: 10 }], ...Scaling },
   };
@@ -23,7 +23,7 @@ const replay = (size: number, Scaling: JsonObject, ...loads: Points[]) => {
   return replayLoad({
     spec: { ...parsed.spec, scaling: parsed.spec.scaling },
     loads,
-    startsAt: ANY_MONDAY,
+    startsAt: UNDATED_LOAD_START,
     bootSeconds: 120,
     scoreFrom: 0,
   });

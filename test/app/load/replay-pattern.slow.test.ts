@@ -4,8 +4,8 @@ import { playOf } from '../../../bench/scaling/compare-systems.js';
 import { generatedLoads, type Load } from '../../../bench/scaling/loads.js';
 import { clairvoyant } from '../../../bench/scaling/rivals.js';
 import { replayWithShort } from '../../../bench/scaling/systems.js';
-import { nextGrowths } from '../../../lib/core/scaling/pattern/next-growths.js';
-import { playLoad } from '../../../lib/core/scaling/play-load.js';
+import { plannedScaleOuts } from '../../../lib/core/scaling/pattern/next-growths.js';
+import { replayAgainstAutoscaler } from '../../../lib/core/scaling/play-load.js';
 
 const DAY = 1_440;
 const BOOT_SECONDS = 600;
@@ -16,7 +16,7 @@ const loadOf = (shape: Shape, days: number): Load => clockLoad('load', shape, { 
 const replayed = (load: Load) => {
   const play = { ...playOf(load, BOOT_SECONDS), scoreFrom: 0 };
   const played = replayWithShort(play);
-  const bound = playLoad(play, clairvoyant(play)).serving;
+  const bound = replayAgainstAutoscaler(play, clairvoyant(play)).serving;
   const sum = (values: readonly number[], from: number, until: number): number =>
     values.slice(from * DAY, until * DAY).reduce((all, value) => all + value, 0);
   const missing = play.needs.map((need = 0, minute) => Math.ceil(need) - (played.serving[minute] ?? 0));
@@ -101,7 +101,7 @@ describe('Short, with a load that has a pattern', () => {
     const played = replayed(loadOf((moment) => (moment.day >= 8 ? 1 : batches(moment)), 13));
     expect(played.ratio(8, 9)).toBeGreaterThan(1.2);
     expect(Math.max(...played.serving.slice(11 * DAY))).toBeLessThan(30);
-    const growths = [...played.profiles.values()].flatMap((profile) => nextGrowths(profile, 7 * DAY));
+    const growths = [...played.profiles.values()].flatMap((profile) => plannedScaleOuts(profile, 7 * DAY));
     expect(growths.filter(({ expected }) => expected > 30)).toEqual([]);
   });
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../../lambdas/runtime.js';
-import { watchFounding } from '../../../lib/app/pass/cluster/cluster-place.js';
-import { leaveCluster } from '../../../lib/app/pass/cluster/leave-cluster.js';
-import { tidyCluster } from '../../../lib/app/pass/cluster/tidy-cluster.js';
+import { handleUnfoundedCluster } from '../../../lib/app/pass/cluster/cluster-place.js';
+import { leaveClusterParameters } from '../../../lib/app/pass/cluster/leave-cluster.js';
+import { removeTerminatedFromList } from '../../../lib/app/pass/cluster/tidy-cluster.js';
 import { pollDrains } from '../../../lib/app/pass/drain/drain.js';
 import type { PassState } from '../../../lib/app/pass/pass-state.js';
-import { revisionOf } from '../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../lib/config/revision-of.js';
 import { groupId, instanceId, orderId, specHash } from '../../../lib/core/base/ids.js';
-import { ENVIRONMENT } from '../../../lib/core/deployment.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { ENVIRONMENT_VARIABLES } from '../../../lib/core/deployment.js';
+import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { DrainOrder } from '../../../lib/core/order.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import type { NodeAnswer } from '../../../lib/ports/node-shell.js';
@@ -26,12 +26,12 @@ const drainOrder = (id: string): DrainOrder => ({
   id: orderId('o-1'),
   instance: instanceId(id),
   at: 0,
-  deadline: FAR_AWAY,
+  deadline: FAR_FUTURE,
   context: 'terminate',
   reason: 'surplus',
 });
 
-const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT;
+const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT_VARIABLES;
 const NAMES = Object.fromEntries(
   [stack, table, bucket, wakeQueue, reconcile, topic, secretsKey].map((name) => [name, 'us']),
 );
@@ -45,7 +45,7 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
   const { log } = recordingLog();
   const runtime = {
     ...awsRuntime(
-      { ...NAMES, [ENVIRONMENT.probeInterval]: '60', [ENVIRONMENT.documents]: '{}' },
+      { ...NAMES, [ENVIRONMENT_VARIABLES.probeInterval]: '60', [ENVIRONMENT_VARIABLES.documents]: '{}' },
       { clients: cloud.clients('us'), clock, random: cloud.random, log, writeMetrics: () => {}, flavors },
     ),
     store: memoryGroupStore(),
@@ -60,7 +60,7 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
     runtime,
     invocation: { id: 'pass', deadline: clock.now() + 60_000 },
     group,
-    revision: revisionOf(
+    revision: revisionFromStoredSpec(
       { id: WEB, properties, pins: { images: {}, subnets: [] } },
       { number: 1, specHash: specHash('spec-1') },
       flavors,
@@ -71,9 +71,9 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
     alarms: undefined,
     load: [],
     impaired: [],
-    asked: true,
+    isHealthFresh: true,
     cluster: viewOf(['i-1', true], ['i-2', true], ['i-3', false]),
-    ghosts: [],
+    terminatedMembers: [],
   };
   const run = (work: (state: PassState) => Promise<void>): Promise<void> =>
     completed(clock, () => work(state));
@@ -92,10 +92,10 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
 describe('tidyCluster', () => {
   it('has a live member remove the entry of a terminated instance, and reports it', async () => {
     const { state, shell, run, told, listed } = await setup();
-    await run(tidyCluster);
+    await run(removeTerminatedFromList);
     expect(shell.sent).toEqual([{ document: 'parish-tidy', ids: ['i-1'] }]);
     expect(await told()).toEqual(['cluster.tidied']);
-    expect([listed(), state.ghosts]).toEqual([['n-i-1', 'n-i-2'], []]);
+    expect([listed(), state.terminatedMembers]).toEqual([['n-i-1', 'n-i-2'], []]);
   });
 
   it.each([
@@ -106,8 +106,8 @@ describe('tidyCluster', () => {
   ])('keeps the stale entry in view when %s', async (_, answer) => {
     const { state, shell, run, listed } = await setup();
     shell.answer = () => answer;
-    await run(tidyCluster);
-    expect([listed(), state.ghosts.map(({ name }) => name)]).toEqual([
+    await run(removeTerminatedFromList);
+    expect([listed(), state.terminatedMembers.map(({ name }) => name)]).toEqual([
       ['n-i-1', 'n-i-2', 'n-i-3'],
       ['n-i-3'],
     ]);
@@ -120,7 +120,7 @@ describe('tidyCluster', () => {
       const { untidied, ...status } = state.group.status;
       const known = state.untidied === undefined ? {} : { untidied: state.untidied };
       state.group = { ...state.group, status: { ...status, ...known } };
-      await run(tidyCluster);
+      await run(removeTerminatedFromList);
     };
     await again(done({ exitCode: 65, stderr: 'holdfast: i-3 serves\n' }));
     const since = state.untidied?.since;
@@ -135,8 +135,8 @@ describe('tidyCluster', () => {
   it('keeps the stale entry in view when no other member is reachable', async () => {
     const { state, shell, run } = await setup();
     shell.offline = new Set(['i-1', 'i-2']);
-    await run(tidyCluster);
-    expect([shell.sent, state.ghosts.length]).toEqual([[], 1]);
+    await run(removeTerminatedFromList);
+    expect([shell.sent, state.terminatedMembers.length]).toEqual([[], 1]);
   });
 
   it('removes a member terminated while unwatched, once EC2 confirms that or has not listed it for five minutes', async () => {
@@ -147,7 +147,7 @@ describe('tidyCluster', () => {
     const look = async () => {
       state.cluster = viewOf(['i-1', true], ['i-2', true], [other, false], ['i-0aged', false]);
       Object.assign(state, { invocation: { id: 'pass', deadline: cloud.clock.now() + 60_000 } });
-      await run(tidyCluster);
+      await run(removeTerminatedFromList);
       return listed();
     };
     const both = ['n-i-1', 'n-i-2', `n-${other}`, 'n-i-0aged'];
@@ -158,7 +158,7 @@ describe('tidyCluster', () => {
     await cloud.clock.advance(240_000);
     expect(await look()).toEqual(['n-i-1', 'n-i-2']);
     state.cluster = viewOf(['i-1', true], ['i-2', true]);
-    await run(tidyCluster);
+    await run(removeTerminatedFromList);
     expect(state.group.strangers).toBeUndefined();
   });
 
@@ -183,7 +183,7 @@ describe('tidyCluster', () => {
         members: [...(living.kind === 'read' ? living.members : []), ...silent],
       };
       Object.assign(state, { invocation: { id: 'pass', deadline: cloud.clock.now() + 60_000 } });
-      await run(tidyCluster);
+      await run(removeTerminatedFromList);
       return listed()?.slice(2);
     };
     expect(await look(10_000)).toEqual(['10.0.1.70', '10.0.1.71', '10.0.1.99']);
@@ -196,7 +196,7 @@ describe('tidyCluster', () => {
   it('does nothing under a freeze, nor for a group that is not watched', async () => {
     for (const change of [{ freeze: { reason: 'test', since: 0 } }, { watch: 'destroying' as const }]) {
       const { shell, run } = await setup(change);
-      await run(tidyCluster);
+      await run(removeTerminatedFromList);
       expect(shell.sent).toEqual([]);
     }
   });
@@ -298,7 +298,7 @@ describe('watchFounding', () => {
     const { state, clusters, run, told } = await setup();
     state.cluster = undefined;
     clusters.claimed = { founder: instanceId('i-3') };
-    await run(watchFounding);
+    await run(handleUnfoundedCluster);
     expect([clusters.did, await told()]).toEqual([['release /p'], ['cluster.claim-released']]);
   });
 
@@ -311,7 +311,7 @@ describe('watchFounding', () => {
     const { state, clusters, run } = await setup();
     state.cluster = undefined;
     clusters.claimed = claim;
-    await run(watchFounding);
+    await run(handleUnfoundedCluster);
     expect(clusters.did).toEqual([]);
   });
 });
@@ -324,7 +324,7 @@ describe('a member list that cannot be read', () => {
     const { state, clusters, run } = await setup();
     state.cluster = { kind: 'unreadable', reason: 'no answer' };
     clusters.claimed = founded ? { id: 'abc' } : {};
-    await run(watchFounding);
+    await run(handleUnfoundedCluster);
     expect(state.cluster?.kind).toBe(kind);
   });
 });
@@ -333,7 +333,7 @@ describe('leaveCluster', () => {
   it('deletes the parameters with the last group that could found the cluster', async () => {
     const { clusters, run } = await setup();
     clusters.managers = [instanceId('i-1'), instanceId('i-0aged')];
-    await run((state) => leaveCluster(state, 0));
+    await run((state) => leaveClusterParameters(state, 0));
     expect(clusters.did).toEqual(['forget i-1,i-2,i-3', 'remove /p']);
   });
 
@@ -342,7 +342,7 @@ describe('leaveCluster', () => {
     const other = instanceId(cloud.ec2.others.launchForeign({ tags: {} }));
     await cloud.clock.advance(10_000);
     clusters.managers = [instanceId('i-1'), other];
-    await run((state) => leaveCluster(state, 0));
+    await run((state) => leaveClusterParameters(state, 0));
     expect(clusters.did).toEqual(['forget i-1,i-2,i-3']);
   });
 });

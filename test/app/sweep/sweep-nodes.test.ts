@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Runtime } from '../../../lib/app/runtime.js';
-import { groupProbe } from '../../../lib/app/sweep/group-probe.js';
-import { sweepNodes } from '../../../lib/app/sweep/sweep-nodes.js';
+import { buildGroupProbe } from '../../../lib/app/sweep/group-probe.js';
+import { sweepNodeChecks } from '../../../lib/app/sweep/sweep-nodes.js';
 import { specParser } from '../../../lib/config/spec-parser.js';
 import { UnansweredError } from '../../../lib/core/base/errors.js';
 import { type GroupId, groupId, instanceId } from '../../../lib/core/base/ids.js';
-import type { GroupChecks } from '../../../lib/core/group/check-log.js';
+import type { GroupCheckState } from '../../../lib/core/group/check-log.js';
 import type { InstanceDescription } from '../../../lib/core/member/instance.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
@@ -71,16 +71,16 @@ beforeEach(async () => {
     { group: await asking(store, groupId('one')), shown: running('i-1', 'i-2') },
     { group: await asking(store, groupId('two')), shown: running('i-7') },
   ];
-  const earlier = new Map<GroupId, GroupChecks>();
+  const earlier = new Map<GroupId, GroupCheckState>();
   sweeping = async () => {
     const run = { runtime, now: NEW_YEAR, errors: [], earlier: Promise.resolve(new Map(earlier)) };
     const subjects = await Promise.all(
-      groups.map(({ group, shown }) => groupProbe(runtime, group, SPEC, shown)),
+      groups.map(({ group, shown }) => buildGroupProbe(runtime, group, SPEC, shown)),
     );
     const results: Record<string, unknown> = {};
-    for (const [id, { reading, next }] of await sweepNodes(run, subjects)) {
+    for (const [id, { reading, next }] of await sweepNodeChecks(run, subjects)) {
       const answers = (await reading)?.value;
-      if (answers !== undefined) results[id] = { amiss: answers.amiss, healthy: [...answers.healthy] };
+      if (answers !== undefined) results[id] = { amiss: answers.failing, healthy: [...answers.healthy] };
       earlier.set(id, { id, check: await next });
     }
     return results;

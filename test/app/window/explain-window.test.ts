@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { explainWindow } from '../../../lib/app/window/explain-window.js';
+import { explainMaintenanceWindow } from '../../../lib/app/window/explain-window.js';
 
 const window = (cron: string, timeZone: string, hours = 2) => ({
   cron,
@@ -28,16 +28,16 @@ it.each([
   ['2026-07-01T01:30Z', 'is always open', window('0 2 * * *', 'UTC', 24)],
   ['2026-07-01T01:30Z', 'does not open within a year', window('0 0 30 2 *', 'UTC')],
 ])('at %s the window %s', (now, says, declared) => {
-  expect(explainWindow([declared], at(now))).toBe(`Maintenance window ${says}`);
+  expect(explainMaintenanceWindow([declared], at(now))).toBe(`Maintenance window ${says}`);
 });
 
 it('names the time zone of the window that opens first', () => {
   const both = [window('0 2 * * *', 'Asia/Tokyo'), window('0 14 * * *', 'Europe/Berlin')];
-  expect(explainWindow(both, at('2026-07-01T11:00Z'))).toBe(
+  expect(explainMaintenanceWindow(both, at('2026-07-01T11:00Z'))).toBe(
     'Maintenance window opens next 2026-07-01 14:00 Europe/Berlin (12:00 UTC)',
   );
 });
 
 it('says nothing without windows', () => {
-  expect(explainWindow([], 0)).toBeUndefined();
+  expect(explainMaintenanceWindow([], 0)).toBeUndefined();
 });

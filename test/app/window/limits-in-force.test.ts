@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { limitsInForce } from '../../../lib/app/window/limits-in-force.js';
+import { sizeLimitsInForce } from '../../../lib/app/window/limits-in-force.js';
 
 const HOUR = 3600;
 const workday = { cron: '0 7 * * MON-FRI', durationSeconds: 12 * HOUR, timeZone: 'Europe/Berlin', min: 6 };
@@ -7,14 +7,14 @@ const night = { cron: '0 22 * * *', durationSeconds: 8 * HOUR, timeZone: 'Europe
 const scaling = { min: 2, max: 20, schedules: [workday, night] };
 
 const at = (text: string) => {
-  const { min, max, changesAt } = limitsInForce(scaling, Date.parse(text)) ?? { min: -1, max: -1 };
+  const { min, max, changesAt } = sizeLimitsInForce(scaling, Date.parse(text)) ?? { min: -1, max: -1 };
   return `${min} to ${max} until ${changesAt === undefined ? 'ever' : new Date(changesAt).toISOString().slice(0, 16)}`;
 };
 
 describe('limitsInForce', () => {
   it('is undefined for a group without Scaling', () => {
-    expect(limitsInForce(undefined, 0)).toBeUndefined();
-    expect(limitsInForce({ min: 1, max: 2, schedules: [] }, 0)).toEqual({ min: 1, max: 2 });
+    expect(sizeLimitsInForce(undefined, 0)).toBeUndefined();
+    expect(sizeLimitsInForce({ min: 1, max: 2, schedules: [] }, 0)).toEqual({ min: 1, max: 2 });
   });
 
   it('follows the schedules, and says when they change next', () => {

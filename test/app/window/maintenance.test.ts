@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { maintenanceState } from '../../../lib/app/window/maintenance.js';
+import { maintenanceWindowState } from '../../../lib/app/window/maintenance.js';
 import type { Instant } from '../../../lib/core/base/ids.js';
 import type { MaintenanceWindow } from '../../../lib/core/spec/group-spec.js';
 import { arbitraryCron } from '../../config/arbitrary-cron.js';
@@ -20,7 +20,7 @@ const window = (cron: string, hours: number, timeZone = 'UTC'): MaintenanceWindo
 
 /** The state as people read it: `open until 2026-03-29T01:00Z`, `closed for good`. */
 const said = (windows: readonly MaintenanceWindow[], now: string): string => {
-  const state = maintenanceState(windows, at(now));
+  const state = maintenanceWindowState(windows, at(now));
   if (state === undefined) return 'no windows';
   const changes =
     state.changesAt === undefined
@@ -33,7 +33,7 @@ const said = (windows: readonly MaintenanceWindow[], now: string): string => {
 const spans = (windows: readonly MaintenanceWindow[], from: string, to: string): readonly string[] => {
   const found: string[] = [];
   for (let now = at(from); now < at(to); ) {
-    const state = maintenanceState(windows, now);
+    const state = maintenanceWindowState(windows, now);
     if (state?.changesAt === undefined) return [...found, 'for good'];
     if (state.open) found.push(`${shown(now)} to ${shown(state.changesAt)}`);
     now = state.changesAt;
@@ -45,7 +45,7 @@ const shown = (instant: Instant): string => new Date(instant).toISOString().slic
 
 describe('maintenanceState', () => {
   it('reports nothing without windows', () => {
-    expect(maintenanceState([], at('2026-05-01T00:00Z'))).toBeUndefined();
+    expect(maintenanceWindowState([], at('2026-05-01T00:00Z'))).toBeUndefined();
   });
 
   it.each([
@@ -238,7 +238,7 @@ describe('maintenanceState and croner', () => {
   it('agree on whether a window is open: some start s has s ≤ now < s + duration', () => {
     fc.assert(
       fc.property(fc.array(someWindow, { minLength: 1, maxLength: 3 }), aroundChanges, (windows, now) => {
-        expect(maintenanceState(windows, now)?.open).toBe(isOpen(windows, now));
+        expect(maintenanceWindowState(windows, now)?.open).toBe(isOpen(windows, now));
       }),
       { numRuns: 300 },
     );
@@ -247,7 +247,7 @@ describe('maintenanceState and croner', () => {
   it('agree that changesAt is the first instant at which open differs', () => {
     fc.assert(
       fc.property(fc.array(someWindow, { minLength: 1, maxLength: 3 }), aroundChanges, (windows, now) => {
-        const state = maintenanceState(windows, now);
+        const state = maintenanceWindowState(windows, now);
         const { changesAt } = state ?? {};
         for (const edge of edges(windows, now, changesAt ?? now + 366 * DAY_MS)) {
           expect([edge, isOpen(windows, edge)]).toEqual([edge, state?.open]);

@@ -1,10 +1,10 @@
 import { Cron } from 'croner';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { maintenanceState } from '../../../lib/app/window/maintenance.js';
+import { maintenanceWindowState } from '../../../lib/app/window/maintenance.js';
 
 const stateAt = (cron: string, until: string, now: number, timeZone = 'Europe/Berlin') =>
-  maintenanceState([{ cron, until, durationSeconds: 0, timeZone }], now);
+  maintenanceWindowState([{ cron, until, durationSeconds: 0, timeZone }], now);
 
 const said = (cron: string, until: string, now: string): string => {
   const { open, changesAt } = stateAt(cron, until, Date.parse(`${now}Z`)) ?? {};

@@ -10,8 +10,8 @@ import { expect, test } from 'vitest';
 import { sdkFailureWatch } from '../../../lib/aws/calls/sdk-failure-watch.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
-import { sdkAttempts } from '../../../lib/local/faults/sdk-attempts.js';
-import { routeClient } from '../../../lib/local/route-client.js';
+import { sdkRetryInterceptor } from '../../../lib/local/faults/sdk-attempts.js';
+import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { completed } from '../../support/completed.js';
 
@@ -24,8 +24,8 @@ const functionWith = (rule: FaultRule) => {
   const [clock, jitter] = [virtualClock(0), { fraction: () => 0 }];
   const faults = scriptedFaults(clock, jitter);
   faults.add(rule);
-  const ssm = routeClient(new SSMClient(CONFIG), async () => ({}), [
-    sdkAttempts('f', { faults, clock, jitter }),
+  const ssm = routeClientInProcess(new SSMClient(CONFIG), async () => ({}), [
+    sdkRetryInterceptor('f', { faults, clock, jitter }),
   ]);
   const watch = sdkFailureWatch([ssm], clock);
   const invoke = (...calls: readonly ((client: SSMClient) => Promise<unknown>)[]) =>
@@ -77,7 +77,7 @@ test('a later answer makes up for throttling, but not for a denial', async () =>
 });
 
 test('a batch in which every entry fails is a failed call', async () => {
-  const events = routeClient(new EventBridgeClient(CONFIG), async () => ({
+  const events = routeClientInProcess(new EventBridgeClient(CONFIG), async () => ({
     Entries: [{ ErrorCode: 'AccessDeniedException', ErrorMessage: 'no' }],
   }));
   const { failures } = await sdkFailureWatch([events], virtualClock(0)).during(1, (outcomes) =>

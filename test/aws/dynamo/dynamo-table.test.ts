@@ -4,7 +4,7 @@ import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { documentClient } from '../../../lib/aws/clients.js';
 import { dynamoGroupStore } from '../../../lib/aws/dynamo/dynamo-group-store.js';
-import { listShard } from '../../../lib/aws/dynamo/dynamo-keys.js';
+import { listShardOfGroup } from '../../../lib/aws/dynamo/dynamo-keys.js';
 import { groupId } from '../../../lib/core/base/ids.js';
 import { groupEvent } from '../../../lib/core/group/group-event.js';
 import { NEW_YEAR, sampleGroup, sampleInstance } from '../../contract/sample-group.js';
@@ -69,7 +69,7 @@ describe('items', () => {
         pk: 'GROUP#web',
         sk: 'GROUP',
         schemaVersion: 1,
-        listShard: listShard(GROUP),
+        listShard: listShardOfGroup(GROUP),
         listId: 'web',
         openOrders: 0,
         userWrite: 'w-1',
@@ -93,12 +93,12 @@ describe('items', () => {
   test('it spreads groups over all eight shards, always in the same way', () => {
     const counts = new Map<string, number>();
     for (let index = 0; index < 800; index++) {
-      const shard = listShard(groupId(`group-${index}`));
+      const shard = listShardOfGroup(groupId(`group-${index}`));
       counts.set(shard, (counts.get(shard) ?? 0) + 1);
     }
     expect([...counts.keys()].sort()).toEqual([0, 1, 2, 3, 4, 5, 6, 7].map((shard) => `LIST#${shard}`));
     expect(Math.min(...counts.values())).toBeGreaterThan(60);
     // FNV-1a of `web`, by another implementation, modulo 8.
-    expect(listShard(GROUP)).toBe('LIST#1');
+    expect(listShardOfGroup(GROUP)).toBe('LIST#1');
   });
 });

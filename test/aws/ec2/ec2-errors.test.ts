@@ -1,6 +1,6 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
 import { describe, expect, test } from 'vitest';
-import { ec2Error, ec2Words, launchError } from '../../../lib/aws/ec2/ec2-errors.js';
+import { ec2ErrorText, translateEc2Error, translateLaunchError } from '../../../lib/aws/ec2/ec2-errors.js';
 
 const said = (name: string, status = 400, message = 'EC2 says no') =>
   new EC2ServiceException({ name, message, $fault: 'client', $metadata: { httpStatusCode: status } });
@@ -30,7 +30,7 @@ describe('launchError', () => {
     ['SomethingNew', 502, 'Unanswered'],
     ['SomethingNew', 400, 'LaunchRefused'],
   ])('it maps %s with status %i to %s', (code, status, name) => {
-    expect(named(launchError(said(code, status)))).toBe(name);
+    expect(named(translateLaunchError(said(code, status)))).toBe(name);
   });
 
   test('it keeps the code, the message and the cause', () => {
@@ -39,24 +39,24 @@ describe('launchError', () => {
       400,
       'You have requested more vCPU capacity than your limit of 32',
     );
-    expect(launchError(cause)).toMatchObject({
+    expect(translateLaunchError(cause)).toMatchObject({
       code: 'VcpuLimitExceeded',
       message: 'VcpuLimitExceeded: You have requested more vCPU capacity than your limit of 32',
       cause,
     });
-    expect(launchError(said('IdempotentInstanceTerminated'))).toMatchObject({ ended: true });
-    expect(launchError(said('IdempotentParameterMismatch'))).toMatchObject({ ended: false });
+    expect(translateLaunchError(said('IdempotentInstanceTerminated'))).toMatchObject({ ended: true });
+    expect(translateLaunchError(said('IdempotentParameterMismatch'))).toMatchObject({ ended: false });
   });
 
   test.each(['TimeoutError', 'ECONNRESET', 'AbortError'])('it treats %s as no response', (name) => {
-    expect(named(launchError(Object.assign(new Error('wire'), { name })))).toBe('Unanswered');
-    expect(named(launchError(Object.assign(new Error('wire'), { code: name })))).toBe('Unanswered');
+    expect(named(translateLaunchError(Object.assign(new Error('wire'), { name })))).toBe('Unanswered');
+    expect(named(translateLaunchError(Object.assign(new Error('wire'), { code: name })))).toBe('Unanswered');
   });
 
   test('it rethrows errors that did not come from EC2', () => {
     const bug = new TypeError('x is not a function');
-    expect(launchError(bug)).toBe(bug);
-    expect(ec2Error(bug)).toBe(bug);
+    expect(translateLaunchError(bug)).toBe(bug);
+    expect(translateEc2Error(bug)).toBe(bug);
   });
 });
 
@@ -66,5 +66,7 @@ test('ec2Words leaves out the encoded message of a denial', () => {
     403,
     'You are not authorized to perform this operation. Encoded authorization failure message: AbC-123',
   );
-  expect(ec2Words(denial)).toBe('UnauthorizedOperation: You are not authorized to perform this operation.');
+  expect(ec2ErrorText(denial)).toBe(
+    'UnauthorizedOperation: You are not authorized to perform this operation.',
+  );
 });

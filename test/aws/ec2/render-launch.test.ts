@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { renderLaunch } from '../../../lib/aws/ec2/render-launch.js';
+import { renderLaunchRequest } from '../../../lib/aws/ec2/render-launch.js';
 import { groupId, logicalId } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import type { LaunchDescription } from '../../../lib/ports/instance-provider.js';
@@ -11,7 +11,7 @@ const DEFAULTS = {
 };
 
 const rendered = (input: JsonObject, more: Partial<LaunchDescription> = {}, defaults = DEFAULTS) =>
-  renderLaunch(
+  renderLaunchRequest(
     {
       group: groupId('web'),
       properties: { RunInstancesInput: input },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withImpairedVolumes } from '../../../lib/aws/ec2/status-checks.js';
+import { instancesWithImpairedVolumes } from '../../../lib/aws/ec2/status-checks.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { aCloud } from '../../local/a-cloud.js';
 
@@ -12,7 +12,7 @@ it.each([3, 101])('finds the one of %i instances with an impaired volume, in one
   await cloud.clock.advance(100_000);
   for (const id of [stranger, stalled]) others.impair(id, 'ebs');
   others.impair(failed, 'system');
-  const found = await withImpairedVolumes(
+  const found = await instancesWithImpairedVolumes(
     cloud.clients('us').ec2,
     [stalled, failed, ...rest].map(instanceId),
   );

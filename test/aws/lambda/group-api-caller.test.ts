@@ -7,7 +7,7 @@ import {
 import { Uint8ArrayBlobAdapter } from '@smithy/core/serde';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { groupApiCaller, invokeLater } from '../../../lib/aws/lambda/group-api-caller.js';
+import { groupApiCaller, invokeAsynchronously } from '../../../lib/aws/lambda/group-api-caller.js';
 
 const client = new LambdaClient({ region: 'eu-west-1' });
 const lambda = mockClient(client);
@@ -64,7 +64,7 @@ describe('groupApiCaller', () => {
 
 it('invokes a function asynchronously', async () => {
   answers('');
-  await invokeLater(client, 'arn', { left: 1 });
+  await invokeAsynchronously(client, 'arn', { left: 1 });
   expect(lambda.commandCalls(InvokeCommand)[0]?.args[0].input).toEqual({
     FunctionName: 'arn',
     InvocationType: 'Event',

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { groupApiClient } from '../../../lib/aws/lambda/group-api-caller.js';
-import { FUNCTION_SHAPES } from '../../../lib/core/deployment.js';
+import { FUNCTION_SETTINGS } from '../../../lib/core/deployment.js';
 
 it('waits for the group API for longer than that function may run', async () => {
   const server = createServer((_, response) => response.end('{}'));
@@ -18,5 +18,5 @@ it('waits for the group API for longer than that function may run', async () => 
   // The SDK resolves its handler's settings at the first call.
   await client.send(new InvokeCommand({ FunctionName: 'api' }));
   const { requestTimeout } = Object(client.config.requestHandler).httpHandlerConfigs();
-  expect(requestTimeout).toBeGreaterThan(FUNCTION_SHAPES['group-api'].timeoutSeconds * 1000);
+  expect(requestTimeout).toBeGreaterThan(FUNCTION_SETTINGS['group-api'].timeoutSeconds * 1000);
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { renderLaunch } from '../../../lib/aws/ec2/render-launch.js';
+import { renderLaunchRequest } from '../../../lib/aws/ec2/render-launch.js';
 import { thoroughly } from '../../support/thorough.js';
 import { anyAsg, anyUserData } from './any-asg.js';
 import { CONFIGURATION, imported, translate } from './translated.js';
@@ -9,7 +9,7 @@ const runs = (few: number) => ({ seed: 31, numRuns: thoroughly(5 * few, few) });
 
 /** The RunInstances request that the control plane sends for a document. */
 const requestOf = ({ spec }: ReturnType<typeof imported>) =>
-  renderLaunch(
+  renderLaunchRequest(
     {
       ...{ group: spec.id, properties: spec.instance.properties, configHash: spec.configHash },
       ...{ pins: { images: {}, subnets: [] }, tags: {}, init: '' },

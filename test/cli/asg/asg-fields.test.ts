@@ -3,9 +3,14 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { asgDocument } from '../../../lib/cli/asg/asg-document.js';
+import { translateAsg } from '../../../lib/cli/asg/asg-document.js';
 import type { AsgFacts } from '../../../lib/cli/asg/asg-facts.js';
-import { ASG_FIELDS, type Fate, type Fields, isFate } from '../../../lib/cli/asg/asg-fields.js';
+import {
+  ASG_FIELD_TREATMENTS,
+  type FieldTreatment,
+  type FieldTreatmentTree,
+  isFieldTreatment,
+} from '../../../lib/cli/asg/asg-fields.js';
 import { thoroughly } from '../../support/thorough.js';
 import { anyAsg } from './any-asg.js';
 import { NOW } from './translated.js';
@@ -40,12 +45,12 @@ const MODELS = {
 const mismatches = (
   models: typeof autoScaling,
   type: string,
-  entry: Fate | Fields | undefined,
+  entry: FieldTreatment | FieldTreatmentTree | undefined,
   path: string,
 ): readonly string[] => {
   const fields = models.get(type);
   if (entry === undefined) return [`${path} is missing`];
-  if (isFate(entry))
+  if (isFieldTreatment(entry))
     return fields !== undefined && entry.fate === 'carried' ? [`${path} must list its fields`] : [];
   return [
     ...Object.keys(entry).flatMap((field) =>
@@ -58,10 +63,10 @@ const mismatches = (
 };
 
 const fatesOf = (
-  entry: Fate | Fields,
+  entry: FieldTreatment | FieldTreatmentTree,
   path: readonly string[] = [],
-): readonly (readonly [readonly string[], Fate])[] =>
-  isFate(entry)
+): readonly (readonly [readonly string[], FieldTreatment])[] =>
+  isFieldTreatment(entry)
     ? [[path, entry]]
     : Object.entries(entry).flatMap(([field, below]) => fatesOf(below, [...path, field]));
 
@@ -81,19 +86,19 @@ const without = (value: unknown, path: readonly string[]): unknown => {
 
 describe('ASG_FIELDS', () => {
   it.each(Object.entries(MODELS))("has every field of the SDK's model of %s", (key, [models, type]) => {
-    expect(mismatches(models, type, Reflect.get(ASG_FIELDS, key), key)).toEqual([]);
+    expect(mismatches(models, type, Reflect.get(ASG_FIELD_TREATMENTS, key), key)).toEqual([]);
   });
 
   it.runIf(thoroughly(true, false))('records correctly how each field is translated', () => {
     const outcome = (facts: unknown) => {
-      const { properties, left } = asgDocument(facts as AsgFacts, NOW);
+      const { properties, left } = translateAsg(facts as AsgFacts, NOW);
       return { document: JSON.stringify(properties), head: JSON.stringify(left) };
     };
     const outcomes = new Map<unknown, ReturnType<typeof outcome>>();
     // Playing a week is most of the time, so only the fields of scheduled actions are tried with them.
     const scheduled = fc.sample(anyAsg, { seed: 31, numRuns: 500 });
     const plain = scheduled.map((facts) => ({ ...facts, schedules: [] }));
-    const untrue = fatesOf(ASG_FIELDS).filter(([path, { fate }]) => {
+    const untrue = fatesOf(ASG_FIELD_TREATMENTS).filter(([path, { fate }]) => {
       const groups = (path[0] === 'schedules' ? scheduled : plain).filter(
         (facts) => without(facts, path) !== facts,
       );

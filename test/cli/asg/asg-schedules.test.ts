@@ -1,8 +1,8 @@
 import type { ScheduledUpdateGroupAction } from '@aws-sdk/client-auto-scaling';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { limitsInForce } from '../../../lib/app/window/limits-in-force.js';
-import { withinLimits } from '../../../lib/core/scaling/size-limits.js';
+import { sizeLimitsInForce } from '../../../lib/app/window/limits-in-force.js';
+import { clampToSizeLimits } from '../../../lib/core/scaling/size-limits.js';
 import { declaredSize } from '../../../lib/core/spec/group-spec.js';
 import { isThorough, thoroughly } from '../../support/thorough.js';
 import { cpu, NOW, translate } from './translated.js';
@@ -219,7 +219,10 @@ describe('schedulesOf', () => {
               [there, isSettled] = [size, true];
             }
             const declared = declaredSize(spec.allocation);
-            const here = withinLimits(declared, limitsInForce(spec.scaling, at) ?? { min: 0, max: declared });
+            const here = clampToSizeLimits(
+              declared,
+              sizeLimitsInForce(spec.scaling, at) ?? { min: 0, max: declared },
+            );
             if (isSettled) expect(here, new Date(at).toISOString()).toBeGreaterThanOrEqual(there);
             differs ||= here !== there;
           }

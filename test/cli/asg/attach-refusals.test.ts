@@ -1,7 +1,7 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { describe, expect, it } from 'vitest';
 import { attachRefusals } from '../../../lib/cli/asg/attach-refusals.js';
-import type { Tagged } from '../../../lib/cli/asg/tagged-instances.js';
+import type { TaggedInstance } from '../../../lib/cli/asg/tagged-instances.js';
 import { ARN } from './translated.js';
 
 const GROUP = { AutoScalingGroupName: 'web', DesiredCapacity: 1, MaxSize: 2, AvailabilityZones: ['a'] };
@@ -15,7 +15,7 @@ const INSTANCE = {
   isRunning: true,
 };
 
-const refusals = (group: object, instance: Partial<Tagged>) =>
+const refusals = (group: object, instance: Partial<TaggedInstance>) =>
   attachRefusals({ ...GROUP, ...group } as AutoScalingGroup, [{ ...INSTANCE, ...instance }], {
     images: ['ami-1'],
     vpc: 'vpc-1',
@@ -27,7 +27,7 @@ describe('attachRefusals', () => {
     expect(refusals({ MaxSize: 1, Instances: [{ InstanceId: 'i-1' }] }, { image: 'ami-2' })).toEqual([]);
   });
 
-  it.each<[string, object, Partial<Tagged>]>([
+  it.each<[string, object, Partial<TaggedInstance>]>([
     ['it would have 2 instances, and its maximum is 1', { MaxSize: 1 }, {}],
     [
       'it would have 5 units',

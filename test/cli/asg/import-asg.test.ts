@@ -9,7 +9,7 @@ import { EC2Client } from '@aws-sdk/client-ec2';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readAsg } from '../../../lib/cli/asg/read-asg.js';
-import { routeClient } from '../../../lib/local/route-client.js';
+import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { anAsgWorld, denying } from '../asg-world.js';
 import { documentOf, run } from '../world.js';
 
@@ -185,7 +185,7 @@ describe('holdfast import asg', () => {
   it('uses the DNS suffix of the partition', async () => {
     const { cloud, given } = await anAsgWorld();
     await run('cloud add auto-scaling-group web size=0', given);
-    const ec2 = routeClient(new EC2Client({ region: 'cn-north-1' }), cloud.ec2.answer);
+    const ec2 = routeClientInProcess(new EC2Client({ region: 'cn-north-1' }), cloud.ec2.answer);
     const { dnsSuffix } = await readAsg({ ...cloud.clients('somebody'), ec2 }, 'web');
     expect(dnsSuffix).toBe('amazonaws.com.cn');
   });

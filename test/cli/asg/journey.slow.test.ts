@@ -9,7 +9,7 @@ import {
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { asgAccount } from '../../../bin/commands/asg-account.js';
-import type { Method } from '../../../lib/app/api-types.js';
+import type { ApiMethod } from '../../../lib/app/api-types.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { cloudEndpoint } from '../../../lib/local/cloud-endpoint.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
@@ -40,7 +40,7 @@ const aJourney = async () => {
       send: async (request, to) => {
         if (to === 'cloud') return endpoint(request);
         try {
-          return { result: await plane.api(request.method as Method, request.params as never) };
+          return { result: await plane.api(request.method as ApiMethod, request.params as never) };
         } catch (error) {
           return { error: JSON.parse(error instanceof Error ? error.message : '') };
         }

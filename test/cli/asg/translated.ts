@@ -1,9 +1,9 @@
 import type { AutoScalingGroup, ScalingPolicy } from '@aws-sdk/client-auto-scaling';
 import { expect } from 'vitest';
-import { asgDocument } from '../../../lib/cli/asg/asg-document.js';
+import { translateAsg } from '../../../lib/cli/asg/asg-document.js';
 import type { AsgFacts } from '../../../lib/cli/asg/asg-facts.js';
-import { documentText } from '../../../lib/cli/asg/document-text.js';
-import { terminalText } from '../../../lib/cli/render/terminal-text.js';
+import { importedDocumentYaml } from '../../../lib/cli/asg/document-text.js';
+import { escapeForTerminal } from '../../../lib/cli/render/terminal-text.js';
 import { parseDocument } from '../../../lib/config/parse-document.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 
@@ -38,8 +38,8 @@ export const NOW = Date.UTC(2026, 10, 25, 12);
 
 /** Translates a group, and checks that the printed document is valid and reads back as it was meant. */
 export const imported = (facts: AsgFacts, now = NOW) => {
-  const { properties, left } = asgDocument(facts, now);
-  const text = terminalText(documentText('web', 'web', properties, left, 'schema.json'));
+  const { properties, left } = translateAsg(facts, now);
+  const text = escapeForTerminal(importedDocumentYaml('web', 'web', properties, left, 'schema.json'));
   const parsed = parseDocument(text, { file: 'web.yaml', flavors });
   const [group] = parsed.ok ? parsed.groups : [];
   if (group === undefined) throw new Error(`invalid: ${JSON.stringify(parsed)}\n${text}`);

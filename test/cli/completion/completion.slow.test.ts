@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { SHELLS, type Shell } from '../../../lib/cli/completion/completion.js';
+import { COMPLETION_SHELLS, type CompletionShell } from '../../../lib/cli/completion/completion.js';
 import { documentOf, run } from '../world.js';
 
-const scriptFor = async (shell: Shell): Promise<string> => (await run(`completion ${shell}`)).out;
+const scriptFor = async (shell: CompletionShell): Promise<string> => (await run(`completion ${shell}`)).out;
 
-const has = (shell: Shell): boolean => {
+const has = (shell: CompletionShell): boolean => {
   try {
     execFileSync(shell, ['-c', 'exit 0'], { stdio: 'ignore' });
     return true;
@@ -15,7 +15,7 @@ const has = (shell: Shell): boolean => {
 };
 
 /** The script followed by a question of the shell itself: what it offers after these words, the last being begun. */
-const QUESTIONS: Readonly<Record<Shell, (script: string, words: readonly string[]) => string>> = {
+const QUESTIONS: Readonly<Record<CompletionShell, (script: string, words: readonly string[]) => string>> = {
   bash: (script, words) =>
     [
       script,
@@ -51,13 +51,13 @@ const FISH_ANSWERS = `function holdfast
   end
 end`;
 
-const ARGUMENTS: Readonly<Record<Shell, readonly string[]>> = {
+const ARGUMENTS: Readonly<Record<CompletionShell, readonly string[]>> = {
   bash: ['--norc', '-c'],
   zsh: ['-f', '-c'],
   fish: ['--no-config', '-c', 'cat | source'],
 };
 
-const offered = async (shell: Shell, ...words: string[]): Promise<readonly string[]> => {
+const offered = async (shell: CompletionShell, ...words: string[]): Promise<readonly string[]> => {
   const known = shell === 'fish' ? FISH_ANSWERS : ANSWERS;
   const question = QUESTIONS[shell](`${known}\n${await scriptFor(shell)}`, words);
   // The script for fish is longer than one argument may be (128 KB on Linux), so it is piped in, as users load it.
@@ -70,7 +70,7 @@ const offered = async (shell: Shell, ...words: string[]): Promise<readonly strin
   return lines.filter((line) => line === 'a file' || (line !== '' && line.startsWith(begun))).sort();
 };
 
-describe.each(SHELLS)('the completion script for %s', (shell) => {
+describe.each(COMPLETION_SHELLS)('the completion script for %s', (shell) => {
   it('names commands, aliases and options', async () => {
     const script = await scriptFor(shell);
     for (const word of [
@@ -90,7 +90,7 @@ describe.each(SHELLS)('the completion script for %s', (shell) => {
   });
 });
 
-describe.each(SHELLS.filter(has))('%s, with the script', (shell) => {
+describe.each(COMPLETION_SHELLS.filter(has))('%s, with the script', (shell) => {
   it('completes commands, then subcommands, then options', async () => {
     expect(await offered(shell, 'gr')).toEqual(['group']);
     expect(await offered(shell, 'group', 'des')).toEqual([
@@ -127,15 +127,18 @@ describe.each(SHELLS.filter(has))('%s, with the script', (shell) => {
   });
 });
 
-describe.each(SHELLS.filter((shell) => shell !== 'fish' && has(shell)))('%s, with the script', (shell) => {
-  it('completes file names only where a file is expected', async () => {
-    expect(await offered(shell, 'group', 'commit', '')).toEqual(['a file']);
-    expect(await offered(shell, 'up', '--directory', '')).toEqual(['a file']);
-    expect(await offered(shell, 'group', 'inspect', '')).toEqual(['web', 'workers']);
-  });
-});
+describe.each(COMPLETION_SHELLS.filter((shell) => shell !== 'fish' && has(shell)))(
+  '%s, with the script',
+  (shell) => {
+    it('completes file names only where a file is expected', async () => {
+      expect(await offered(shell, 'group', 'commit', '')).toEqual(['a file']);
+      expect(await offered(shell, 'up', '--directory', '')).toEqual(['a file']);
+      expect(await offered(shell, 'group', 'inspect', '')).toEqual(['web', 'workers']);
+    });
+  },
+);
 
-for (const shell of SHELLS.filter((it) => !has(it)))
+for (const shell of COMPLETION_SHELLS.filter((it) => !has(it)))
   console.warn(`SKIPPED: completion in "${shell}", which is not installed`);
 
 describe.skipIf(!has('bash'))('bash, which breaks words at colons', () => {

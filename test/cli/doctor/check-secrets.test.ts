@@ -4,11 +4,11 @@ import { DescribeParametersCommand, GetParameterHistoryCommand } from '@aws-sdk/
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { accountClients, accountOn } from '../../../lib/cli/doctor/account.js';
+import { accountClients, withReadCache } from '../../../lib/cli/doctor/account.js';
 import { checkSecretRoles } from '../../../lib/cli/doctor/check-secret-roles.js';
 import { checkSecrets } from '../../../lib/cli/doctor/check-secrets.js';
-import { specsOf } from '../../../lib/cli/doctor/diagnose.js';
-import type { Plane } from '../../../lib/cli/doctor/read-stack.js';
+import { ec2SpecsOf } from '../../../lib/cli/doctor/diagnose.js';
+import type { DeployedControlPlane } from '../../../lib/cli/doctor/read-stack.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
 import { nodeStatements } from '../../support/iam/node-policy.js';
@@ -24,7 +24,7 @@ type Keys = Record<string, Json>;
 const KEY = 'arn:aws:kms:eu-west-1:000000000000:key/0b1c';
 const AWS_KEY = 'alias/aws/ssm';
 const ROLE = 'arn:aws:iam::000000000000:role/nodes';
-const planeWith = (key: string | undefined): Plane => ({
+const planeWith = (key: string | undefined): DeployedControlPlane => ({
   name: 'Shop',
   stackTag: 'Shop',
   usesCdk: true,
@@ -93,7 +93,7 @@ beforeEach(() => {
 });
 
 describe("the check of a control plane's secrets", () => {
-  const check = (plane = planeWith(KEY)) => checkSecrets(accountOn(clients), plane, 'Shop');
+  const check = (plane = planeWith(KEY)) => checkSecrets(withReadCache(clients), plane, 'Shop');
 
   it('fails for any version under the AWS managed key, and names the step', async () => {
     const open = [
@@ -178,8 +178,8 @@ describe("the check of a control plane's secrets", () => {
 
 describe("the check of a cluster's role", () => {
   const check = (document: SpecDocument, { isCommitted = true, plane = planeWith(KEY) } = {}) => {
-    const specs = specsOf([document]);
-    return checkSecretRoles(accountOn(clients), specs, isCommitted ? specs : [], plane, 'Shop');
+    const specs = ec2SpecsOf([document]);
+    return checkSecretRoles(withReadCache(clients), specs, isCommitted ? specs : [], plane, 'Shop');
   };
   const members = (plugin: string, flavor: Keys = {}, properties: Keys = { Encryption: 'required' }) =>
     pets('c', PET_ADDRESSES, { plugin, flavor, properties });

@@ -17,14 +17,14 @@ import { Key } from 'aws-cdk-lib/aws-kms';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { accountClients } from '../../../lib/cli/doctor/account.js';
-import { type DoctorInput, diagnose } from '../../../lib/cli/doctor/diagnose.js';
-import type { CheckName } from '../../../lib/cli/doctor/finding.js';
+import { type DoctorInput, diagnoseAccount } from '../../../lib/cli/doctor/diagnose.js';
+import type { DoctorCheckName } from '../../../lib/cli/doctor/finding.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { parseDocument } from '../../../lib/config/parse-document.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import type { ControlPlaneProps } from '../../../lib/index.js';
-import { localTemplate } from '../../../lib/local/account/template-groups.js';
+import { parseTemplateForLocalCloud } from '../../../lib/local/account/template-groups.js';
 import { templateOf } from '../../support/cdk-assembly.js';
 import { startLocalPlane } from '../../support/local-plane.js';
 import { statefulApp } from '../../support/stateful-app.js';
@@ -178,8 +178,8 @@ const DEMANDING = group(
 const stack = { stack: 'Shop', groups: async () => [] };
 
 const findings = async (input: Partial<DoctorInput>) =>
-  (await diagnose(clients, { groups: [DEMANDING], ...input })).findings;
-const lines = async (check: CheckName, input: Partial<DoctorInput> = { stack }) =>
+  (await diagnoseAccount(clients, { groups: [DEMANDING], ...input })).findings;
+const lines = async (check: DoctorCheckName, input: Partial<DoctorInput> = { stack }) =>
   (await findings(input))
     .filter((it) => it.check === check)
     .map((it) => `${it.status} ${it.subject}: ${it.message}`)
@@ -202,7 +202,7 @@ it('never reports all checks as ok when any call is denied', async () => {
         sent instanceof command ? Promise.reject(denied) : Reflect.apply(client.send, client, [sent]);
       return [name, Object.assign(Object.create(client), { send })];
     });
-    const found = await diagnose(Object.fromEntries(denying), { groups: [DEMANDING], stack });
+    const found = await diagnoseAccount(Object.fromEntries(denying), { groups: [DEMANDING], stack });
     const statuses = new Set(found.findings.map(({ status }) => status).sort());
     expect([command.name, ...statuses]).toEqual([command.name, 'not checked', 'ok']);
   }
@@ -287,7 +287,7 @@ describe('vCPUs', () => {
   });
 });
 
-it.each<[CheckName, string, () => unknown, RegExp]>([
+it.each<[DoctorCheckName, string, () => unknown, RegExp]>([
   ['stack', 'a failed first deployment', () => stackIs('ROLLBACK_COMPLETE'), /^failed .*delete it/],
   ['stack', 'a failed update', () => stackIs('UPDATE_ROLLBACK_COMPLETE'), /^warning /],
   [
@@ -494,7 +494,7 @@ it('checks what a synthesized template needs, and exits with 1 when it does not 
     files: { 'Swarm.template.json': JSON.stringify({ Resources }) },
     parseGroups: parseGroupFile,
     accountClients: async () => clients,
-    readTemplate: async (text, region) => localTemplate(text, region),
+    readTemplate: async (text, region) => parseTemplateForLocalCloud(text, region),
   });
   expect(stdout).toMatch(/^failed +vCPUs, standard on-demand: the quota is 5; the groups need 6/m);
   expect(stdout).toMatch(/^failed +SSM documents: 499 of 500 are in use, and the deployment creates 2\./m);
@@ -512,7 +512,7 @@ describe('the template of a first deployment with encrypted volumes and three NA
     return run('doctor Prod.template.json', {
       files: { 'Prod.template.json': JSON.stringify(templateOf(app)) },
       accountClients: async () => clients,
-      readTemplate: async (text, region) => localTemplate(text, region),
+      readTemplate: async (text, region) => parseTemplateForLocalCloud(text, region),
     });
   };
   const managedBy = (KeyManager: 'AWS' | 'CUSTOMER') =>

@@ -5,7 +5,7 @@ import { GetFunctionConfigurationCommand } from '@aws-sdk/client-lambda';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { accountClients } from '../../../lib/cli/doctor/account.js';
-import { ENVIRONMENT } from '../../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../../lib/core/deployment.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import { groupLine } from '../views.js';
 import { type Given, run } from '../world.js';
@@ -43,7 +43,7 @@ beforeEach(() => {
   stacks.on(DescribeStacksCommand).resolves({
     Stacks: [{ StackName: 'Shop', CreationTime: new Date(0), StackStatus: 'UPDATE_COMPLETE', Outputs }],
   });
-  const Variables = { [ENVIRONMENT.secretsKey]: 'arn:aws:kms:eu-west-1:000000000000:key/0b1c' };
+  const Variables = { [ENVIRONMENT_VARIABLES.secretsKey]: 'arn:aws:kms:eu-west-1:000000000000:key/0b1c' };
   lambda.on(GetFunctionConfigurationCommand).resolves({ Environment: { Variables } });
   const Statement = [{ Effect: 'Allow', Principal: { AWS: `${IAM}:root` }, Action: 'kms:*' }];
   kms.on(GetKeyPolicyCommand).resolves({ Policy: JSON.stringify({ Statement }) });

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { accountOf } from '../../../bin/commands/account.js';
 import { asgAccount } from '../../../bin/commands/asg-account.js';
 import { accountClients } from '../../../lib/cli/doctor/account.js';
-import { isDirect } from '../../../lib/cli/target/proxy.js';
+import { bypassesProxy } from '../../../lib/cli/target/proxy.js';
 import { stackClients } from '../../../lib/cli/target/stack-target.js';
 import { testFolder } from '../../support/test-folder.js';
 
@@ -107,7 +107,7 @@ it.each([
 ])('with NO_PROXY "%s", bypasses the proxy for %s: %s', (list, host, expected) => {
   vi.stubEnv('HTTPS_PROXY', 'http://proxy.invalid');
   vi.stubEnv('NO_PROXY', list);
-  expect(isDirect(host, 443)).toBe(expected);
+  expect(bypassesProxy(host, 443)).toBe(expected);
 });
 
 it('refuses a proxy of another protocol', async () => {

@@ -1,21 +1,25 @@
 import { describe, expect, it } from 'vitest';
-import { ec2Pools, instancePlugin, userDataIssue } from '../../../lib/config/ec2/ec2-instance.js';
-import { addressIssues, revisionOf, subnetIssues } from '../../../lib/config/revision-of.js';
+import {
+  builtInInstancePlugin,
+  ec2CapacityPools,
+  userDataSizeIssue,
+} from '../../../lib/config/ec2/ec2-instance.js';
+import { addressIssues, revisionFromStoredSpec, subnetIssues } from '../../../lib/config/revision-of.js';
 import { InvalidInputError } from '../../../lib/core/base/errors.js';
 import { groupId, logicalId, specHash } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
-import { declaredSize, type Pins, type Subnet } from '../../../lib/core/spec/group-spec.js';
+import { declaredSize, type PinnedValues, type Subnet } from '../../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
-import { vanilla } from '../../../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../../../lib/flavors/vanilla/index.js';
 import { goodProperties } from '../group-text.js';
 
 const SUBNETS: readonly Subnet[] = [
   { id: 'subnet-1', zone: 'eu-west-1a', cidr: '10.0.1.0/24' },
   { id: 'subnet-2', zone: 'eu-west-1b', cidr: '10.0.2.0/24' },
 ];
-const pins: Pins = { images: {}, subnets: SUBNETS };
-const noPins: Pins = { images: {}, subnets: [] };
+const pins: PinnedValues = { images: {}, subnets: SUBNETS };
+const noPins: PinnedValues = { images: {}, subnets: [] };
 
 describe('ec2Pools', () => {
   it('lists every combination of instance type and subnet, with its zone and CIDR', () => {
@@ -24,7 +28,7 @@ describe('ec2Pools', () => {
       Subnets: ['subnet-1', 'subnet-2'],
       InstanceTypes: ['t3.small', 'm5.large'],
     };
-    expect(ec2Pools(properties, pins)).toEqual([
+    expect(ec2CapacityPools(properties, pins)).toEqual([
       { instanceType: 't3.small', subnet: 'subnet-1', zone: 'eu-west-1a', cidr: '10.0.1.0/24' },
       { instanceType: 't3.small', subnet: 'subnet-2', zone: 'eu-west-1b', cidr: '10.0.2.0/24' },
       { instanceType: 'm5.large', subnet: 'subnet-1', zone: 'eu-west-1a', cidr: '10.0.1.0/24' },
@@ -50,11 +54,11 @@ describe('ec2Pools', () => {
       [{ subnet: 'subnet-1', zone: 'eu-west-1a', cidr: '10.0.1.0/24' }],
     ],
   ])('gives one pool when %s', (_, properties, expected) => {
-    expect(ec2Pools(properties, pins)).toEqual(expected);
+    expect(ec2CapacityPools(properties, pins)).toEqual(expected);
   });
 
   it('omits the zone and CIDR when they were not pinned', () => {
-    expect(ec2Pools({ RunInstancesInput: { SubnetId: 'subnet-9' } }, noPins)).toEqual([
+    expect(ec2CapacityPools({ RunInstancesInput: { SubnetId: 'subnet-9' } }, noPins)).toEqual([
       { subnet: 'subnet-9' },
     ]);
   });
@@ -89,7 +93,10 @@ describe('addressIssues', () => {
 describe('subnetIssues', () => {
   const revision = (input: JsonObject) => {
     const properties = { RunInstancesInput: input };
-    return { pools: ec2Pools(properties, noPins), spec: { instance: { properties } } } as unknown as Revision;
+    return {
+      pools: ec2CapacityPools(properties, noPins),
+      spec: { instance: { properties } },
+    } as unknown as Revision;
   };
   const pet = [logicalId('10.0.1.70')];
 
@@ -114,7 +121,7 @@ describe('revisionOf', () => {
 
   it('parses what is stored and finds the pools', () => {
     const stored = { id: groupId('web'), properties: goodProperties(), pins: noPins };
-    const revision = revisionOf(stored, identity, flavorRegistry());
+    const revision = revisionFromStoredSpec(stored, identity, flavorRegistry());
     expect(revision).toMatchObject({ number: 4, specHash: 'abc', pools: [{}], properties: goodProperties() });
     expect(revision.spec.allocation).toEqual({ kind: 'size', size: 3 });
   });
@@ -131,26 +138,30 @@ describe('revisionOf', () => {
       },
     };
     const stored = { id: groupId('web'), properties, pins: noPins };
-    const plain = revisionOf({ ...stored, properties: goodProperties() }, identity, flavorRegistry());
+    const plain = revisionFromStoredSpec(
+      { ...stored, properties: goodProperties() },
+      identity,
+      flavorRegistry(),
+    );
     expect(plain.targetGroups).toBeUndefined();
     expect(plain.quorum).toBeUndefined();
     const quorate = flavorRegistry([
-      { ...vanilla, quorum: (_, allocation) => ({ majorityOf: declaredSize(allocation) }) },
+      { ...vanillaFlavor, quorum: (_, allocation) => ({ majorityOf: declaredSize(allocation) }) },
     ]);
-    const revision = revisionOf(stored, identity, quorate);
+    const revision = revisionFromStoredSpec(stored, identity, quorate);
     expect(revision).toMatchObject({ targetGroups: TargetGroupARNs, quorum: { majorityOf: 3 } });
     expect(revision.spec.configHash).toBe(plain.spec.configHash);
   });
 
   it('throws with all errors when a stored spec is no longer valid', () => {
     const stored = { id: groupId('web'), properties: { Allocation: { Size: 1 } }, pins: noPins };
-    expect(() => revisionOf(stored, identity, flavorRegistry())).toThrow(InvalidInputError);
+    expect(() => revisionFromStoredSpec(stored, identity, flavorRegistry())).toThrow(InvalidInputError);
   });
 });
 
 it('userDataIssue allows 16,384 bytes and no more', () => {
-  expect(userDataIssue(16_384)).toBeUndefined();
-  expect(userDataIssue(16_385)).toBe(
+  expect(userDataSizeIssue(16_384)).toBeUndefined();
+  expect(userDataSizeIssue(16_385)).toBe(
     'user data must be at most 16384 bytes, not 16385; remove 1, or fetch the rest from elsewhere at boot',
   );
 });
@@ -161,5 +172,5 @@ it.each([
   ['instance-aws/ec2-instance', 'aws/ec2-instance'],
   ['aws/ec2-spot-instance', undefined],
 ])('instancePlugin resolves %s to %s', (name, canonical) => {
-  expect(instancePlugin(name)).toBe(canonical);
+  expect(builtInInstancePlugin(name)).toBe(canonical);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ec2Mistakes } from '../../../lib/config/ec2/ec2-instance.js';
+import { ec2PropertyMistakes } from '../../../lib/config/ec2/ec2-instance.js';
 
 const FIT = { VCpuCount: { Min: 2 }, MemoryMiB: { Min: 0 } };
 const IMAGE = { RunInstancesInput: { ImageId: 'ami-1' } };
@@ -40,6 +40,8 @@ it.each([
     'ImageIds: needs InstanceTypes or InstanceRequirements',
   ],
 ])('validates %j', (properties, expected) => {
-  const said = ec2Mistakes(properties as never).map(({ path, message }) => `${path.join('.')}: ${message}`);
+  const said = ec2PropertyMistakes(properties as never).map(
+    ({ path, message }) => `${path.join('.')}: ${message}`,
+  );
   expect(said.map((line) => line.slice(0, expected.length))).toEqual(expected === '' ? [] : [expected]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseGroup } from '../../../lib/config/parse-group.js';
-import { revisionOf } from '../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../lib/config/revision-of.js';
 import { groupId, specHash } from '../../../lib/core/base/ids.js';
 import { issueText } from '../../../lib/core/base/issue.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
@@ -56,7 +56,7 @@ describe('NetworkInterfaceIds', () => {
         { id: 'eni-0def', subnet: 'subnet-2', zone: 'b', address: '10.0.2.7' },
       ],
     };
-    const revision = revisionOf(
+    const revision = revisionFromStoredSpec(
       { id: groupId('db'), properties, pins },
       { number: 1, specHash: specHash('s') },
       flavorRegistry(),

@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cronProblem } from '../../../lib/config/keys/cron.js';
+import { cronExpressionError } from '../../../lib/config/keys/cron.js';
 import { thoroughly } from '../../support/thorough.js';
 import { arbitraryCron } from '../arbitrary-cron.js';
 
@@ -25,7 +25,7 @@ describe('cronProblem', () => {
     ['0 0 31 2,3 *'],
     ['0 0 31 2 MON'],
   ])('accepts %s', (cron) => {
-    expect(cronProblem(cron)).toBeUndefined();
+    expect(cronExpressionError(cron)).toBeUndefined();
   });
 
   it.each([
@@ -46,13 +46,13 @@ describe('cronProblem', () => {
     ['0 0 30-31 FEB *', 'never comes: no month of "FEB" has a day of "30-31"'],
     ['0 0 31 2,4,6,9,11 *', 'never comes: no month of "2,4,6,9,11" has a day of "31"'],
   ])('refuses %s', (cron, problem) => {
-    expect(cronProblem(cron)).toBe(problem);
+    expect(cronExpressionError(cron)).toBe(problem);
   });
 
   it.each([['@daily'], ['0 0 2 * * *'], ['0 2 * *'], ['']])(
     'asks for five fields instead of "%s"',
     (cron) => {
-      expect(cronProblem(cron)).toMatch(/^must have five fields/);
+      expect(cronExpressionError(cron)).toMatch(/^must have five fields/);
     },
   );
 
@@ -62,7 +62,7 @@ describe('cronProblem', () => {
         const from = Date.UTC(2026, 0, 1);
         const next = new Cron(cron, { timezone: 'UTC', mode: '5-part' }).nextRun(new Date(from))?.getTime();
         const comes = next !== undefined && next < from + 4 * 366 * DAY_MS;
-        expect([cron, cronProblem(cron) === undefined]).toEqual([cron, comes]);
+        expect([cron, cronExpressionError(cron) === undefined]).toEqual([cron, comes]);
       }),
       { numRuns: 500 },
     );
@@ -91,7 +91,7 @@ describe('cronProblem', () => {
       .map(([text, index]) => ['*', '*', '*', '*', '*'].with(index, text).join(' '));
     fc.assert(
       fc.property(cron, (text) => {
-        if (cronProblem(text) !== undefined) return;
+        if (cronExpressionError(text) !== undefined) return;
         expect(() => new Cron(text, { timezone: 'UTC', mode: '5-part' })).not.toThrow();
       }),
       { numRuns: 5_000 },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { groupLeafKeys } from '../../../lib/config/document-schema.js';
-import { effectOf } from '../../../lib/config/reference/field-effects.js';
+import { effectOfFieldChange } from '../../../lib/config/reference/field-effects.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { configHashOf } from '../../../lib/core/spec/config-hash.js';
 import { flavorSchemas } from '../../../lib/flavors/index.js';
@@ -22,11 +22,14 @@ describe('effectOf', () => {
     // Any two strings would do for other keys, but only a valid step of `Encryption` is hashed.
     const changes = configHashOf(only(field, 'none')) !== configHashOf(only(field, 'allowed'));
     const alone = field === 'Instance.Properties.NetworkInterfaceIds' ? 'replaces that instance' : 'never';
-    expect(effectOf(field)).toBe(changes ? 'replaces instances' : alone);
+    expect(effectOfFieldChange(field)).toBe(changes ? 'replaces instances' : alone);
   });
 
   it('is undefined for an object whose fields differ in their effects', () => {
-    expect(['Instance', 'Instance.Properties'].map(effectOf)).toEqual([undefined, undefined]);
-    expect(['Updating', 'Flavor.Properties'].map(effectOf)).toEqual(['never', 'replaces instances']);
+    expect(['Instance', 'Instance.Properties'].map(effectOfFieldChange)).toEqual([undefined, undefined]);
+    expect(['Updating', 'Flavor.Properties'].map(effectOfFieldChange)).toEqual([
+      'never',
+      'replaces instances',
+    ]);
   });
 });

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { isRefused, membersOf } from '../../../lib/config/reference/leaf-keys.js';
+import { isRefusedKey, schemaPropertiesOf } from '../../../lib/config/reference/leaf-keys.js';
 import { isJsonObject, type JsonObject } from '../../../lib/core/base/json.js';
 
 const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
@@ -30,7 +30,7 @@ const keysIn = (schema: JsonObject, pointer: string): readonly Key[] => {
         )
       : keysIn(value, at);
   });
-  const own = membersOf(schema).flatMap(([name, below]): readonly Key[] => {
+  const own = schemaPropertiesOf(schema).flatMap(([name, below]): readonly Key[] => {
     const at = `${pointer}/properties/${name}`;
     return [{ pointer: at, name, schema: below }, ...keysIn(below, at)];
   });
@@ -44,7 +44,7 @@ const resolved = (schema: JsonObject): JsonObject => {
 };
 
 const keys = keysIn(shipped, '').map((key) => ({ ...key, schema: resolved(key.schema) }));
-const offered = keys.filter(({ schema }) => !isRefused(schema));
+const offered = keys.filter(({ schema }) => !isRefusedKey(schema));
 const ajv = new Ajv2020({
   strict: true,
   strictTypes: false,

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { foldEvents } from '../../../lib/console/page/format/fold-events.js';
 import { foldRollouts } from '../../../lib/console/page/format/fold-rollouts.js';
-import { foldSummary } from '../../../lib/console/page/format/fold-summary.js';
+import { summarizeFoldedEvents } from '../../../lib/console/page/format/fold-summary.js';
 import type { TimelineEvent } from '../../../lib/console/protocol.js';
 import { EVENT_NAMES } from '../../../lib/core/group/group-event.js';
 
@@ -23,7 +23,7 @@ const eventsOf = (rows: readonly Row[]): readonly TimelineEvent[] =>
 const lines = (rows: readonly Row[]) =>
   foldEvents(eventsOf(rows)).map((fold) => {
     if (fold.events.length === 1) return fold.newest.event;
-    const { event, text } = foldSummary(fold);
+    const { event, text } = summarizeFoldedEvents(fold);
     return `${event}: ${text}`;
   });
 

@@ -1,19 +1,23 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type DiffLine, diffLines } from '../../../lib/cli/diff-lines.js';
-import { countsText } from '../../../lib/console/page/format/bucket.js';
+import { bucketCountsText } from '../../../lib/console/page/format/bucket.js';
 import { listedMembers } from '../../../lib/console/page/format/cluster.js';
-import { eventLook } from '../../../lib/console/page/format/event-look.js';
+import { eventStyleOf } from '../../../lib/console/page/format/event-look.js';
 import { foldRollouts } from '../../../lib/console/page/format/fold-rollouts.js';
-import { byAttention, groupStatus } from '../../../lib/console/page/format/group-status.js';
-import { headline } from '../../../lib/console/page/format/headline.js';
+import { groupStatusBadge, sortGroupsByAttention } from '../../../lib/console/page/format/group-status.js';
+import { fleetHeadlineOf } from '../../../lib/console/page/format/headline.js';
 import { matchingEvents } from '../../../lib/console/page/format/matching-events.js';
 import { matchingGroups } from '../../../lib/console/page/format/matching-groups.js';
-import { nextCell } from '../../../lib/console/page/format/next-cell.js';
-import { changeText } from '../../../lib/console/page/format/plans.js';
-import { rolloutFacts, rolloutReason, rolloutShare } from '../../../lib/console/page/format/rollout.js';
-import { wordsOf } from '../../../lib/console/page/format/words.js';
-import { byZone, cellText } from '../../../lib/console/page/format/zones.js';
+import { cellForArrowKey } from '../../../lib/console/page/format/next-cell.js';
+import { planSummaryText } from '../../../lib/console/page/format/plans.js';
+import {
+  rolloutCompletedShare,
+  rolloutFactsText,
+  rolloutReasonText,
+} from '../../../lib/console/page/format/rollout.js';
+import { splitSentenceParts } from '../../../lib/console/page/format/words.js';
+import { cellAriaLabel, squaresByZone } from '../../../lib/console/page/format/zones.js';
 import { EVENT_NAMES } from '../../../lib/core/group/group-event.js';
 import { PROBLEM_NAMES } from '../../../lib/core/problem/problem.js';
 import { blocked, cellsOf, progressing, rolloutOf, summaryOf } from './support/scenes.js';
@@ -66,10 +70,10 @@ describe('the diff of two texts', () => {
 describe('the state of a group', () => {
   it('is shown by the name that the API reports, and is blue only while the group is progressing', () => {
     for (const name of PROBLEM_NAMES) {
-      const { word, tone } = groupStatus(blocked('web', name, ''));
+      const { word, tone } = groupStatusBadge(blocked('web', name, ''));
       expect([word, ['bad', 'doubt'].includes(tone)]).toEqual([name, true]);
     }
-    expect(groupStatus({ state: progressing('scaling in') })).toMatchObject({
+    expect(groupStatusBadge({ state: progressing('scaling in') })).toMatchObject({
       word: 'scaling in',
       tone: 'busy',
     });
@@ -84,7 +88,7 @@ describe('the state of a group', () => {
       group('x', blocked('x', 'quorum lost', '')),
       group('c', { state: progressing('updating') }),
     ];
-    expect(byAttention(groups).map(({ id }) => id)).toEqual(['x', 'z', 'y', 'c', 'a', 'b']);
+    expect(sortGroupsByAttention(groups).map(({ id }) => id)).toEqual(['x', 'z', 'y', 'c', 'a', 'b']);
   });
 
   it('is found by its name, its state and its cause', () => {
@@ -107,26 +111,26 @@ describe('the state of a group', () => {
 
 describe('the headline', () => {
   it('reports that all is well when there are no problems', () => {
-    expect(headline([]).title).toBe('No groups yet');
-    expect(headline([group('a')])).toEqual({
+    expect(fleetHeadlineOf([]).title).toBe('No groups yet');
+    expect(fleetHeadlineOf([group('a')])).toEqual({
       title: 'The group is converged',
       more: '2 healthy instances, 2 declared',
     });
-    expect(headline([group('a'), group('b')]).title).toBe('Both groups are converged');
+    expect(fleetHeadlineOf([group('a'), group('b')]).title).toBe('Both groups are converged');
     const unwatched = group('b', { state: { name: 'unwatched', condition: 'inactive' } });
-    expect(headline([group('a'), unwatched]).title).toBe('The group is converged');
-    expect(headline([unwatched]).title).toBe('No group is watched');
+    expect(fleetHeadlineOf([group('a'), unwatched]).title).toBe('The group is converged');
+    expect(fleetHeadlineOf([unwatched]).title).toBe('No group is watched');
     const busy = group('b', { state: progressing('launching') });
-    expect(headline([busy]).title).toBe('The group is progressing');
-    expect(headline([group('a'), busy]).title).toBe('1 of 2 groups is progressing');
+    expect(fleetHeadlineOf([busy]).title).toBe('The group is progressing');
+    expect(fleetHeadlineOf([group('a'), busy]).title).toBe('1 of 2 groups is progressing');
   });
 
   it('counts the groups that need attention, unless the data is stale', () => {
     const troubled = group('z', blocked('z', 'quorum lost', ''));
-    expect(headline([group('a'), troubled]).title).toBe('1 group needs attention');
+    expect(fleetHeadlineOf([group('a'), troubled]).title).toBe('1 group needs attention');
     const silent = group('prod-us/a', { unobserved: true });
-    expect(headline([silent, group('prod-eu/a')]).title).toBe('The fleet of prod-us is not observed');
-    expect(headline([silent]).title).toBe('The fleet is not observed');
+    expect(fleetHeadlineOf([silent, group('prod-eu/a')]).title).toBe('The fleet of prod-us is not observed');
+    expect(fleetHeadlineOf([silent]).title).toBe('The fleet is not observed');
   });
 });
 
@@ -135,20 +139,28 @@ describe('cells', () => {
     const cells = cellsOf(['healthy', 'healthy', 'healthy', 'missing']).map((cell, index) =>
       index === 0 ? { bucket: cell.bucket, reason: cell.reason } : cell,
     );
-    const zones = byZone(cells, cells.length);
+    const zones = squaresByZone(cells, cells.length);
     expect(zones.map(({ zone }) => zone)).toEqual(['local-1a', 'local-1b', 'local-1c', '']);
     expect(zones.flatMap(({ places }) => places.map(({ index }) => index))).toEqual([0, 1, 2, 3]);
   });
 
   it('have a description for screen readers', () => {
     expect(
-      cellText({ bucket: 'healthy', instance: 'i-1', logicalId: '10.0.0.1', leader: true, reason: 'leads' }),
+      cellAriaLabel({
+        bucket: 'healthy',
+        instance: 'i-1',
+        logicalId: '10.0.0.1',
+        leader: true,
+        reason: 'leads',
+      }),
     ).toBe('i-1, 10.0.0.1, leader, healthy, leads');
-    expect(cellText({ bucket: 'later', reason: 'a group grows last' })).toBe(
+    expect(cellAriaLabel({ bucket: 'later', reason: 'a group grows last' })).toBe(
       'planned instance, after rollout, a group grows last',
     );
-    expect(countsText({ missing: 1, healthy: 3, later: 2 })).toBe('3 healthy, 1 missing, 2 after rollout');
-    expect(countsText({ healthy: 1, outdated: 3, blocked: 2 })).toBe(
+    expect(bucketCountsText({ missing: 1, healthy: 3, later: 2 })).toBe(
+      '3 healthy, 1 missing, 2 after rollout',
+    );
+    expect(bucketCountsText({ healthy: 1, outdated: 3, blocked: 2 })).toBe(
       '4 healthy (3 outdated), 2 launching (2 blocked)',
     );
   });
@@ -165,22 +177,23 @@ describe('cells', () => {
     [2, 'Home', 0],
     [2, 'End', 4],
     [2, 'x', undefined],
-  ])('move the focus from %i by %s to %s', (at, key, to) => expect(nextCell(grid, at, key)).toBe(to));
+  ])('move the focus from %i by %s to %s', (at, key, to) => expect(cellForArrowKey(grid, at, key)).toBe(to));
 });
 
 describe('rollouts, plans and events', () => {
   it('show the progress of a rollout', () => {
-    expect(rolloutFacts(rolloutOf({ failures: 1 }))).toBe('1 in health checks · 1 failure');
-    expect(rolloutReason('rolled-back', 'rolled back: 1 failed')).toBe('1 failed');
-    expect(rolloutReason('paused', 'checkpoint: 2 of 4')).toBe('checkpoint: 2 of 4');
-    expect([rolloutShare({ replaced: 0, total: 0 }), rolloutShare({ replaced: 1, total: 4 })]).toEqual([
-      1, 0.25,
-    ]);
+    expect(rolloutFactsText(rolloutOf({ failures: 1 }))).toBe('1 in health checks · 1 failure');
+    expect(rolloutReasonText('rolled-back', 'rolled back: 1 failed')).toBe('1 failed');
+    expect(rolloutReasonText('paused', 'checkpoint: 2 of 4')).toBe('checkpoint: 2 of 4');
+    expect([
+      rolloutCompletedShare({ replaced: 0, total: 0 }),
+      rolloutCompletedShare({ replaced: 1, total: 4 }),
+    ]).toEqual([1, 0.25]);
   });
 
   it('count the groups that change', () => {
     const plan = { group: 'web', plan: 'Terminating 6', changed: true, destroys: 0, warnings: [] };
-    expect([changeText([plan]), changeText([plan, { ...plan, changed: false }])]).toEqual([
+    expect([planSummaryText([plan]), planSummaryText([plan, { ...plan, changed: false }])]).toEqual([
       'changes 1 group',
       'changes 1 of 2 groups',
     ]);
@@ -229,12 +242,12 @@ describe('rollouts, plans and events', () => {
   });
 
   it('include the ID of an instance that a plugin launched', () => {
-    expect(wordsOf('i-x0a1b2c3d4e5f6001')).toMatchObject([{ kind: 'id' }]);
+    expect(splitSentenceParts('i-x0a1b2c3d4e5f6001')).toMatchObject([{ kind: 'id' }]);
   });
 
   it('recognize IDs and timestamps in text', () => {
     const told = 'i-0a1b2c3d4e5f60001: not healthy since 2026-11-22T11:56:40.120Z (grace 10m)';
-    expect(wordsOf(told).map(({ kind, word }) => [kind, word])).toEqual([
+    expect(splitSentenceParts(told).map(({ kind, word }) => [kind, word])).toEqual([
       ['id', 'i-0a1b2c3d4e5f60001'],
       ['text', ': not healthy since '],
       ['time', '2026-11-22T11:56:40.120Z'],
@@ -244,7 +257,7 @@ describe('rollouts, plans and events', () => {
     fc.assert(
       fc.property(fc.array(parts), (words) => {
         const sentence = words.join('');
-        const found = wordsOf(sentence);
+        const found = splitSentenceParts(sentence);
         expect(found.map(({ word }) => word).join('')).toBe(sentence);
         expect(found.every(({ word, at }) => sentence.startsWith(word, at))).toBe(true);
       }),
@@ -252,13 +265,16 @@ describe('rollouts, plans and events', () => {
   });
 
   it('leave text alone that only looks like a time', () => {
-    expect(wordsOf('frozen until 2026-13-45T99:00:00Z').map(({ kind }) => kind)).toEqual(['text', 'text']);
+    expect(splitSentenceParts('frozen until 2026-13-45T99:00:00Z').map(({ kind }) => kind)).toEqual([
+      'text',
+      'text',
+    ]);
   });
 
   it('give failures a distinct icon, and every event an icon', () => {
-    expect(eventLook('rollout.failed').sign).toBe('cross');
-    expect(EVENT_NAMES.map((name) => eventLook(name)).every(({ sign }) => sign !== undefined)).toBe(true);
-    expect(eventLook('odd.unheard-of')).toEqual({ tone: 'still', sign: 'dot' });
+    expect(eventStyleOf('rollout.failed').sign).toBe('cross');
+    expect(EVENT_NAMES.map((name) => eventStyleOf(name)).every(({ sign }) => sign !== undefined)).toBe(true);
+    expect(eventStyleOf('odd.unheard-of')).toEqual({ tone: 'still', sign: 'dot' });
   });
 });
 

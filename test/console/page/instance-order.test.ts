@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { sortedInstances } from '../../../lib/console/page/format/instance-order.js';
-import type { Cell } from '../../../lib/console/protocol.js';
+import type { InstanceCell } from '../../../lib/console/protocol.js';
 
-const cells: readonly Cell[] = [
+const cells: readonly InstanceCell[] = [
   { instance: 'i-09f', bucket: 'healthy', reason: '', privateIp: '10.0.0.10', launchedAt: 1, spot: true },
   { instance: 'i-010', bucket: 'unhealthy', reason: '', privateIp: '10.0.0.9', launchedAt: 2 },
   { instance: 'i-0aa', bucket: 'booting', reason: '', launchedAt: 3 },

@@ -1,16 +1,16 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { awsLinks } from '../../../lib/console/page/format/aws-links.js';
 import {
-  agoText,
-  dateText,
-  lengthText,
-  momentText,
-  untilText,
-  zoneText,
+  dateAndTimeText,
+  displayTimeZoneName,
+  timeAgoText,
+  timeOrDateText,
+  timeUntilText,
+  twoUnitDurationText,
 } from '../../../lib/console/page/format/time.js';
-import { placeMarks, spanFor } from '../../../lib/console/page/format/time-span.js';
-import { isUtc, switchZone } from '../../../lib/console/page/state/zone.js';
-import type { Mark } from '../../../lib/console/protocol.js';
+import { defaultHistorySpan, positionMarks } from '../../../lib/console/page/format/time-span.js';
+import { showsUtc, toggleUtcDisplay } from '../../../lib/console/page/state/zone.js';
+import type { HistoryMark } from '../../../lib/console/protocol.js';
 
 describe('times', () => {
   it.each([
@@ -20,12 +20,20 @@ describe('times', () => {
     [200_000, '3 m 20 s'],
     [3_600_000, '1 h'],
     [90_000_000, '1 d 1 h'],
-  ])('formats %i ms as %s', (ms, text) => expect(lengthText(ms)).toBe(text));
+  ])('formats %i ms as %s', (ms, text) => expect(twoUnitDurationText(ms)).toBe(text));
 
   it('formats past and future times in a single unit', () => {
-    expect([agoText(0, 1_999), agoText(0, 61_000), agoText(5_000, 0)]).toEqual(['now', '1 m ago', 'now']);
-    expect([untilText(1_500, 0), untilText(61_000, 0), untilText(0, 1)]).toEqual(['in 2 s', 'in 2 m', 'due']);
-    expect([62, 120, 3 * 1_440 + 41].map((minutes) => untilText(minutes * 60_000, 0))).toEqual([
+    expect([timeAgoText(0, 1_999), timeAgoText(0, 61_000), timeAgoText(5_000, 0)]).toEqual([
+      'now',
+      '1 m ago',
+      'now',
+    ]);
+    expect([timeUntilText(1_500, 0), timeUntilText(61_000, 0), timeUntilText(0, 1)]).toEqual([
+      'in 2 s',
+      'in 2 m',
+      'due',
+    ]);
+    expect([62, 120, 3 * 1_440 + 41].map((minutes) => timeUntilText(minutes * 60_000, 0))).toEqual([
       'in 1 h 2 m',
       'in 2 h',
       'in 3 d 1 h',
@@ -38,16 +46,16 @@ describe('the display time zone', () => {
   afterEach(() => {
     if (zone === undefined) delete process.env.TZ;
     else process.env.TZ = zone;
-    isUtc.value = false;
+    showsUtc.value = false;
   });
 
   it("is the reader's, or UTC when that is asked for", () => {
     process.env.TZ = 'Asia/Kolkata';
     const time = Date.UTC(2026, 2, 1, 20, 3, 22);
-    expect([dateText(time), zoneText(time)]).toEqual(['2026-03-02 01:33:22', 'GMT+5:30']);
-    switchZone();
-    expect([dateText(time), zoneText(time)]).toEqual(['2026-03-01 20:03:22', 'UTC']);
-    expect([momentText(time, time), momentText(time, time + 86_400_000)]).toEqual([
+    expect([dateAndTimeText(time), displayTimeZoneName(time)]).toEqual(['2026-03-02 01:33:22', 'GMT+5:30']);
+    toggleUtcDisplay();
+    expect([dateAndTimeText(time), displayTimeZoneName(time)]).toEqual(['2026-03-01 20:03:22', 'UTC']);
+    expect([timeOrDateText(time, time), timeOrDateText(time, time + 86_400_000)]).toEqual([
       '20:03:22',
       '2026-03-01 20:03:22',
     ]);
@@ -74,7 +82,7 @@ describe("the links to AWS's console", () => {
 });
 
 describe('the timeline', () => {
-  const mark = (kind: Mark['kind'], time: number, more: Partial<Mark> = {}): Mark => ({
+  const mark = (kind: HistoryMark['kind'], time: number, more: Partial<HistoryMark> = {}): HistoryMark => ({
     kind,
     time,
     text: '',
@@ -88,7 +96,7 @@ describe('the timeline', () => {
       mark('rollout', 750),
       mark('failure', 900),
     ];
-    expect(placeMarks(marks, 1_000, 500).map(({ left, width }) => [left, width])).toEqual([
+    expect(positionMarks(marks, 1_000, 500).map(({ left, width }) => [left, width])).toEqual([
       [0, 0.2],
       [0.5, 0.5],
       [0.8, 0],
@@ -97,8 +105,10 @@ describe('the timeline', () => {
 
   it('extends its range to include the last commit', () => {
     const hour = 3_600_000;
-    expect(spanFor([mark('commit', 99 * hour), mark('failure', 99.9 * hour)], 99.5 * hour)).toBe(hour);
-    expect(spanFor([mark('commit', 95 * hour)], 99 * hour)).toBe(24 * hour);
-    expect(spanFor([], 99 * hour)).toBe(30 * 24 * hour);
+    expect(defaultHistorySpan([mark('commit', 99 * hour), mark('failure', 99.9 * hour)], 99.5 * hour)).toBe(
+      hour,
+    );
+    expect(defaultHistorySpan([mark('commit', 95 * hour)], 99 * hour)).toBe(24 * hour);
+    expect(defaultHistorySpan([], 99 * hour)).toBe(30 * 24 * hour);
   });
 });

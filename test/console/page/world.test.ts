@@ -1,21 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { hashOf, placeOf } from '../../../lib/console/page/state/place.js';
+import { hashOfRoute, routeFromHash } from '../../../lib/console/page/state/place.js';
 import {
-  afterMessage,
-  EMPTY_WORLD,
-  planeNow,
-  type World,
-  withOlder,
-  withoutGroup,
+  applyServerMessage,
+  controlPlaneTimeAt,
+  EMPTY_RECEIVED_STATE,
+  type ReceivedState,
+  withOlderEvents,
+  withoutOpenGroup,
 } from '../../../lib/console/page/state/world.js';
-import type { Message } from '../../../lib/console/protocol.js';
+import type { StreamMessage } from '../../../lib/console/protocol.js';
 import { cellsOf, NOW, summaryOf } from './support/scenes.js';
 import { STORIES } from './support/stories.js';
 
-const told = (messages: readonly Message[], from: World = EMPTY_WORLD): World =>
-  messages.reduce((world, message) => afterMessage(world, message, 0), from);
+const told = (
+  messages: readonly StreamMessage[],
+  from: ReceivedState = EMPTY_RECEIVED_STATE,
+): ReceivedState => messages.reduce((world, message) => applyServerMessage(world, message, 0), from);
 const event = (key: string) => ({ key, time: 1, event: 'group.converged', reason: '' });
-const events = (keys: readonly string[], reset: boolean): Message => ({
+const events = (keys: readonly string[], reset: boolean): StreamMessage => ({
   kind: 'events',
   group: 'web',
   events: keys.map(event),
@@ -33,7 +35,11 @@ describe("the page's state", () => {
   });
 
   it('updates single groups, and drops the others on a full update', () => {
-    const list = (changed: readonly (typeof web)[], gone: readonly string[], all: boolean): Message => ({
+    const list = (
+      changed: readonly (typeof web)[],
+      gone: readonly string[],
+      all: boolean,
+    ): StreamMessage => ({
       kind: 'groups',
       changed,
       gone,
@@ -54,13 +60,13 @@ describe("the page's state", () => {
   });
 
   it('keeps older events that were loaded, unless there is a gap', () => {
-    const world = withOlder(told([events(['5', '6'], true)]), 'web', ['3', '4', '5'].map(event));
+    const world = withOlderEvents(told([events(['5', '6'], true)]), 'web', ['3', '4', '5'].map(event));
     expect(world.events.map(({ key }) => key)).toEqual(['3', '4', '5', '6']);
     const keysAfter = (keys: readonly string[]) =>
       told([events(keys, true)], world).events.map(({ key }) => key);
     expect(keysAfter(['5', '55', '6'])).toEqual(['3', '4', '5', '55', '6']);
     expect(keysAfter(['8', '9'])).toEqual(['8', '9']);
-    expect(withOlder(world, 'db', [event('1')])).toBe(world);
+    expect(withOlderEvents(world, 'db', [event('1')])).toBe(world);
   });
 
   it('keeps the object identity of unchanged cells', () => {
@@ -79,7 +85,7 @@ describe("the page's state", () => {
   });
 
   it("keeps the fleet and drops the group's details when another group is opened", () => {
-    const world = withoutGroup(told(STORIES.checkpoint?.scene.messages('web') ?? []));
+    const world = withoutOpenGroup(told(STORIES.checkpoint?.scene.messages('web') ?? []));
     expect([world.detail, world.events]).toEqual([undefined, []]);
     expect(world.groups?.size).toBe(3);
   });
@@ -96,21 +102,26 @@ describe("the page's state", () => {
 
   it('runs the clock at the reported speed', () => {
     const world = (speed: number) =>
-      afterMessage(EMPTY_WORLD, { kind: 'clock', clock: { now: NOW, speed } }, 1_000);
-    expect([planeNow(world(0), 9_000), planeNow(world(10), 2_000), planeNow(EMPTY_WORLD, 7)]).toEqual([
-      NOW,
-      NOW + 10_000,
-      7,
-    ]);
+      applyServerMessage(EMPTY_RECEIVED_STATE, { kind: 'clock', clock: { now: NOW, speed } }, 1_000);
+    expect([
+      controlPlaneTimeAt(world(0), 9_000),
+      controlPlaneTimeAt(world(10), 2_000),
+      controlPlaneTimeAt(EMPTY_RECEIVED_STATE, 7),
+    ]).toEqual([NOW, NOW + 10_000, 7]);
   });
 });
 
 describe('the page URL', () => {
   it.each(['web', 'a.b_c-1', 'mit leerzeichen/und %'])('round-trips the group %s', (group) =>
-    expect(placeOf(hashOf({ group }))).toEqual({ group }),
+    expect(routeFromHash(hashOfRoute({ group }))).toEqual({ group }),
   );
 
   it('opens the fleet page when it cannot be parsed', () => {
-    expect([placeOf(''), placeOf('#/'), placeOf('#/group/'), placeOf('#/group/%')]).toEqual([{}, {}, {}, {}]);
+    expect([
+      routeFromHash(''),
+      routeFromHash('#/'),
+      routeFromHash('#/group/'),
+      routeFromHash('#/group/%'),
+    ]).toEqual([{}, {}, {}, {}]);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Failure } from '../../../lib/cli/failure.js';
-import { act } from '../../../lib/console/act.js';
+import { CommandFailure } from '../../../lib/cli/failure.js';
+import { runConsoleAction } from '../../../lib/console/act.js';
 import { parseAction } from '../../../lib/console/parse-action.js';
-import type { Action } from '../../../lib/console/protocol.js';
+import type { ConsoleAction } from '../../../lib/console/protocol.js';
 import { aTarget, type TestTarget } from './a-target.js';
 
 const COMMITTED = { ID: 'web', Plan: 'Scaling', Changed: true, Destroys: 0, Warnings: [] };
@@ -31,7 +31,7 @@ const spec = (size: number) =>
   });
 
 describe('an action of the page', () => {
-  const asked: readonly (readonly [Action, string, unknown])[] = [
+  const asked: readonly (readonly [ConsoleAction, string, unknown])[] = [
     [
       { kind: 'scale', group: 'web', size: 5, confirm: true },
       'Group.SetSize',
@@ -116,7 +116,7 @@ describe('an action of the page', () => {
       'Cloud.SetSpeed': () => ({ Now: 1, Speed: 0 }),
     });
     expect(parseAction(action)).toEqual({ action });
-    expect(await act(acting(target), action)).toMatchObject({ ok: true });
+    expect(await runConsoleAction(acting(target), action)).toMatchObject({ ok: true });
     expect(target.calls).toEqual([[method, params]]);
   });
 
@@ -129,7 +129,7 @@ describe('an action of the page', () => {
         Spec: { ID: 'web', Properties: JSON.parse(spec(2)).groups.web.Properties },
       }),
     });
-    const answer = await act(acting(target), { kind: 'plan', text: spec(3) });
+    const answer = await runConsoleAction(acting(target), { kind: 'plan', text: spec(3) });
     const [plan] = answer.ok && answer.result.kind === 'plans' ? answer.result.plans : [];
     expect(plan).toMatchObject({ group: 'web', plan: 'Scaling', changed: true });
     expect(plan?.after).toBe(plan?.before?.replace('"Size": 2', '"Size": 3'));
@@ -138,7 +138,10 @@ describe('an action of the page', () => {
 
   it('reports every error in a document with its position, and makes no API call', async () => {
     const target = aTarget({});
-    const answer = await act(acting(target), { kind: 'plan', text: spec(3).replace('"Size"', '"Sizze"') });
+    const answer = await runConsoleAction(acting(target), {
+      kind: 'plan',
+      text: spec(3).replace('"Size"', '"Sizze"'),
+    });
     const { issues } = answer.ok ? { issues: [] } : answer.error;
     expect(issues).toContainEqual({
       path: 'groups.web.Properties.Allocation.Sizze',
@@ -152,10 +155,10 @@ describe('an action of the page', () => {
   it("returns the error's name, so that the page knows when to prompt", async () => {
     const target = aTarget({
       'Group.SetSize': () => {
-        throw new Failure('ConfirmationNeeded', 'destroys 3 instances at once');
+        throw new CommandFailure('ConfirmationNeeded', 'destroys 3 instances at once');
       },
     });
-    expect(await act(acting(target), { kind: 'scale', group: 'web', size: 0 })).toEqual({
+    expect(await runConsoleAction(acting(target), { kind: 'scale', group: 'web', size: 0 })).toEqual({
       ok: false,
       error: { code: 'ConfirmationNeeded', message: 'destroys 3 instances at once', issues: [] },
     });
@@ -170,7 +173,7 @@ describe('an action of the page', () => {
       }),
     });
     expect(parseAction({ kind: 'spec', group: 'web', revision: 2 })).toHaveProperty('action');
-    const answer = await act(acting(target), { kind: 'spec', group: 'web', revision: 2 });
+    const answer = await runConsoleAction(acting(target), { kind: 'spec', group: 'web', revision: 2 });
     expect(answer).toMatchObject({ ok: true, result: { text: expect.stringContaining('"Size": 2') } });
   });
 
@@ -181,7 +184,7 @@ describe('an action of the page', () => {
     const target = aTarget({ 'Group.Events': () => ({ Events }) });
     const action = { kind: 'events', group: 'web', before: '2' } as const;
     expect(parseAction(action)).toEqual({ action });
-    expect(await act(acting(target, { readOnly: 'look only' }), action)).toEqual({
+    expect(await runConsoleAction(acting(target, { readOnly: 'look only' }), action)).toEqual({
       ok: true,
       result: {
         kind: 'events',
@@ -196,14 +199,20 @@ describe('an action of the page', () => {
 
   it('changes nothing from a read-only page', async () => {
     const target = aTarget({ 'Group.Resume': () => ({ ID: 'web', Approved: true }) });
-    const answer = await act(acting(target, { readOnly: 'look only' }), { kind: 'resume', group: 'web' });
+    const answer = await runConsoleAction(acting(target, { readOnly: 'look only' }), {
+      kind: 'resume',
+      group: 'web',
+    });
     expect(answer).toMatchObject({ ok: false, error: { code: 'NotAllowed', message: 'look only' } });
     expect(target.calls).toEqual([]);
   });
 
   it('refuses fault injection on AWS', async () => {
     const target = aTarget({ 'Cloud.Terminate': () => ({}) });
-    const answer = await act(acting(target, { where: 'aws' }), { kind: 'terminate', instance: 'i-1' });
+    const answer = await runConsoleAction(acting(target, { where: 'aws' }), {
+      kind: 'terminate',
+      instance: 'i-1',
+    });
     expect(answer).toMatchObject({ ok: false, error: { code: 'NotAllowed' } });
     expect(target.calls).toEqual([]);
   });
@@ -227,6 +236,6 @@ it('reconnects the instances that are cut off when it removes every fault', asyn
     'Cloud.List': () => ({ Instances: [{ ID: 'i-1' }, { ID: 'i-2', CutOff: true }] }) as never,
     'Cloud.Reconnect': () => ({}),
   });
-  await act({ target, where: 'local', requestId: () => 'r' }, { kind: 'clear-faults' });
+  await runConsoleAction({ target, where: 'local', requestId: () => 'r' }, { kind: 'clear-faults' });
   expect(target.calls.slice(2)).toEqual([['Cloud.Reconnect', { ID: 'i-2' }]]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { GroupView, Result } from '../../../lib/app/api-types.js';
-import { clusterChecks } from '../../../lib/console/cluster-check.js';
+import type { ApiResult, GroupView } from '../../../lib/app/api-types.js';
+import { createClusterChecker } from '../../../lib/console/cluster-check.js';
 import { aTarget } from './a-target.js';
 
 type Quorum = 'kept' | 'lost' | 'unknown';
@@ -18,13 +18,13 @@ const following = () => {
   let [now, answer]: [number, Quorum | 'error'] = [0, 'kept'];
   const target = aTarget({
     'Group.DescribeGroup': () => viewOf('kept'),
-    'Flavor.Healthy': (): Result<'Flavor.Healthy'> => {
+    'Flavor.Healthy': (): ApiResult<'Flavor.Healthy'> => {
       if (answer === 'error') throw new Error('denied');
       return { Instances: [], Cluster: { Quorum: answer, Members: [] } };
     },
   });
   const options = { now: () => now, isStanding: () => false, askClusterMs: 60_000, onAnswer: () => {} };
-  const checkOf = clusterChecks(target, 'kv', options);
+  const checkOf = createClusterChecker(target, 'kv', options);
   return {
     wakes: () => target.calls.filter(([method]) => method === 'Group.DescribeGroup').length,
     poll: async (stored: Quorum, given: typeof answer, afterMs = 60_000) => {

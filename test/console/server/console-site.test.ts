@@ -3,15 +3,20 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Failure } from '../../../lib/cli/failure.js';
+import { CommandFailure } from '../../../lib/cli/failure.js';
 import { type ConsoleSite, consoleSite } from '../../../lib/console/console-site.js';
-import { ACT_PATH, type Message, STREAM_PATH, TOKEN_HEADER } from '../../../lib/console/protocol.js';
-import { type Served, serve } from '../../../lib/local/serve.js';
+import {
+  CONSOLE_ACTION_PATH,
+  CONSOLE_STREAM_PATH,
+  type StreamMessage,
+  TOKEN_HEADER,
+} from '../../../lib/console/protocol.js';
+import { type RunningHttpServer, serveJsonEndpoints } from '../../../lib/local/serve.js';
 import { counts, groupLine, groupView } from '../../cli/views.js';
 import { aTarget, type TestTarget } from './a-target.js';
 
 let page: string;
-let open: { site: ConsoleSite; served: Served }[] = [];
+let open: { site: ConsoleSite; served: RunningHttpServer }[] = [];
 beforeEach(() => {
   page = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
   writeFileSync(join(page, 'index.html'), '<!doctype html>');
@@ -37,7 +42,7 @@ const start = async (key?: string): Promise<World> => {
   const world = { healthy: 3, broken: false };
   const target = aTarget({
     'Group.List': () => {
-      if (world.broken) throw new Failure('Unreachable', 'no answer');
+      if (world.broken) throw new CommandFailure('Unreachable', 'no answer');
       return { Groups: [groupLine({ Counts: counts(3, { Healthy: world.healthy }) })] };
     },
     'Group.Evacuations': () => ({ Evacuations: [] }),
@@ -60,15 +65,15 @@ const start = async (key?: string): Promise<World> => {
     everyMs: 5,
     ...(key === undefined ? {} : { key }),
   });
-  const served = await serve(0, { rpc: async () => ({}) }, site.handle);
+  const served = await serveJsonEndpoints(0, { rpc: async () => ({}) }, site.handle);
   open.push({ site, served });
   return Object.assign(world, { target, url: served.url });
 };
 
 interface Heard {
   /** Reads on until a message is one that is looked for. */
-  until(wanted: (message: Message) => boolean): Promise<Message>;
-  readonly all: readonly Message[];
+  until(wanted: (message: StreamMessage) => boolean): Promise<StreamMessage>;
+  readonly all: readonly StreamMessage[];
   leave(): void;
 }
 
@@ -77,7 +82,7 @@ const listen = async (url: string, path: string, headers: Record<string, string>
   const response = await fetch(`${url}${path}`, { signal: gone.signal, headers });
   expect(response.headers.get('content-type')).toBe('text/event-stream; charset=utf-8');
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-  const all: Message[] = [];
+  const all: StreamMessage[] = [];
   let rest = '';
   let looked = 0;
   return {
@@ -101,12 +106,12 @@ const listen = async (url: string, path: string, headers: Record<string, string>
 };
 
 const kind =
-  <K extends Message['kind']>(name: K) =>
-  (message: Message): boolean =>
+  <K extends StreamMessage['kind']>(name: K) =>
+  (message: StreamMessage): boolean =>
     message.kind === name;
 
 const tokenOf = async (url: string): Promise<string> => {
-  const heard = await listen(url, STREAM_PATH);
+  const heard = await listen(url, CONSOLE_STREAM_PATH);
   const hello = await heard.until(kind('hello'));
   heard.leave();
   return hello.kind === 'hello' ? hello.token : '';
@@ -131,7 +136,7 @@ const ask = (
 describe("the console's stream", () => {
   it('sends the full state first, then only changes', async () => {
     const world = await start();
-    const heard = await listen(world.url, STREAM_PATH);
+    const heard = await listen(world.url, CONSOLE_STREAM_PATH);
     expect(await heard.until(kind('faults'))).toMatchObject({
       faults: { zones: ['eu-west-1a'], cutOff: ['i-1'] },
     });
@@ -143,17 +148,17 @@ describe("the console's stream", () => {
     ]);
     expect(heard.all[0]).toMatchObject({ version: '1.2.3', where: 'local', target: 'a target of the test' });
     world.healthy = 2;
-    const isSecond = (message: Message) => message.kind === 'groups' && !message.all;
+    const isSecond = (message: StreamMessage) => message.kind === 'groups' && !message.all;
     expect(await heard.until(isSecond)).toMatchObject({ changed: [{ id: 'web', healthy: 2 }], gone: [] });
     heard.leave();
   });
 
   it('sends the details of the open group, and reports an unknown group', async () => {
     const { url } = await start();
-    const one = await listen(url, `${STREAM_PATH}?group=web`);
+    const one = await listen(url, `${CONSOLE_STREAM_PATH}?group=web`);
     expect(await one.until(kind('group'))).toMatchObject({ group: { id: 'web', flavor: 'vanilla' } });
     one.leave();
-    const other = await listen(url, `${STREAM_PATH}?group=nobody`);
+    const other = await listen(url, `${CONSOLE_STREAM_PATH}?group=nobody`);
     expect(await other.until(kind('no-group'))).toEqual({
       kind: 'no-group',
       id: 'nobody',
@@ -164,7 +169,7 @@ describe("the console's stream", () => {
 
   it('reports an error, and its recovery', async () => {
     const world = await start();
-    const heard = await listen(world.url, STREAM_PATH);
+    const heard = await listen(world.url, CONSOLE_STREAM_PATH);
     await heard.until(kind('groups'));
     world.broken = true;
     expect(await heard.until(kind('trouble'))).toEqual({ kind: 'trouble', message: 'no answer' });
@@ -175,7 +180,7 @@ describe("the console's stream", () => {
 
   it('makes no API calls while no page is connected', async () => {
     const { url, target } = await start();
-    const heard = await listen(url, STREAM_PATH);
+    const heard = await listen(url, CONSOLE_STREAM_PATH);
     await heard.until(kind('groups'));
     heard.leave();
     // The look under way ends; another round trip to the server comes after its last call.
@@ -185,7 +190,7 @@ describe("the console's stream", () => {
       for (let turn = 0; turn < 10; turn += 1) await ask(url, '/main.js', {});
     }
     expect(target.calls.length).toBe(before);
-    const again = await listen(url, STREAM_PATH);
+    const again = await listen(url, CONSOLE_STREAM_PATH);
     expect(await again.until(kind('groups'))).toMatchObject({ all: true });
     again.leave();
   });
@@ -194,7 +199,7 @@ describe("the console's stream", () => {
 describe("the console's server", () => {
   it("accepts its page's requests with the token that it issued", async () => {
     const { url, target } = await start();
-    const response = await fetch(`${url}${ACT_PATH}`, {
+    const response = await fetch(`${url}${CONSOLE_ACTION_PATH}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', [TOKEN_HEADER]: await tokenOf(url) },
       body: '{"kind":"resume","group":"web"}',
@@ -218,9 +223,12 @@ describe("the console's server", () => {
       { ...good, [TOKEN_HEADER]: 'guessed' },
       { 'content-type': 'application/json' },
     ];
-    for (const headers of foreign) expect((await ask(url, ACT_PATH, headers, 'POST')).status).toBe(403);
-    expect((await ask(url, ACT_PATH, { ...good, 'content-type': 'text/plain' }, 'POST')).status).toBe(415);
-    expect((await ask(url, ACT_PATH, good)).status).toBe(405);
+    for (const headers of foreign)
+      expect((await ask(url, CONSOLE_ACTION_PATH, headers, 'POST')).status).toBe(403);
+    expect(
+      (await ask(url, CONSOLE_ACTION_PATH, { ...good, 'content-type': 'text/plain' }, 'POST')).status,
+    ).toBe(415);
+    expect((await ask(url, CONSOLE_ACTION_PATH, good)).status).toBe(405);
     expect(target.calls.filter(([method]) => method === 'Group.Resume')).toEqual([]);
   });
 
@@ -231,7 +239,7 @@ describe("the console's server", () => {
       { origin: 'http://evil.example' },
       { 'sec-fetch-site': 'cross-site' },
     ];
-    for (const headers of foreign) expect((await ask(url, STREAM_PATH, headers)).status).toBe(403);
+    for (const headers of foreign) expect((await ask(url, CONSOLE_STREAM_PATH, headers)).status).toBe(403);
   });
 
   it("serves only its page's files, with headers against framing, sniffing and caching", async () => {
@@ -264,13 +272,13 @@ describe('a console with a key', () => {
   it('admits a browser that presents the key, with an HttpOnly cookie', async () => {
     const { url } = await start('the-key');
     expect((await ask(url, '/', {})).status).toBe(401);
-    expect((await ask(url, STREAM_PATH, {})).status).toBe(401);
+    expect((await ask(url, CONSOLE_STREAM_PATH, {})).status).toBe(401);
     expect((await ask(url, '/?key=other', {})).status).toBe(401);
     const admitted = await ask(url, '/?key=the-key', {});
     expect(admitted.status).toBe(303);
     const [cookie = ''] = (admitted.headers['set-cookie'] as string[] | undefined) ?? [];
     expect(cookie).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/);
-    const heard = await listen(url, STREAM_PATH, { cookie: cookie.split(';')[0] ?? '' });
+    const heard = await listen(url, CONSOLE_STREAM_PATH, { cookie: cookie.split(';')[0] ?? '' });
     expect(await heard.until(kind('hello'))).toMatchObject({ stack: 'local' });
     heard.leave();
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { marksOf } from '../../../lib/console/marks.js';
-import { placesOf } from '../../../lib/console/places.js';
-import type { Asker, Bucket, Cell } from '../../../lib/console/protocol.js';
+import { historyMarksOf } from '../../../lib/console/marks.js';
+import { assignCellsToSquares } from '../../../lib/console/places.js';
+import type { AuthorInfo, CellBucket, InstanceCell } from '../../../lib/console/protocol.js';
 
-const cell = (instance: string, bucket: Bucket, more: Partial<Cell> = {}): Cell => ({
+const cell = (instance: string, bucket: CellBucket, more: Partial<InstanceCell> = {}): InstanceCell => ({
   bucket,
   reason: '',
   instance,
@@ -12,8 +12,8 @@ const cell = (instance: string, bucket: Bucket, more: Partial<Cell> = {}): Cell 
   ...more,
 });
 
-const shown = (cells: readonly Cell[], declared: number) =>
-  placesOf(cells, declared).map(({ cell: { instance }, beside }) =>
+const shown = (cells: readonly InstanceCell[], declared: number) =>
+  assignCellsToSquares(cells, declared).map(({ cell: { instance }, beside }) =>
     beside === undefined ? instance : `${instance}+${beside.instance ?? beside.bucket}`,
   );
 
@@ -69,7 +69,7 @@ describe('the timeline marks of a group', () => {
       { ...revision, revision: 2, at: 20, rollout, failure: 'never healthy' },
       { ...revision, revision: 1, at: 1 },
     ];
-    expect(marksOf(revisions, events)).toEqual([
+    expect(historyMarksOf(revisions, events)).toEqual([
       { kind: 'commit', time: 1, text: 'revision 1, committed by api' },
       { kind: 'failure', time: 5, text: 'instance.gone i-1 terminated' },
       { kind: 'commit', time: 20, text: 'revision 2, committed by api' },
@@ -79,8 +79,8 @@ describe('the timeline marks of a group', () => {
 });
 
 describe('the mark of a commit', () => {
-  const textOf = (origin: string, by?: Asker) =>
-    marksOf(
+  const textOf = (origin: string, by?: AuthorInfo) =>
+    historyMarksOf(
       [{ revision: 7, configHash: '', at: 1, origin, ...(by && { by }), current: true, steady: true }],
       [],
     )

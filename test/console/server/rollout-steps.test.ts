@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RolloutView } from '../../../lib/app/api-types.js';
-import { stepText } from '../../../lib/console/page/format/rollout.js';
+import { rolloutStepLabel } from '../../../lib/console/page/format/rollout.js';
 import { rolloutSteps } from '../../../lib/console/rollout-steps.js';
 import { rolloutView } from '../../cli/views.js';
 
@@ -8,7 +8,7 @@ const MARKS = { done: '+', current: '>', pending: '.' };
 
 const stepsOf = (more: Partial<RolloutView>, group = {}) =>
   rolloutSteps(rolloutView({ Total: 10, CanarySize: 1, ...more }), { Declared: 12, ...group }).map((step) => {
-    const { name, detail } = stepText(step, 10);
+    const { name, detail } = rolloutStepLabel(step, 10);
     return `${MARKS[step.state]} ${name} ${detail}`;
   });
 

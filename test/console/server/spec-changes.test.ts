@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Failure } from '../../../lib/cli/failure.js';
-import { revisionChanges } from '../../../lib/console/revision-changes.js';
+import { CommandFailure } from '../../../lib/cli/failure.js';
+import { revisionChangesReader } from '../../../lib/console/revision-changes.js';
 import { specChanges } from '../../../lib/console/spec-changes.js';
 import { aTarget } from './a-target.js';
 
@@ -38,7 +38,7 @@ describe('revisionChanges', () => {
   it('reads each revision once, and works without one that cannot be read', async () => {
     const target = aTarget({
       'Group.Inspect': ({ Revision = 0 }) => {
-        if (Revision === 1) throw new Failure('InvalidInput', 'no longer parses');
+        if (Revision === 1) throw new CommandFailure('InvalidInput', 'no longer parses');
         return { ID: 'web', Revision, Spec: { ID: 'web', Properties: { Size: Revision } } };
       },
     });
@@ -51,7 +51,7 @@ describe('revisionChanges', () => {
         Current: false,
         Steady: false,
       }));
-    const changesOf = revisionChanges(target, 'web');
+    const changesOf = revisionChangesReader(target, 'web');
     await changesOf(revisions(1, 2));
     const between = await changesOf(revisions(1, 2, 3));
     expect([between(1, 2), between(2, 3)?.listed]).toEqual([

@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HEARTBEAT_MS } from '../../../lib/console/protocol.js';
-import { streamTo } from '../../../lib/console/stream.js';
+import { openSseStream } from '../../../lib/console/stream.js';
 
 /** What a page would read; the one cast stands for the socket. */
 const response = () => {
@@ -18,7 +18,7 @@ describe('a stream to a page', () => {
   it('gets a heartbeat every 15 seconds, until the page disconnects', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     const { sink, heard, close } = response();
-    streamTo(sink);
+    openSseStream(sink);
     vi.advanceTimersByTime(2 * HEARTBEAT_MS);
     close();
     vi.advanceTimersByTime(5 * HEARTBEAT_MS);

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { type FleetState, teller } from '../../../lib/console/fleet-state.js';
+import { createChangeTracker, type FleetState } from '../../../lib/console/fleet-state.js';
 import type { TimelineEvent } from '../../../lib/console/protocol.js';
-import { viewGroup } from '../../../lib/console/view-group.js';
-import { viewLine } from '../../../lib/console/view-state.js';
+import { toGroupDetail } from '../../../lib/console/view-group.js';
+import { toGroupSummary } from '../../../lib/console/view-state.js';
 import { groupLine, groupView } from '../../cli/views.js';
 
 const event = (key: string): TimelineEvent => ({ key, time: 1, event: 'group.committed', reason: 'one' });
 
 const stateOf = (ids: readonly string[], more: Partial<FleetState> = {}): FleetState => ({
   clock: { now: 1_000, speed: 1 },
-  groups: new Map(ids.map((ID) => [ID, viewLine(groupLine({ ID }))])),
+  groups: new Map(ids.map((ID) => [ID, toGroupSummary(groupLine({ ID }))])),
   lookedAt: new Map(),
   ...more,
 });
@@ -18,12 +18,12 @@ const kinds = (messages: readonly { kind: string }[]) => messages.map(({ kind })
 
 describe('the messages to a page', () => {
   it('carry the full state first, and nothing while nothing changes', () => {
-    const told = teller();
+    const told = createChangeTracker();
     expect(told.messages(stateOf(['a', 'b']))).toEqual([
       { kind: 'clock', clock: { now: 1_000, speed: 1 } },
       {
         kind: 'groups',
-        changed: [viewLine(groupLine({ ID: 'a' })), viewLine(groupLine({ ID: 'b' }))],
+        changed: [toGroupSummary(groupLine({ ID: 'a' })), toGroupSummary(groupLine({ ID: 'b' }))],
         gone: [],
         all: true,
       },
@@ -32,12 +32,12 @@ describe('the messages to a page', () => {
   });
 
   it('carry only the changed and removed groups of the list', () => {
-    const told = teller();
+    const told = createChangeTracker();
     told.messages(stateOf(['a', 'b']));
-    const changed = viewLine(groupLine({ ID: 'c', Healthy: 1 }));
+    const changed = toGroupSummary(groupLine({ ID: 'c', Healthy: 1 }));
     const state = stateOf([], {
       groups: new Map([
-        ['a', viewLine(groupLine({ ID: 'a' }))],
+        ['a', toGroupSummary(groupLine({ ID: 'a' }))],
         ['c', changed],
       ]),
     });
@@ -45,8 +45,8 @@ describe('the messages to a page', () => {
   });
 
   it('carry the details and new events of the open group', () => {
-    const told = teller('web');
-    const detail = viewGroup(groupView(), []);
+    const told = createChangeTracker('web');
+    const detail = toGroupDetail(groupView(), []);
     const at = (events: readonly TimelineEvent[]) =>
       stateOf(['web'], { lookedAt: new Map([['web', { detail, events }]]) });
     expect(kinds(told.messages(at([event('1')])))).toEqual(['clock', 'groups', 'group', 'events']);
@@ -60,14 +60,14 @@ describe('the messages to a page', () => {
   });
 
   it('report an unknown group once', () => {
-    const told = teller('web');
+    const told = createChangeTracker('web');
     const state = stateOf([], { lookedAt: new Map([['web', { absent: 'no group "web"', events: [] }]]) });
     expect(told.messages(state)).toContainEqual({ kind: 'no-group', id: 'web', message: 'no group "web"' });
     expect(told.messages(state)).toEqual([]);
   });
 
   it('report the start and the end of an error', () => {
-    const told = teller();
+    const told = createChangeTracker();
     told.messages(stateOf(['a']));
     expect(told.messages(stateOf(['a'], { trouble: 'no answer' }))).toEqual([
       { kind: 'trouble', message: 'no answer' },
@@ -78,7 +78,7 @@ describe('the messages to a page', () => {
   });
 
   it('carry the clock when its speed changes', () => {
-    const told = teller();
+    const told = createChangeTracker();
     told.messages(stateOf([]));
     expect(told.messages(stateOf([], { clock: { now: 9, speed: 0 } }))).toEqual([
       { kind: 'clock', clock: { now: 9, speed: 0 } },

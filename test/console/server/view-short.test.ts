@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { shortLines } from '../../../lib/cli/render/short.js';
-import { viewGroup } from '../../../lib/console/view-group.js';
+import { forecastLines } from '../../../lib/cli/render/short.js';
+import { toGroupDetail } from '../../../lib/console/view-group.js';
 import { groupView } from '../../cli/views.js';
 
 const NEW = { Allowed: 1, Minutes: 0, MinutesShort: 0 };
@@ -15,14 +15,14 @@ const LEARNING = {
 const group = (Short: typeof NEW) => groupView({ Scaling: { Min: 1, Max: 9, Short } });
 
 it('passes the forecast and the under-provisioned minutes on to the page', () => {
-  expect(viewGroup(group(LEARNING), []).scaling?.short).toEqual({
+  expect(toGroupDetail(group(LEARNING), []).scaling?.short).toEqual({
     allowedPercent: 1,
     minutes: 600,
     minutesShort: 5,
     bootMs: 95_000,
     forecast: { at: Date.parse(At), instances: 7.2, reserve: 1.8, isCautious: true },
   });
-  expect(viewGroup(group(NEW), []).scaling?.short).toEqual({
+  expect(toGroupDetail(group(NEW), []).scaling?.short).toEqual({
     allowedPercent: 1,
     minutes: 0,
     minutesShort: 0,
@@ -30,12 +30,12 @@ it('passes the forecast and the under-provisioned minutes on to the page', () =>
 });
 
 it('has the same facts in group describe', () => {
-  expect(shortLines(group(LEARNING))).toEqual([
+  expect(forecastLines(group(LEARNING))).toEqual([
     '  forecast 7.2 instances and 1.8 in reserve at 2026-11-22 12:00:00 UTC, for a boot time of 1m35s',
     '  cautious: less than a day of load is known, so the reserve is larger',
     '  short in 5 of 600 minutes (0.83%); 1% is allowed',
   ]);
-  expect(shortLines(group(NEW))).toEqual([
+  expect(forecastLines(group(NEW))).toEqual([
     '  no forecast: the load is unknown',
     '  may be short in 1% of minutes; none has been counted yet',
   ]);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { chunks, inFlight } from '../../../lib/core/base/in-flight.js';
+import { forEachConcurrently, splitIntoChunks } from '../../../lib/core/base/in-flight.js';
 
 test('inFlight never exceeds its concurrency limit, and processes every item once', async () => {
   let now = 0;
   let most = 0;
   const done: number[] = [];
-  await inFlight(3, [1, 2, 3, 4, 5, 6, 7, 8], async (item) => {
+  await forEachConcurrently(3, [1, 2, 3, 4, 5, 6, 7, 8], async (item) => {
     now += 1;
     most = Math.max(most, now);
     await Promise.resolve();
@@ -19,7 +19,7 @@ test('inFlight never exceeds its concurrency limit, and processes every item onc
 
 test('inFlight rejects with the first failure, after all running calls have finished', async () => {
   const ended: number[] = [];
-  const all = inFlight(2, [1, 2, 3, 4], async (item) => {
+  const all = forEachConcurrently(2, [1, 2, 3, 4], async (item) => {
     if (item === 1) throw new Error('first');
     await Promise.resolve();
     ended.push(item);
@@ -29,6 +29,6 @@ test('inFlight rejects with the first failure, after all running calls have fini
 });
 
 test('chunks keeps order and loses nothing', () => {
-  expect(chunks([1, 2, 3, 4, 5], 2)).toEqual([[1, 2], [3, 4], [5]]);
-  expect(chunks([], 2)).toEqual([]);
+  expect(splitIntoChunks([1, 2, 3, 4, 5], 2)).toEqual([[1, 2], [3, 4], [5]]);
+  expect(splitIntoChunks([], 2)).toEqual([]);
 });

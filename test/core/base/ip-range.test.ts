@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { inRange, isIpv4, isReserved, looksLikeIpv4 } from '../../../lib/core/base/ip-range.js';
+import { isAwsReservedIp, isIpInCidr, isIpv4, looksLikeIpv4 } from '../../../lib/core/base/ip-range.js';
 
 describe('isIpv4', () => {
   it.each(['10.0.1.20', '0.0.0.0', '255.255.255.255'])('accepts %s', (ip) => expect(isIpv4(ip)).toBe(true));
@@ -24,15 +24,15 @@ describe('inRange', () => {
     ['10.0.1.9', '10.0.1.9/32', true],
     ['10.0.1.9', '10.0.1.0/33', false],
     ['nonsense', '10.0.1.0/24', false],
-  ])('checks whether %s is in %s: %s', (ip, cidr, inside) => expect(inRange(ip, cidr)).toBe(inside));
+  ])('checks whether %s is in %s: %s', (ip, cidr, inside) => expect(isIpInCidr(ip, cidr)).toBe(inside));
 });
 
 describe('isReserved', () => {
   it.each(['10.0.1.16', '10.0.1.17', '10.0.1.18', '10.0.1.19', '10.0.1.31'])(
     'reports %s as reserved by AWS',
-    (ip) => expect(isReserved(ip, '10.0.1.16/28')).toBe(true),
+    (ip) => expect(isAwsReservedIp(ip, '10.0.1.16/28')).toBe(true),
   );
   it.each(['10.0.1.20', '10.0.1.30', '10.0.1.15'])('reports %s as not reserved', (ip) =>
-    expect(isReserved(ip, '10.0.1.16/28')).toBe(false),
+    expect(isAwsReservedIp(ip, '10.0.1.16/28')).toBe(false),
   );
 });

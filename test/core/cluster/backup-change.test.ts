@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Backup } from '../../../lib/core/cluster/backup.js';
-import { backupChangeWarning, backupLoss } from '../../../lib/core/cluster/backup-change.js';
+import type { BackupSpec } from '../../../lib/core/cluster/backup.js';
+import { backupChangeWarning, backupRetentionLoss } from '../../../lib/core/cluster/backup-change.js';
 
-const ALL: Backup = { everySeconds: 86_400, bucket: 'old' };
-const DAILY: Backup = { ...ALL, keep: 14 };
-const ARCHIVE: Backup = { ...DAILY, everySeconds: 300, baseSeconds: 86_400 };
+const ALL: BackupSpec = { everySeconds: 86_400, bucket: 'old' };
+const DAILY: BackupSpec = { ...ALL, keep: 14 };
+const ARCHIVE: BackupSpec = { ...DAILY, everySeconds: 300, baseSeconds: 86_400 };
 
 it.each([
   [DAILY, { ...DAILY, keep: 1 }, '14 backups every 1440m', /deletes older backups, .* from 14 to 1/],
@@ -12,7 +12,7 @@ it.each([
   [ARCHIVE, { ...ARCHIVE, keep: 1 }, '14 backups every 1440m', /deletes older base backups, with their WAL/],
   [ARCHIVE, { ...ARCHIVE, baseSeconds: 3600 }, '14 backups every 1440m', /shorter Backup.Every deletes/],
 ])('finds a loss in the change from %j to %j', (before, after, entry, line) => {
-  expect(backupLoss(before, after)).toEqual({ entries: [entry], line: expect.stringMatching(line) });
+  expect(backupRetentionLoss(before, after)).toEqual({ entries: [entry], line: expect.stringMatching(line) });
 });
 
 it.each([
@@ -20,7 +20,7 @@ it.each([
   [DAILY, { ...DAILY, keep: 1, bucket: 'new' }, /backups to old end, and begin anew in new/],
 ])('warns of the change from %j to %j', (before, after, warning) => {
   expect(backupChangeWarning(before, after)).toMatch(warning);
-  expect(backupLoss(before, after)).toBeUndefined();
+  expect(backupRetentionLoss(before, after)).toBeUndefined();
 });
 
 it.each([
@@ -31,5 +31,5 @@ it.each([
   [DAILY, { ...DAILY, keep: 28, everySeconds: 43_200 }],
 ])('says nothing of the change from %j to %j', (before, after) => {
   expect(backupChangeWarning(before, after)).toBeUndefined();
-  expect(backupLoss(before, after)).toBeUndefined();
+  expect(backupRetentionLoss(before, after)).toBeUndefined();
 });

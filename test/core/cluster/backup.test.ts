@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { configHash, type InstanceId, instanceId, orderId } from '../../../lib/core/base/ids.js';
-import { type BackupRecord, backupDue, backupLate, backupName } from '../../../lib/core/cluster/backup.js';
-import { backupMember } from '../../../lib/core/cluster/backup-member.js';
+import {
+  type BackupRecord,
+  backupName,
+  backupOverdueAt,
+  nextBackupDueAt,
+} from '../../../lib/core/cluster/backup.js';
+import { chooseBackupMember } from '../../../lib/core/cluster/backup-member.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 
@@ -20,22 +25,22 @@ const failing = (known: BackupRecord, times: number, at: number): BackupRecord =
 
 describe('a backup', () => {
   it('is due at once, then at each interval, and at once for a new bucket', () => {
-    expect(backupDue(HOURLY, { since: 5 })).toBe(5);
-    expect(backupDue(HOURLY, good(5 * HOUR + 7_000))).toBe(6 * HOUR);
-    expect(backupDue(HOURLY, good(5 * HOUR, 'shop-backups-2'))).toBe(0);
+    expect(nextBackupDueAt(HOURLY, { since: 5 })).toBe(5);
+    expect(nextBackupDueAt(HOURLY, good(5 * HOUR + 7_000))).toBe(6 * HOUR);
+    expect(nextBackupDueAt(HOURLY, good(5 * HOUR, 'shop-backups-2'))).toBe(0);
   });
 
   it('backs off after each failure, up to 15 minutes', () => {
     const waits = [0, 1, 2, 3, 4, 5, 50].map(
-      (times) => backupDue(HOURLY, failing({ since: 0 }, times, HOUR)) - HOUR,
+      (times) => nextBackupDueAt(HOURLY, failing({ since: 0 }, times, HOUR)) - HOUR,
     );
     expect(waits).toEqual([1, 1, 2, 4, 8, 15, 15].map((minutes) => minutes * MINUTE));
-    expect(backupDue(HOURLY, failing(good(5 * HOUR), 1, 5 * HOUR))).toBe(6 * HOUR);
+    expect(nextBackupDueAt(HOURLY, failing(good(5 * HOUR), 1, 5 * HOUR))).toBe(6 * HOUR);
   });
 
   it('is late when none exists after an hour, or when two intervals have passed', () => {
-    expect(backupLate(HOURLY, { since: 5 })).toBe(HOUR + 5);
-    expect(backupLate(HOURLY, good(5 * HOUR))).toBe(7 * HOUR + 15 * MINUTE);
+    expect(backupOverdueAt(HOURLY, { since: 5 })).toBe(HOUR + 5);
+    expect(backupOverdueAt(HOURLY, good(5 * HOUR))).toBe(7 * HOUR + 15 * MINUTE);
   });
 
   it('has a name that sorts by time', () => {
@@ -59,7 +64,7 @@ describe('the member that makes a backup', () => {
     configHash: NEW,
     ...more,
   });
-  type Group = Parameters<typeof backupMember>[0];
+  type Group = Parameters<typeof chooseBackupMember>[0];
   const group = (more: Partial<GroupRecord> = {}): Group => ({
     orders: [],
     destroying: [],
@@ -69,14 +74,16 @@ describe('the member that makes a backup', () => {
   const all = [record(ONE), record(TWO), record(THREE)];
 
   it('is neither the leader nor outdated, if another member is available', () => {
-    expect(backupMember(group(), [record(ONE, { leader: true }), record(TWO)])).toBe(TWO);
-    expect(backupMember(group(), [record(ONE, { configHash: configHash('old') }), record(TWO)])).toBe(TWO);
-    expect(backupMember(group(), [record(ONE, { leader: true })])).toBe(ONE);
+    expect(chooseBackupMember(group(), [record(ONE, { leader: true }), record(TWO)])).toBe(TWO);
+    expect(chooseBackupMember(group(), [record(ONE, { configHash: configHash('old') }), record(TWO)])).toBe(
+      TWO,
+    );
+    expect(chooseBackupMember(group(), [record(ONE, { leader: true })])).toBe(ONE);
   });
 
   it('differs from the member whose backup has just failed', () => {
     const failed = { times: 1, at: 0, reason: 'no', instance: ONE };
-    expect(backupMember(group({ backup: { since: 0, failed } }), all)).toBe(TWO);
+    expect(chooseBackupMember(group({ backup: { since: 0, failed } }), all)).toBe(TWO);
   });
 
   it('is healthy, and is not about to be removed', () => {
@@ -86,7 +93,7 @@ describe('the member that makes a backup', () => {
       { destroying: [{ instance: ONE, reason: 'asked for' }] },
       { aside: [{ instance: ONE, as: 'standby', reason: 'look', at: 0, until: 1 }] },
     ];
-    for (const one of leaving) expect(backupMember(group(one), all)).toBe(TWO);
+    for (const one of leaving) expect(chooseBackupMember(group(one), all)).toBe(TWO);
     const unfit: readonly Partial<InstanceRecord>[] = [
       { health: 'unhealthy' },
       { health: 'unknown' },
@@ -95,6 +102,6 @@ describe('the member that makes a backup', () => {
       { absentSince: 1 },
       { leavingBy: { kind: 'interruption', at: 1, reason: 'spot' } },
     ];
-    for (const one of unfit) expect(backupMember(group(), [record(ONE, one)])).toBeUndefined();
+    for (const one of unfit) expect(chooseBackupMember(group(), [record(ONE, one)])).toBeUndefined();
   });
 });

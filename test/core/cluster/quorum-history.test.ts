@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterView } from '../../../lib/core/cluster/cluster.js';
-import { type QuorumHistory, quorumHistory } from '../../../lib/core/cluster/quorum-history.js';
+import { nextQuorumHistory, type QuorumHistory } from '../../../lib/core/cluster/quorum-history.js';
 
 const LOST: ClusterView = { kind: 'lost', reason: 'no leader' };
 const READ: ClusterView = { kind: 'read', members: [] };
@@ -8,7 +8,7 @@ const SILENT: ClusterView = { kind: 'unreadable', reason: 'no member answers' };
 
 const historyOf = (bySecond: Readonly<Record<number, ClusterView>>, start: QuorumHistory = {}) =>
   Object.entries(bySecond).reduce(
-    (known, [at, view]) => quorumHistory(known, view, Number(at) * 1000),
+    (known, [at, view]) => nextQuorumHistory(known, view, Number(at) * 1000),
     start,
   );
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { memberDataIn } from '../../../lib/app/health/node-notes.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
-import { recommendedSurvivor, whyNoSurvivor } from '../../../lib/core/cluster/survivors.js';
+import { recommendedSurvivor, whyUnfitAsSurvivor } from '../../../lib/core/cluster/survivors.js';
 
 const reports = (...notes: string[]) =>
   memberDataIn(
@@ -20,9 +20,9 @@ describe('the survivor of a lost quorum', () => {
   });
 
   it('may be a learner only when no voter reports data', () => {
-    expect(whyNoSurvivor(instanceId('i-0'), reports('learner', 'voter'))).toContain(
+    expect(whyUnfitAsSurvivor(instanceId('i-0'), reports('learner', 'voter'))).toContain(
       'recover from a voter (i-1)',
     );
-    expect(whyNoSurvivor(instanceId('i-0'), reports('learner', 'none'))).toBeUndefined();
+    expect(whyUnfitAsSurvivor(instanceId('i-0'), reports('learner', 'none'))).toBeUndefined();
   });
 });

@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { beforeNextObservation, despiteCommand, FIELDS } from '../../../lib/core/group/fields.js';
+import {
+  fieldsSafeAfterCommand,
+  fieldsStoredWhenWoken,
+  GROUP_FIELD_RULES,
+} from '../../../lib/core/group/fields.js';
 import type { GroupChange } from '../../../lib/core/group/group-change.js';
 
 const changeOf = (...names: string[]) =>
@@ -8,7 +12,7 @@ const changeOf = (...names: string[]) =>
 describe('the result of a pass whose group was woken meanwhile', () => {
   it('stores the status and the counted failures before the next observation, and keeps the lease', () => {
     const change = changeOf('status', 'backoff', 'fallbackBackoff', 'breaker', 'lease', 'digest', 'rollout');
-    expect(Object.keys(beforeNextObservation(change))).toEqual([
+    expect(Object.keys(fieldsStoredWhenWoken(change))).toEqual([
       'status',
       'backoff',
       'fallbackBackoff',
@@ -18,12 +22,14 @@ describe('the result of a pass whose group was woken meanwhile', () => {
 
   it('releases the lease, and drops what depends on the revision', () => {
     const change = changeOf('lease', 'status', 'rollout', 'basis', 'steady', 'finished', 'untried');
-    expect(Object.keys(despiteCommand(change))).toEqual(['lease', 'status']);
+    expect(Object.keys(fieldsSafeAfterCommand(change))).toEqual(['lease', 'status']);
   });
 
   it('never overwrites a field that a command writes', () => {
-    const names = Object.entries(FIELDS).flatMap(([name, { writer }]) => (writer === 'pass' ? [] : [name]));
-    expect(despiteCommand(changeOf(...names))).toStrictEqual({});
-    expect(beforeNextObservation(changeOf(...names))).toStrictEqual({});
+    const names = Object.entries(GROUP_FIELD_RULES).flatMap(([name, { writer }]) =>
+      writer === 'pass' ? [] : [name],
+    );
+    expect(fieldsSafeAfterCommand(changeOf(...names))).toStrictEqual({});
+    expect(fieldsStoredWhenWoken(changeOf(...names))).toStrictEqual({});
   });
 });

@@ -1,21 +1,25 @@
 import { describe, expect, it } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
-import type { CheckLog } from '../../../lib/core/group/check-log.js';
-import { type Attempt, hasStaleHealth, nextCheckLog } from '../../../lib/core/group/health-age.js';
+import type { SweepCheckLog } from '../../../lib/core/group/check-log.js';
+import { type HealthReadAttempt, hasStaleHealth, nextCheckLog } from '../../../lib/core/group/health-age.js';
 
 const MINUTE = 60_000;
 const FAILED = { unread: { why: 'denied' } };
 
 /** The logs of minutes 1 to 30, for a group that was last read at minute 0. */
-const logs = (intervalMinutes: number, attempt: (minute: number) => Attempt | undefined): CheckLog[] => {
-  let log: CheckLog = { groups: [] };
+const logs = (
+  intervalMinutes: number,
+  attempt: (minute: number) => HealthReadAttempt | undefined,
+): SweepCheckLog[] => {
+  let log: SweepCheckLog = { groups: [] };
   return Array.from({ length: 30 }, (_, index) => {
     const group = { id: groupId('web'), attempts: { nodes: attempt(index + 1) } };
     log = nextCheckLog(log, [group], intervalMinutes * MINUTE, (index + 1) * MINUTE);
     return log;
   });
 };
-const staleFrom = (all: CheckLog[]): number => all.findIndex(({ groups }) => groups.some(hasStaleHealth)) + 1;
+const staleFrom = (all: SweepCheckLog[]): number =>
+  all.findIndex(({ groups }) => groups.some(hasStaleHealth)) + 1;
 
 describe('nextCheckLog', () => {
   it.each([

@@ -3,25 +3,25 @@ import { dynamoGroupStore } from '../../../lib/aws/dynamo/dynamo-group-store.js'
 import { groupAttributes } from '../../../lib/aws/dynamo/dynamo-items.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import {
-  ITEM_BYTES,
   type ListAttribute,
-  reachableBytes,
-  terminationRoom,
-  withinBounds,
+  MAX_ITEM_BYTES,
+  maxReachableItemBytes,
+  maxTerminationOrders,
+  trimToItemLimits,
 } from '../../../lib/core/group/item-size.js';
-import { MOST_REPORTED } from '../../../lib/core/member/reported.js';
-import { MOST_ASIDE } from '../../../lib/core/member/set-aside.js';
+import { MAX_UNHEALTHY_REPORTS } from '../../../lib/core/member/reported.js';
+import { MAX_SET_ASIDE_ENTRIES } from '../../../lib/core/member/set-aside.js';
 import { MAX_DOWN_PETS } from '../../../lib/core/plan/report/down-pets.js';
 import { PROBLEM_NAMES } from '../../../lib/core/problem/problem.js';
-import { HISTORY_KEPT } from '../../../lib/core/revision/history.js';
-import { STACK_RESOURCES_KEPT } from '../../../lib/core/revision/stack-resources.js';
-import { STACK_UPDATES_KEPT } from '../../../lib/core/revision/stack-updates.js';
-import { MAX_UNDRAINED } from '../../../lib/core/rollout/rollout-failures.js';
+import { RECENT_REVISIONS_LISTED } from '../../../lib/core/revision/history.js';
+import { MAX_STACK_RESOURCES } from '../../../lib/core/revision/stack-resources.js';
+import { MAX_STACK_UPDATES } from '../../../lib/core/revision/stack-updates.js';
+import { MAX_UNDRAINED_MEMBERS } from '../../../lib/core/rollout/rollout-failures.js';
 import { MAX_REPAIRED_PETS } from '../../../lib/core/state/costly-repairs.js';
-import { MAX_NAMED, MAX_STORED_WAITS } from '../../../lib/core/state/stored-waits.js';
+import { MAX_NAMED_IN_WAIT, MAX_STORED_WAITS } from '../../../lib/core/state/stored-waits.js';
 import { MAX_TAG_SETS } from '../../../lib/core/tags/tagging.js';
 import { MAX_IMPAIRED_VOLUMES } from '../../../lib/core/volumes/impaired-volumes.js';
-import { itemSize } from '../../../lib/local/dynamodb/capacity.js';
+import { itemSizeBytes } from '../../../lib/local/dynamodb/capacity.js';
 import { sampleRollout } from '../../contract/rollout-store-contract.js';
 import { NEW_YEAR as at, sampleGroup } from '../../contract/sample-group.js';
 import { aCloud } from '../../local/a-cloud.js';
@@ -83,7 +83,7 @@ const lists = (claims: Claims, terminations: number) => {
         Volumes: many(400, place),
       },
     })),
-    history: many(HISTORY_KEPT + 5, (number) => ({
+    history: many(RECENT_REVISIONS_LISTED + 5, (number) => ({
       ...{ number, specHash: hash(0), configHash: hash(0), at, origin: `s3:${'k'.repeat(1_024)}`, by },
       signatures: many(15, (n) => ({ key: named('SHA256:', 50)(n), name: 'signer@example.com', at })),
     })),
@@ -126,7 +126,7 @@ const lists = (claims: Claims, terminations: number) => {
           cause: 'spot-exchange',
           reason: 'termination-refused',
           count: 10_000,
-          instances: many(MAX_NAMED, instance),
+          instances: many(MAX_NAMED_IN_WAIT, instance),
           why: text,
           until: at,
           polled: true,
@@ -157,7 +157,7 @@ const lists = (claims: Claims, terminations: number) => {
     strangers: many(5_000, (n) => ({ name: instance(n), absentSince: at })),
     rollout: {
       ...sampleRollout({ reason: text, waitsFor: text }),
-      ...({ failed: many(100, instance), undrained: many(MAX_UNDRAINED, instance) } satisfies Lists<
+      ...({ failed: many(100, instance), undrained: many(MAX_UNDRAINED_MEMBERS, instance) } satisfies Lists<
         NonNullable<GroupRecord['rollout']>
       >),
     },
@@ -236,7 +236,7 @@ const lists = (claims: Claims, terminations: number) => {
       reason: 'named by a user, to shrink the group',
       shrunk: true,
     })),
-    reported: many(aside ? MOST_REPORTED : 0, (n) => ({
+    reported: many(aside ? MAX_UNHEALTHY_REPORTS : 0, (n) => ({
       instance: instance(n),
       reason: text.slice(0, 200),
       at,
@@ -244,7 +244,7 @@ const lists = (claims: Claims, terminations: number) => {
     })),
     restores: [],
     setRequests: [],
-    aside: many(aside ? MOST_ASIDE : 0, (n) => ({
+    aside: many(aside ? MAX_SET_ASIDE_ENTRIES : 0, (n) => ({
       instance: instance(n),
       as: 'protected',
       reason: text.slice(0, 200),
@@ -252,8 +252,8 @@ const lists = (claims: Claims, terminations: number) => {
       until: at,
     })),
     basis: { kind: 'logicalIds', logicalIds: many(unwatched ? 0 : pets, slot) },
-    finished: many(HISTORY_KEPT + 5, Number),
-    untried: many(HISTORY_KEPT + 5, Number),
+    finished: many(RECENT_REVISIONS_LISTED + 5, Number),
+    untried: many(RECENT_REVISIONS_LISTED + 5, Number),
     triedImages: many(8, instance),
     rolledBackTo: {
       revision: 1,
@@ -264,12 +264,12 @@ const lists = (claims: Claims, terminations: number) => {
       adoptions: many(32, (n) => 10_000 + n),
     },
     barredConfigs: many(15, hash),
-    stackResources: many(STACK_RESOURCES_KEPT, () => ({
+    stackResources: many(MAX_STACK_RESOURCES, () => ({
       id: 'f'.repeat(32),
       document: 'f'.repeat(16),
       request: 'f'.repeat(16),
     })),
-    stackUpdates: many(STACK_UPDATES_KEPT, (n) => ({
+    stackUpdates: many(MAX_STACK_UPDATES, (n) => ({
       version: 'f'.repeat(32),
       replaces: 'f'.repeat(32),
       committed: 'f'.repeat(64),
@@ -325,7 +325,9 @@ const largest = (claims: Claims): GroupRecord => {
       watch: claims.unwatched ? 'free' : 'watched',
       ...lists(claims, terminations),
     }) as never as GroupRecord;
-  return withinBounds(group(Math.min(200, terminationRoom(withinBounds(group(0)), NOTHING_DECLARED))));
+  return trimToItemLimits(
+    group(Math.min(200, maxTerminationOrders(trimToItemLimits(group(0)), NOTHING_DECLARED))),
+  );
 };
 
 describe("a group's item at its largest", () => {
@@ -340,19 +342,19 @@ describe("a group's item at its largest", () => {
     ['2,500 instances that are named for replacement', { named: 2_500 }],
   ])('is accepted and fits DynamoDB with %s', async (_, claims) => {
     const group = largest(claims);
-    const reachable = reachableBytes(group, NOTHING_DECLARED);
-    expect(reachable).toBeLessThanOrEqual(ITEM_BYTES);
+    const reachable = maxReachableItemBytes(group, NOTHING_DECLARED);
+    expect(reachable).toBeLessThanOrEqual(MAX_ITEM_BYTES);
     const cloud = await aCloud();
     const store = dynamoGroupStore({ client: cloud.clients('test').dynamo, table: cloud.dynamo.tableName });
     await store.create(group);
-    expect(itemSize(groupAttributes(group.id, group))).toBeLessThanOrEqual(reachable);
+    expect(itemSizeBytes(groupAttributes(group.id, group))).toBeLessThanOrEqual(reachable);
   });
 });
 
 it('keeps the orders, the volumes and the newest response intact while it truncates texts', () => {
   const { orders, volumes } = lists({ volumes: 40 }, 50);
   const answers = many(16, (n) => ({ requestId: `${n}`, answer: { Plan: text } }));
-  const bounded = withinBounds({ orders, volumes, answers } as never as GroupRecord);
+  const bounded = trimToItemLimits({ orders, volumes, answers } as never as GroupRecord);
   expect(bounded.orders.map(({ id }) => id)).toEqual(orders.map(({ id }) => id));
   expect(bounded.volumes).toMatchObject(volumes.map(({ id, slot, name }) => ({ id, slot, name })));
   expect(bounded.answers.map(({ requestId }) => requestId)).toEqual(
@@ -363,12 +365,12 @@ it('keeps the orders, the volumes and the newest response intact while it trunca
 });
 
 it("leaves as much room for users' requests as release 0.9.0, whose groups may have used it all", () => {
-  expect(reachableBytes({ watch: 'watched' }, undefined)).toBeLessThanOrEqual(190_200);
+  expect(maxReachableItemBytes({ watch: 'watched' }, undefined)).toBeLessThanOrEqual(190_200);
 });
 
 it('leaves an ordinary group unchanged', () => {
   const group = sampleGroup({ rollout: sampleRollout() });
-  expect(withinBounds(group)).toEqual(group);
+  expect(trimToItemLimits(group)).toEqual(group);
 });
 
 it('limits the planner to fewer concurrent terminations as the item fills, but at least one', () => {

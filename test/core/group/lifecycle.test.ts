@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { lifecycle } from '../../../lib/core/group/lifecycle.js';
+import { applyLifecycleEvent } from '../../../lib/core/group/lifecycle.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import {
   type Declared,
@@ -49,8 +49,11 @@ const DOCUMENTS: Declared[] = [
 ];
 
 const createdAgain = (group: GroupRecord): GroupRecord => {
-  const destroying = { ...group, ...lifecycle(group, { kind: 'destroy-requested', skipsHooks: true }, NOON) };
-  const destroyed = { ...destroying, ...lifecycle(destroying, { kind: 'destroyed' }, NOON) };
+  const destroying = {
+    ...group,
+    ...applyLifecycleEvent(group, { kind: 'destroy-requested', skipsHooks: true }, NOON),
+  };
+  const destroyed = { ...destroying, ...applyLifecycleEvent(destroying, { kind: 'destroyed' }, NOON) };
   return after([{ origin: 'api', config: 'v1', converges: false }], destroyed);
 };
 

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { EVENT_NAMES, type EventName } from '../../../lib/core/group/group-event.js';
-import { runningCounts } from '../../../lib/core/group/running-counts.js';
+import { runningCountHistory } from '../../../lib/core/group/running-counts.js';
 
 const counts = (events: readonly [number, EventName, string][], running: readonly string[], from = 0) =>
-  runningCounts(
+  runningCountHistory(
     events.map(([time, event, id]) => ({ time, event, instance: instanceId(id) })),
     new Set(running.map((id) => instanceId(id))),
     from,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { classify } from '../../../lib/core/member/classify.js';
+import { classifyMembers } from '../../../lib/core/member/classify.js';
 import type { InstanceRecord, InstanceState } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import {
   absent,
   booting,
@@ -22,10 +22,10 @@ import {
   vanished,
 } from '../../support/planner/planner-samples.js';
 
-const sort = (members: readonly InstanceRecord[], orders: readonly Order[] = [], graceSeconds = 600) =>
-  classify(members, groupOf({ orders }), revisionOf({ repair: { graceSeconds } }), NOON);
+const sort = (members: readonly InstanceRecord[], orders: readonly LedgerOrder[] = [], graceSeconds = 600) =>
+  classifyMembers(members, groupOf({ orders }), revisionOf({ repair: { graceSeconds } }), NOON);
 
-const one = (record: InstanceRecord, orders: readonly Order[] = [], graceSeconds = 600) => {
+const one = (record: InstanceRecord, orders: readonly LedgerOrder[] = [], graceSeconds = 600) => {
   const [entry] = sort([record], orders, graceSeconds);
   if (entry === undefined) throw new Error('nothing was sorted');
   return entry;
@@ -108,7 +108,7 @@ describe('classify', () => {
       rollsSince?: number;
     }) => {
       const { configHash: hash = V1, ...rolls } = declared;
-      const [entry] = classify([adopted], groupOf(rolls), revisionOf({ hash }), NOON);
+      const [entry] = classifyMembers([adopted], groupOf(rolls), revisionOf({ hash }), NOON);
       return [entry?.outdated, entry?.adoptedAsIs];
     };
     expect(compare({})).toEqual([false, true]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Health, InstanceRecord } from '../../../lib/core/member/instance.js';
-import { transition } from '../../../lib/core/member/transition.js';
+import { applyMemberEvent } from '../../../lib/core/member/transition.js';
 import { type Declared, healthy, MINUTE, NOON, plan } from '../../support/planner/planner-samples.js';
 
 const HEALTH: Readonly<Record<string, Health>> = {
@@ -16,7 +16,7 @@ const planAfter = (history: string, declared: Declared = {}) => {
   let now = NOON;
   for (const [word = '', minutes] of history.split(', ').map((it) => it.split(' '))) {
     const report = { health: HEALTH[word] ?? 'unknown', reason: word };
-    member = transition(member, { kind: 'health-answer', report, draining: word === 'drained' }, now);
+    member = applyMemberEvent(member, { kind: 'health-answer', report, draining: word === 'drained' }, now);
     now += Number(minutes) * MINUTE;
   }
   return plan({ size: 1, ...declared }, [member], {}, now);

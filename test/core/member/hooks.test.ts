@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, orderId } from '../../../lib/core/base/ids.js';
-import { classify } from '../../../lib/core/member/classify.js';
-import type { ServiceHook } from '../../../lib/core/member/hooks.js';
-import { serviceHookState, serviceReport } from '../../../lib/core/member/hooks.js';
+import { classifyMembers } from '../../../lib/core/member/classify.js';
+import type { BeforeServiceHook } from '../../../lib/core/member/hooks.js';
+import { serviceHookHealthReport, serviceHookState } from '../../../lib/core/member/hooks.js';
 import type { HookAnswer, InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { DrainOrder } from '../../../lib/core/order.js';
 import {
@@ -19,7 +19,7 @@ import {
   V1,
 } from '../../support/planner/planner-samples.js';
 
-const HOOK: ServiceHook = { timeoutSeconds: 600, onTimeout: 'fail' };
+const HOOK: BeforeServiceHook = { timeoutSeconds: 600, onTimeout: 'fail' };
 const wait = (ago: number) => ({ token: 't', timeoutSeconds: 600, at: NOON - ago });
 const answered = (result: HookAnswer['result'], ago: number, token = 't'): HookAnswer => ({
   result,
@@ -36,15 +36,16 @@ const waiting = (ago: number, more: Partial<InstanceRecord> = {}): InstanceRecor
   ...more,
 });
 
-const sorted = (record: InstanceRecord, hook: ServiceHook = HOOK) => {
+const sorted = (record: InstanceRecord, hook: BeforeServiceHook = HOOK) => {
   const revision = revisionOf({ repair: { graceSeconds: 300 } });
   const spec = { ...revision.spec, hooks: { beforeService: hook } };
-  return classify([record], groupOf(), { ...revision, spec }, NOON)[0];
+  return classifyMembers([record], groupOf(), { ...revision, spec }, NOON)[0];
 };
 
 describe('a hook before service', () => {
   it('keeps a member out of service until it is answered, and skips members that were already in service', () => {
-    const stand = (record: InstanceRecord, hook?: ServiceHook) => serviceHookState(hook, record, NOON).kind;
+    const stand = (record: InstanceRecord, hook?: BeforeServiceHook) =>
+      serviceHookState(hook, record, NOON).kind;
     expect(stand(booting('i-1'), HOOK)).toBe('unasked');
     expect(stand(waiting(MINUTE), HOOK)).toBe('waiting');
     expect(stand(waiting(MINUTE, { serviceAnswer: answered('done', 1) }), HOOK)).toBe('open');
@@ -54,7 +55,7 @@ describe('a hook before service', () => {
   });
 
   it('never causes a waiting member to be terminated, whatever its grace period', () => {
-    expect(serviceReport(serviceHookState(HOOK, waiting(MINUTE), NOON))).toMatchObject({
+    expect(serviceHookHealthReport(serviceHookState(HOOK, waiting(MINUTE), NOON))).toMatchObject({
       health: 'unknown',
       unanswered: true,
     });

@@ -5,9 +5,9 @@ import type {
   InstanceRecord,
   InstanceState,
 } from '../../../lib/core/member/instance.js';
-import { type Standing, standingOf } from '../../../lib/core/member/standing.js';
+import { type MemberStanding, memberStandingOf } from '../../../lib/core/member/standing.js';
 import { WARM_TAG } from '../../../lib/core/member/tags.js';
-import { type MemberEvent, newRecord, transition } from '../../../lib/core/member/transition.js';
+import { applyMemberEvent, type MemberEvent, newMemberRecord } from '../../../lib/core/member/transition.js';
 import { MINUTE, NOON, SECOND } from '../../support/planner/planner-samples.js';
 
 /** What really happens to an instance, and what Holdfast hears of it. A kind that is listed several times is drawn more often. */
@@ -51,7 +51,7 @@ export interface Moment {
   readonly event?: MemberEvent;
   readonly before: InstanceRecord;
   readonly record: InstanceRecord;
-  readonly standing: Standing;
+  readonly standing: MemberStanding;
 }
 
 const NEXT: Partial<Record<InstanceState, InstanceState>> = {
@@ -66,7 +66,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
   const tags: Record<string, string> = warm ? { [WARM_TAG]: 'true' } : {};
   let truth: InstanceDescription = { id: instanceId('i-1'), state: 'pending', launchedAt: now, tags };
   const history = [{ at: now, truth }];
-  let record = newRecord(truth, {}, now);
+  let record = newMemberRecord(truth, {}, now);
   const moments: Moment[] = [];
   const become = (state: InstanceState, more: Partial<InstanceDescription> = {}) => {
     truth = { ...truth, state, ...more };
@@ -74,7 +74,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
   };
   const apply = (event?: MemberEvent) => {
     const before = record;
-    if (event !== undefined) record = transition(record, event, now);
+    if (event !== undefined) record = applyMemberEvent(record, event, now);
     const given = {
       ordered: record.destroyedByUs,
       standsBy: record.standby === true,
@@ -84,7 +84,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
       ephemeral: false,
       beforeService: undefined,
     };
-    moments.push({ now, event, before, record, standing: standingOf(record, given, now) });
+    moments.push({ now, event, before, record, standing: memberStandingOf(record, given, now) });
   };
   const read = (description: InstanceDescription) =>
     apply({ kind: 'read-shown', description, lostTags: false });

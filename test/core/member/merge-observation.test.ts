@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, orderId } from '../../../lib/core/base/ids.js';
 import { fleetDigest } from '../../../lib/core/group/fleet-digest.js';
-import { applyHealth } from '../../../lib/core/member/apply-health.js';
+import { applyHealthReports } from '../../../lib/core/member/apply-health.js';
 import type {
   Health,
   InstanceDescription,
   InstanceRecord,
   InstanceState,
 } from '../../../lib/core/member/instance.js';
-import { type Claims, mergeObservation } from '../../../lib/core/member/merge-observation.js';
-import { newRecord } from '../../../lib/core/member/transition.js';
+import { type MembershipEvidence, mergeObservation } from '../../../lib/core/member/merge-observation.js';
+import { newMemberRecord } from '../../../lib/core/member/transition.js';
 import {
   absent,
   booting,
@@ -33,15 +33,15 @@ const seen = (
   change: Partial<InstanceDescription> = {},
 ): InstanceDescription => ({ id: instanceId(id), state, tags: TAGS, launchedAt: NOON - 5 * HOUR, ...change });
 
-const NONE: Claims = { orders: [], closedTokens: [], owner: { stack: 'prod', group: 'web' } };
+const NONE: MembershipEvidence = { orders: [], closedTokens: [], owner: { stack: 'prod', group: 'web' } };
 
 const merge = (
   records: readonly InstanceRecord[],
   listed: readonly InstanceDescription[],
   asked: readonly InstanceDescription[] = [],
-  claims: Partial<Claims> = {},
+  claims: Partial<MembershipEvidence> = {},
   now = NOON,
-) => mergeObservation(records, { listed, asked }, { ...NONE, ...claims }, now);
+) => mergeObservation(records, { listed, describedById: asked }, { ...NONE, ...claims }, now);
 
 const only = (records: readonly InstanceRecord[]): InstanceRecord => {
   const [record] = records;
@@ -207,12 +207,12 @@ describe('an instance without a record', () => {
 
   it('is recorded with its slot, and as formerly healthy when it was adopted', () => {
     const description = seen('i-1', 'running', { tags: { ...TAGS, 'infrakit.logical_id': 'a' } });
-    expect(newRecord(description, {}, NOON)).toMatchObject({
+    expect(newMemberRecord(description, {}, NOON)).toMatchObject({
       logicalId: 'a',
       everHealthy: false,
     });
-    expect(newRecord(description, 'adopted', NOON)).toMatchObject({ everHealthy: true });
-    expect(newRecord(seen('i-1', 'running', { tags: {} }), {}, NOON).logicalId).toBeUndefined();
+    expect(newMemberRecord(description, 'adopted', NOON)).toMatchObject({ everHealthy: true });
+    expect(newMemberRecord(seen('i-1', 'running', { tags: {} }), {}, NOON).logicalId).toBeUndefined();
   });
 });
 
@@ -246,7 +246,7 @@ describe('an instance that is stopped outside Holdfast', () => {
 
 describe('applyHealth', () => {
   const apply = (record: InstanceRecord, health: Health, reason = 'said so') =>
-    applyHealth([record], new Map([[record.id, { health, reason }]]), NOON);
+    applyHealthReports([record], new Map([[record.id, { health, reason }]]), NOON);
 
   it('writes a change of health, and permanently records that the member was healthy once', () => {
     const first = apply(booting('i-1'), 'healthy');
@@ -265,7 +265,7 @@ describe('applyHealth', () => {
     const answers = (times: readonly (readonly [number, Health])[]) =>
       times.reduce<InstanceRecord>((record, [at, health]) => {
         const reports = new Map([[record.id, { health, reason: 'said so' }]]);
-        return only(applyHealth([record], reports, NOON + at * SECOND).records);
+        return only(applyHealthReports([record], reports, NOON + at * SECOND).records);
       }, healthy('i-1'));
     const lost = answers([
       [0, 'unhealthy'],
@@ -293,7 +293,7 @@ describe('applyHealth', () => {
 
   it('keeps the health of a member that was not checked, is gone, or is not running', () => {
     const record = healthy('i-1');
-    expect(applyHealth([record], new Map(), NOON)).toEqual({ records: [record], changed: [] });
+    expect(applyHealthReports([record], new Map(), NOON)).toEqual({ records: [record], changed: [] });
     for (const other of [terminated('i-1'), shuttingDown('i-1'), unhealthy('i-1', 1, { state: 'stopped' })])
       expect(apply(other, other.health === 'healthy' ? 'unhealthy' : 'healthy').changed).toEqual([]);
   });
@@ -319,7 +319,7 @@ describe('a warm member that EC2 lists', () => {
   const byUser = { code: 'Client.UserInitiatedShutdown', message: 'somebody stopped it' };
 
   it('is ready when it has stopped itself, but not when a user stopped it', () => {
-    const before = newRecord(seen('i-1', 'running', { tags: WARM }), {}, NOON);
+    const before = newMemberRecord(seen('i-1', 'running', { tags: WARM }), {}, NOON);
     expect(before).toMatchObject({ warm: 'preparing', everHealthy: false });
     const stopped = (stateReason: typeof itself) =>
       only(merge([before], [seen('i-1', 'stopped', { tags: WARM, stateReason })]).records);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type Listing,
-  memberIdOf,
-  ownInstances,
-  parseListing,
+  memberIdOfOrderToken,
+  ownPluginInstances,
+  type ParsedPluginListing,
+  parsePluginListing,
 } from '../../../lib/core/member/plugin-listing.js';
 
 describe('parseListing', () => {
@@ -19,11 +19,11 @@ describe('parseListing', () => {
     [{ Descriptions: [], Gone: 'a' }, 'a Gone that is not a list'],
     [{ Descriptions: [], Scope: 7 }, 'a malformed Scope'],
   ])('refuses %j', (answer, why) => {
-    expect(parseListing(answer)).toEqual(why);
+    expect(parsePluginListing(answer)).toEqual(why);
   });
 
   it('never reports an instance as gone that the same response lists', () => {
-    expect(parseListing({ Descriptions: [{ ID: 'a' }], Gone: ['a', 'b'] })).toMatchObject({
+    expect(parsePluginListing({ Descriptions: [{ ID: 'a' }], Gone: ['a', 'b'] })).toMatchObject({
       gone: new Set(['b']),
     });
   });
@@ -36,10 +36,10 @@ describe('ownInstances', () => {
     { ID: 'a', Tags },
     { ID: 'c', Tags: { ...Tags, 'holdfast.stack': 'theirs' } },
   ];
-  const member = memberIdOf('order-1');
+  const member = memberIdOfOrderToken('order-1');
   const idsBy = (recorded: readonly string[]) =>
-    ownInstances(
-      parseListing({ Descriptions }) as Listing,
+    ownPluginInstances(
+      parsePluginListing({ Descriptions }) as ParsedPluginListing,
       { plugin: 'acme/metal', stack: 'ours' },
       new Map(recorded.map((id) => [member, id])),
     ).map(({ id, provider }) => [provider.id, id === member]);

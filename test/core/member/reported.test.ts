@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
-import { applyReported, withReported } from '../../../lib/core/member/reported.js';
+import { applyUnhealthyReports, withUnhealthyReports } from '../../../lib/core/member/reported.js';
 import { healthy } from '../../support/planner/planner-samples.js';
 
 const id = instanceId('i-1');
@@ -10,25 +10,25 @@ const member = healthy('i-1');
 describe("a user's health report", () => {
   it("overrides the flavor's result, and adds no member that was not checked", () => {
     const said = new Map([[id, { health: 'healthy', reason: 'fine', leader: true }] as const]);
-    expect(withReported(said, [report]).get(id)).toEqual({
+    expect(withUnhealthyReports(said, [report]).get(id)).toEqual({
       health: 'unhealthy',
       reason: 'reported: slow',
       leader: true,
     });
-    expect(withReported(new Map(), [report]).size).toBe(0);
+    expect(withUnhealthyReports(new Map(), [report]).size).toBe(0);
   });
 
   it('names the reporter', () => {
     const by = { kind: 'stated', name: 'nagios' } as const;
-    const { records } = applyReported([member], [{ ...report, by }], 9);
+    const { records } = applyUnhealthyReports([member], [{ ...report, by }], 9);
     expect(records[0]).toMatchObject({ health: 'unhealthy', healthReason: 'reported by nagios: slow' });
   });
 
   it('is written once, and leaves the health unknown when it is withdrawn', () => {
-    const first = applyReported([member], [report], 9);
+    const first = applyUnhealthyReports([member], [report], 9);
     expect(first.changed).toEqual(first.records);
-    expect(applyReported(first.records, [report], 20).changed).toEqual([]);
-    const back = applyReported(first.records, [], 30);
+    expect(applyUnhealthyReports(first.records, [report], 20).changed).toEqual([]);
+    const back = applyUnhealthyReports(first.records, [], 30);
     expect(back.changed).toEqual([expect.objectContaining({ health: 'unknown', healthSince: 30 })]);
     expect(back.records[0]).not.toHaveProperty('reported');
   });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isLive, isOff } from '../../../lib/core/member/instance.js';
-import { transition } from '../../../lib/core/member/transition.js';
-import { proveMembers } from '../../../lib/core/rollout/prove.js';
+import { isLiveState, isStoppingOrStopped } from '../../../lib/core/member/instance.js';
+import { applyMemberEvent } from '../../../lib/core/member/transition.js';
+import { markProvedMembers } from '../../../lib/core/rollout/prove.js';
 import { booting, MINUTE, NOON, rolloutOf, specOf, unknown } from '../../support/planner/planner-samples.js';
 import { lives, type Moment, play } from './lives.js';
 
@@ -25,7 +25,7 @@ const readOf = ({ event }: Moment) => (event?.kind === 'read-shown' ? event.desc
 describe('with late, repeated and reordered reads, transition never', () => {
   it('revives a member that EC2 has listed as terminating', () =>
     holds((moments) => {
-      const ended = moments.filter(({ before }) => !isLive(before.state));
+      const ended = moments.filter(({ before }) => !isLiveState(before.state));
       for (const { before, record, standing } of ended) {
         expect([before.state, 'terminated']).toContain(record.state);
         expect(standing.service).toBe('no');
@@ -39,7 +39,7 @@ describe('with late, repeated and reordered reads, transition never', () => {
       let old = 0;
       for (const moment of moments) {
         const read = readOf(moment);
-        if (read === undefined || !isLive(moment.before.state)) continue;
+        if (read === undefined || !isLiveState(moment.before.state)) continue;
         if (read.launchedAt < lastStart) {
           old += 1;
           expect(moment.record).toEqual(moment.before);
@@ -67,7 +67,7 @@ describe('with late, repeated and reordered reads, transition never', () => {
       for (const moment of moments) {
         const { event, before, standing, now } = moment;
         lastStart = Math.max(lastStart, readOf(moment)?.launchedAt ?? 0);
-        if (isOff(before.state) || event?.kind === 'standby-ended') lastStart = now;
+        if (isStoppingOrStopped(before.state) || event?.kind === 'standby-ended') lastStart = now;
         if (event?.kind === 'health-answer') healthyAt = event.report.health === 'healthy' ? now : 0;
         if (standing.service === 'yes') expect(healthyAt).toBeGreaterThanOrEqual(lastStart);
       }
@@ -79,7 +79,7 @@ describe('with late, repeated and reordered reads, transition never', () => {
     holds((moments) => {
       const reads = moments.filter(readOf);
       for (const { record, event, now } of reads)
-        expect(event && transition(record, event, now)).toBe(record);
+        expect(event && applyMemberEvent(record, event, now)).toBe(record);
       return reads.length;
     }));
 
@@ -99,13 +99,13 @@ describe('with late, repeated and reordered reads, transition never', () => {
 describe('a restart', () => {
   const restarted = (record: ReturnType<typeof unknown>) => {
     const description = { id: record.id, state: 'running', launchedAt: NOON, tags: {} } as const;
-    return transition(record, { kind: 'read-shown', description, lostTags: false }, NOON);
+    return applyMemberEvent(record, { kind: 'read-shown', description, lostTags: false }, NOON);
   };
 
   it("restarts an unhealthy member's grace period", () => {
     const record = restarted(unknown('i-1', MINUTE, { sickSince: NOON - 9 * MINUTE }));
     const report = { health: 'unhealthy', reason: 'starting' } as const;
-    expect(transition(record, { kind: 'health-answer', report }, NOON + MINUTE).healthSince).toBe(
+    expect(applyMemberEvent(record, { kind: 'health-answer', report }, NOON + MINUTE).healthSince).toBe(
       NOON + MINUTE,
     );
   });
@@ -121,7 +121,7 @@ describe('a restart', () => {
     } as const;
     const member = booting('i-1', 5 * MINUTE, { proving: rollout.id, checks });
     const proved = (record: typeof member) =>
-      proveMembers([record], rollout, specOf({}).updating, NOON).changed.length;
+      markProvedMembers([record], rollout, specOf({}).updating, NOON).changed.length;
     expect(proved(member)).toBe(1);
     expect(proved({ ...member, state: 'stopped' })).toBe(0);
     expect(proved(restarted(member))).toBe(0);

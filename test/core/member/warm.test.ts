@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { orderId } from '../../../lib/core/base/ids.js';
 import { isOutdated } from '../../../lib/core/member/outdated.js';
-import { transition } from '../../../lib/core/member/transition.js';
+import { applyMemberEvent } from '../../../lib/core/member/transition.js';
 import type { StartOrder } from '../../../lib/core/order.js';
 import { booting, HOUR, MINUTE, NOON, plan, SECOND, V1 } from '../../support/planner/planner-samples.js';
 
@@ -31,7 +31,7 @@ describe('a warm member whose start has waited for an hour', () => {
   });
 
   it('is replaced by a restart that was requested meanwhile', () => {
-    const started = transition({ ...waiting, configHash: V1 }, { kind: 'warm-started', order }, NOON);
+    const started = applyMemberEvent({ ...waiting, configHash: V1 }, { kind: 'warm-started', order }, NOON);
     expect(isOutdated(started, { configHash: V1 })).toBe(false);
     expect(isOutdated(started, { configHash: V1, restartBefore: NOON - MINUTE })).toBe(true);
   });

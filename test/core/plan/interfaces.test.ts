@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import type { Interfaces } from '../../../lib/core/spec/network-interface.js';
+import type { InterfacesByLogicalId } from '../../../lib/core/spec/network-interface.js';
 import {
   type Change,
   destroyed,
@@ -13,7 +13,7 @@ import {
   ZONES,
 } from '../../support/planner/planner-samples.js';
 
-const interfaces: Interfaces = {
+const interfaces: InterfacesByLogicalId = {
   one: { id: 'eni-1', subnet: 'subnet-b', zone: 'b', address: '10.0.0.1' },
   two: { id: 'eni-2', subnet: 'subnet-c', zone: 'c', address: '10.0.1.1' },
 };

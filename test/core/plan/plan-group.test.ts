@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import {
   absent,
@@ -182,7 +182,7 @@ describe('a freeze', () => {
 
   it('without an end time plans no pass', () => {
     const freeze = { reason: 'gala', since };
-    expect(plan({ size: 5 }, [A], { freeze }).lookAgainAt).toBe(FAR_AWAY);
+    expect(plan({ size: 5 }, [A], { freeze }).lookAgainAt).toBe(FAR_FUTURE);
     expect(plan({}, [A, B], { freeze, orders: [launchOrder('o-1')] }).lookAgainAt).toBe(NOON + MINUTE);
   });
 });
@@ -220,7 +220,7 @@ describe('a group that is destroyed', () => {
   it('is left alone once it is free or destroyed, and while it is being unwatched', () => {
     for (const watch of ['free', 'destroyed', 'freeing'] as const)
       expect(plan({ size: 1 }, [A, unhealthy('i-u', HOUR)], { watch }).actions).toEqual([]);
-    expect(plan({}, [A, booting('i-n')], { watch: 'free' }).lookAgainAt).toBe(FAR_AWAY);
+    expect(plan({}, [A, booting('i-n')], { watch: 'free' }).lookAgainAt).toBe(FAR_FUTURE);
   });
 });
 
@@ -232,7 +232,7 @@ describe('lookAgainAt', () => {
   ) => plan(declared, members, group).lookAgainAt - NOON;
 
   it('is far away for a group at rest', () => {
-    expect(plan({}, [...abc, terminated('i-old', HOUR)]).lookAgainAt).toBe(FAR_AWAY);
+    expect(plan({}, [...abc, terminated('i-old', HOUR)]).lookAgainAt).toBe(FAR_FUTURE);
     const noRoom = [{ subnet: 's', until: NOON + MINUTE, reason: 'full' }];
     const backoff = {
       failures: 1,
@@ -241,7 +241,7 @@ describe('lookAgainAt', () => {
       reason: 'r',
       configHash: A.configHash,
     };
-    expect(plan({}, abc, { noRoom, backoff } as Partial<GroupRecord>).lookAgainAt).toBe(FAR_AWAY);
+    expect(plan({}, abc, { noRoom, backoff } as Partial<GroupRecord>).lookAgainAt).toBe(FAR_FUTURE);
   });
 
   it('is now when there is something to do', () => {
@@ -299,7 +299,7 @@ describe('lookAgainAt', () => {
       plan({ repair: { launchFirst: false } }, [A, B, unhealthy('i-u', MINUTE)], named).lookAgainAt - NOON,
     ).toBe(9 * MINUTE);
     expect(plan({}, abc, { destroying: [{ instance: instanceId('i-gone'), reason: 'x' }] }).lookAgainAt).toBe(
-      FAR_AWAY,
+      FAR_FUTURE,
     );
   });
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { LogicalId } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import { herd, type Scene, scene, sceneOf } from '../../support/planner/arbitrary-group.js';
 import { marked } from '../../support/planner/planner-orders.js';
@@ -74,7 +74,7 @@ const written = (s: Scene, result: Plan): Scene => {
   const { orders = [], destroying = [] } = s.group;
   const ended = new Set(destroyed(result));
   const added = result.actions.map(
-    (action, index): Order =>
+    (action, index): LedgerOrder =>
       action.kind !== 'launch'
         ? destroyOrder(action.instance, { at: NOON })
         : launchOrder(`n-${orders.length + index}`, {
@@ -260,7 +260,7 @@ describe('planGroup never', () => {
         s.members.some(
           (member) => !isOver(member) && (member.health !== 'healthy' || member.absentSince !== undefined),
         );
-      if (timed) expect(result.lookAgainAt).toBeLessThan(FAR_AWAY);
+      if (timed) expect(result.lookAgainAt).toBeLessThan(FAR_FUTURE);
     });
   });
 

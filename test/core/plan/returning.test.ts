@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { type InstanceId, instanceId, logicalId, volumeId } from '../../../lib/core/base/ids.js';
-import type { ClusterMember, ClusterView } from '../../../lib/core/cluster/cluster.js';
+import type { ClusterView, ListedClusterMember } from '../../../lib/core/cluster/cluster.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
-import { returningPlaces } from '../../../lib/core/volumes/returning.js';
+import { petsReturningWithData } from '../../../lib/core/volumes/returning.js';
 import type { DeclaredVolume, VolumeDescription, VolumeRecord } from '../../../lib/core/volumes/volume.js';
 import {
   count,
@@ -64,7 +64,7 @@ const shown = (slot: string): VolumeDescription => ({
 const at = (slot: string) => ({ logicalId: slot, privateIp: slot, zone: 'a' });
 const idAt = (slot: string) => `i-${slot.slice(-1)}`;
 
-const listed = (slot: string, reachable = true): ClusterMember => ({
+const listed = (slot: string, reachable = true): ListedClusterMember => ({
   name: `node-${slot}`,
   address: slot,
   role: 'voter',
@@ -175,10 +175,10 @@ describe('planGroup with members that return with their data', () => {
 describe('returningPlaces', () => {
   const group = groupOf({ volumes: [record(first)] });
   it('includes a slot whose volume is current and listed', () => {
-    expect([...returningPlaces(group, revision, [shown(first)])]).toEqual([first]);
+    expect([...petsReturningWithData(group, revision, [shown(first)])]).toEqual([first]);
   });
 
-  it.each<[string, Parameters<typeof returningPlaces>]>([
+  it.each<[string, Parameters<typeof petsReturningWithData>]>([
     ['a volume is missing', [group, revision, []]],
     ['volumes were not read', [group, revision, undefined]],
     ['its volume fell behind', [groupOf({ volumes: [behind(first)] }), revision, [shown(first)]]],
@@ -189,12 +189,12 @@ describe('returningPlaces', () => {
     ],
     ['members are independent', [group, revisionOf({ pets: FIVE, volumes: [DATA] }), [shown(first)]]],
   ])('is empty when %s', (_, args) => {
-    expect([...returningPlaces(...args)]).toEqual([]);
+    expect([...petsReturningWithData(...args)]).toEqual([]);
   });
 
   it('ignores a copy that has the tags of the recorded volume', () => {
     expect([
-      ...returningPlaces(group, revision, [shown(first), { ...shown(first), id: volumeId('vol-x') }]),
+      ...petsReturningWithData(group, revision, [shown(first), { ...shown(first), id: volumeId('vol-x') }]),
     ]).toEqual(['10.0.0.1']);
   });
 });

@@ -5,9 +5,9 @@ import type { Observation } from '../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import type { Pool } from '../../../lib/core/spec/group-spec.js';
+import type { LaunchPool } from '../../../lib/core/spec/group-spec.js';
 import type { SpotPrice } from '../../../lib/core/spec/markets.js';
-import { marketsOf } from '../../../lib/core/spec/markets.js';
+import { splitSizeByMarket } from '../../../lib/core/spec/markets.js';
 import {
   booting,
   type Change,
@@ -36,7 +36,7 @@ import {
 } from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
-const TYPED: readonly Pool[] = ['t3.small', 't3a.small'].flatMap((instanceType) =>
+const TYPED: readonly LaunchPool[] = ['t3.small', 't3a.small'].flatMap((instanceType) =>
   ZONES.map((pool) => ({ ...pool, instanceType })),
 );
 const spotOf = (id: string, change: Change = {}) => healthy(id, { spot: true, zone: 'a', ...change });
@@ -308,7 +308,7 @@ describe('a plan with Spot never', () => {
       const onDemand = there.filter((member) => stays(member) && !member.spot);
       const left = onDemand.filter(({ id }) => !ended.has(id)).length;
       const isWell = onDemand.every(({ health }) => health === 'healthy');
-      const wanted = spot === undefined ? 0 : marketsOf(spot, size)['on-demand'];
+      const wanted = spot === undefined ? 0 : splitSizeByMarket(spot, size)['on-demand'];
       if (isWell) expect(left).toBeGreaterThanOrEqual(Math.min(onDemand.length, wanted));
     });
   });

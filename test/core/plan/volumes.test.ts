@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { logicalId, orderId, volumeId } from '../../../lib/core/base/ids.js';
-import { OBSERVING } from '../../../lib/core/group/freeze.js';
+import { OBSERVE_ONLY_FREEZE } from '../../../lib/core/group/freeze.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
@@ -228,7 +228,7 @@ describe('planGroup with volumes', () => {
       plan({ ...group, volumes: [record()] }, [seen()], [running({ launchedAt })]).wanted;
     expect(wanted(NOON - MINUTE)).toMatchObject([{ kind: 'attach' }]);
     expect(wanted(NOON - 3 * MINUTE)).toEqual([]);
-    expect(wanted(NOON - MINUTE, { fleetFreeze: OBSERVING })).toEqual([]);
+    expect(wanted(NOON - MINUTE, { fleetFreeze: OBSERVE_ONLY_FREEZE })).toEqual([]);
     expect(plan({ freeze }, []).why).toContain('frozen: maintenance');
   });
 });

@@ -5,8 +5,14 @@ import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import { storedWaits } from '../../../lib/core/state/stored-waits.js';
-import { deferred, launchWait, quiet, WAIT_REASONS, type WaitReason } from '../../../lib/core/wait.js';
+import { summarizeWaits } from '../../../lib/core/state/stored-waits.js';
+import {
+  asQuietWait,
+  deferredBlocker,
+  launchWait,
+  WAIT_REASONS,
+  type WaitReason,
+} from '../../../lib/core/wait.js';
 import {
   type Change,
   count,
@@ -101,7 +107,7 @@ describe('a replacement that waits', () => {
         group,
         observed,
       );
-      const shown = storedWaits(result.waits)
+      const shown = summarizeWaits(result.waits)
         .map(waitView)
         .find((wait) => wait.Cause === Cause);
       expect(shown).toMatchObject({ Work: 'replace', Reason: reason, Instances: ['i-0'] });
@@ -139,10 +145,10 @@ describe('a replacement that waits', () => {
 describe('the stored waits', () => {
   it('are at most ten, one for each cause and reason, with the quiet ones last', () => {
     const reasons = Object.keys(WAIT_REASONS).slice(0, 12) as WaitReason[];
-    const stored = storedWaits([
-      ...reasons.map((reason) => quiet(launchWait(1, deferred(reason, 'why')))),
-      launchWait(2, deferred('budget', 'first', { until: until + 1 })),
-      launchWait(3, deferred('budget', 'second', { until })),
+    const stored = summarizeWaits([
+      ...reasons.map((reason) => asQuietWait(launchWait(1, deferredBlocker(reason, 'why')))),
+      launchWait(2, deferredBlocker('budget', 'first', { until: until + 1 })),
+      launchWait(3, deferredBlocker('budget', 'second', { until })),
     ]);
     expect(stored.map(({ reason }) => reason)).toEqual(['budget', ...reasons.slice(0, 9)]);
     expect(stored[0]).toMatchObject({ count: 5, why: 'first', until });

@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { configHash, specHash } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { lifecycle } from '../../../lib/core/group/lifecycle.js';
+import { applyLifecycleEvent } from '../../../lib/core/group/lifecycle.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import type { OriginName } from '../../../lib/core/revision/origin.js';
-import { steadyOf } from '../../../lib/core/revision/record-evidence.js';
+import type { RevisionOriginName } from '../../../lib/core/revision/origin.js';
+import { steadyRevisionChange } from '../../../lib/core/revision/record-evidence.js';
 import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples.js';
 
 /** A revision, and whether the group converged under it. Only `api` and `rollback` change the config. */
 export interface Step {
-  readonly origin: OriginName;
+  readonly origin: RevisionOriginName;
   readonly config?: string;
   readonly converges: boolean;
 }
@@ -17,7 +17,7 @@ export interface Step {
 export const steps = (maxLength: number): fc.Arbitrary<Step[]> =>
   fc.array(
     fc.record({
-      origin: fc.constantFrom<OriginName>('api', 'api', 'scale', 'restart', 'refresh', 'rollback'),
+      origin: fc.constantFrom<RevisionOriginName>('api', 'api', 'scale', 'restart', 'refresh', 'rollback'),
       config: fc.constantFrom('v1', 'v2', 'v3'),
       converges: fc.boolean(),
     }),
@@ -28,7 +28,7 @@ const CONVERGED = { provesRevision: true } as Plan;
 
 const converged = (group: GroupRecord): GroupRecord => ({
   ...group,
-  ...steadyOf(group, revisionOf(), CONVERGED, NOON),
+  ...steadyRevisionChange(group, revisionOf(), CONVERGED, NOON),
 });
 
 const apply = (group: GroupRecord, { origin, config = group.configHash, converges }: Step): GroupRecord => {
@@ -37,7 +37,7 @@ const apply = (group: GroupRecord, { origin, config = group.configHash, converge
   const identity = { number, specHash: origin === 'restart' ? group.specHash : specHash(`s${number}`) };
   const signatures = [{ key: `key-${number}`, name: 'ada', at: NOON }];
   const restart = origin === 'restart' || origin === 'refresh';
-  const change = lifecycle(
+  const change = applyLifecycleEvent(
     group,
     {
       kind: 'committed',

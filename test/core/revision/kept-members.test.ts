@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { specHash } from '../../../lib/core/base/ids.js';
 import { isOutdated } from '../../../lib/core/member/outdated.js';
-import { keptMembers } from '../../../lib/core/revision/kept-members.js';
+import { rollbackExemptionOf } from '../../../lib/core/revision/kept-members.js';
 import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples.js';
 
 it("keeps only the members from before a restart that changed a flavor plugin's script", () => {
@@ -10,11 +10,14 @@ it("keeps only the members from before a restart that changed a flavor plugin's 
   const before = { ...revision, pins: { ...revision.pins, prepared: { inits: {}, by: {} } } };
   const restart = { number: 2, specHash: revision.specHash, configHash, at: NOON + 500, origin: 'restart' };
   const first = { ...restart, number: 1, specHash: specHash('first'), at: NOON - 60_000, origin: 'api' };
-  const rolledBackTo = keptMembers(groupOf({ revision: 2, history: [restart, first], finished: [1] }), {
-    revision,
-    before,
-    restores: 1,
-  });
+  const rolledBackTo = rollbackExemptionOf(
+    groupOf({ revision: 2, history: [restart, first], finished: [1] }),
+    {
+      revision,
+      before,
+      restores: 1,
+    },
+  );
   const outdated = (launchedAt: number, rollsSince = 3) =>
     isOutdated(
       { configHash, launchedAt },
@@ -31,7 +34,7 @@ const keptLaunches = (steps: string, restores: number, finished = [restores]) =>
     const [origin = '', spec = ''] = step.split(' ');
     return { number: at + 1, origin, specHash: specHash(spec), configHash, at: NOON + (at + 1) * 60_000 };
   });
-  const rolledBackTo = keptMembers(
+  const rolledBackTo = rollbackExemptionOf(
     groupOf({ revision: history.length, history: [...history].reverse(), finished }),
     {
       revision,

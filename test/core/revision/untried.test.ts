@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isUntried } from '../../../lib/core/revision/untried.js';
+import { isRevisionUntried } from '../../../lib/core/revision/untried.js';
 import { revisionOf, V2 } from '../../support/planner/planner-samples.js';
 import { after } from './histories.js';
 
@@ -13,7 +13,7 @@ it.each([
     { origin: 'rollback', config: 'v1', converges: false },
   ]);
   const history = group.history.map((entry) => (entry.number === 4 ? { ...entry, restores } : entry));
-  expect(isUntried({ ...group, history, untried: [2] }, revisionOf(), revisionOf({ hash: V2 }), [])).toBe(
-    expected,
-  );
+  expect(
+    isRevisionUntried({ ...group, history, untried: [2] }, revisionOf(), revisionOf({ hash: V2 }), []),
+  ).toBe(expected);
 });

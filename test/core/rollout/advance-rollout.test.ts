@@ -3,7 +3,7 @@ import type { Observation } from '../../../lib/core/group/observation.js';
 import { advanceRollout } from '../../../lib/core/rollout/advance-rollout.js';
 import type { RolloutFacts } from '../../../lib/core/rollout/rollout-facts.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
-import type { Updating } from '../../../lib/core/spec/group-spec.js';
+import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
 import {
   count,
   groupOf,
@@ -16,7 +16,7 @@ import {
 } from '../../support/planner/planner-samples.js';
 
 const advance = (
-  updating: Partial<Updating>,
+  updating: Partial<UpdatePolicy>,
   rollout: Partial<Rollout>,
   facts: Partial<RolloutFacts> = {},
   observed: Pick<Observation, 'alarms' | 'window' | 'steady'> = {},

@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { HealthChecks } from '../../../lib/core/member/instance.js';
-import { expectedBoot, secondsToCheck } from '../../../lib/core/rollout/check-pace.js';
-import { afterCheck, hasEnoughHealthyChecks, proveMembers } from '../../../lib/core/rollout/prove.js';
-import type { Bounds } from '../../../lib/core/rollout.js';
-import type { Updating } from '../../../lib/core/spec/group-spec.js';
+import type { RolloutHealthChecks } from '../../../lib/core/member/instance.js';
+import { expectedBootTime, secondsUntilNextCheck } from '../../../lib/core/rollout/check-pace.js';
+import {
+  checksAfterReport,
+  hasEnoughHealthyChecks,
+  markProvedMembers,
+} from '../../../lib/core/rollout/prove.js';
+import type { DurationBounds } from '../../../lib/core/rollout.js';
+import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
 import {
   booting,
   type Change,
@@ -16,28 +20,32 @@ import {
   specOf,
 } from '../../support/planner/planner-samples.js';
 
-const spec = (change: Partial<Updating> = {}): Updating => specOf({ updating: change }).updating;
+const spec = (change: Partial<UpdatePolicy> = {}): UpdatePolicy => specOf({ updating: change }).updating;
 
 interface Watched {
   readonly checks: number;
   /** From its launch until it was proved, in milliseconds. */
   readonly took: number;
-  readonly boot: Bounds | undefined;
+  readonly boot: DurationBounds | undefined;
 }
 
 /** Checks one instance that boots so long until it is proved. */
-const watch = (bootMs: number, known: Bounds | undefined, updating = spec()): Watched => {
-  let checks: HealthChecks | undefined;
+const watch = (bootMs: number, known: DurationBounds | undefined, updating = spec()): Watched => {
+  let checks: RolloutHealthChecks | undefined;
   let now = NOON;
   for (let number = 1; number <= 200; number += 1) {
     const asked = checks === undefined ? {} : { checks };
-    now += secondsToCheck([{ launchedAt: NOON, ...asked }], updating, known, now) * SECOND;
+    now += secondsUntilNextCheck([{ launchedAt: NOON, ...asked }], updating, known, now) * SECOND;
     const health = now - NOON >= bootMs ? 'healthy' : 'unknown';
-    checks = afterCheck(checks, { health, reason: '' }, now);
+    checks = checksAfterReport(checks, { health, reason: '' }, now);
     if (!hasEnoughHealthyChecks(checks, updating)) continue;
     const record = { ...booting('i-1', 0), proving: rolloutOf().id, checks };
     const rollout = rolloutOf(known === undefined ? {} : { boot: known });
-    return { checks: number, took: now - NOON, boot: proveMembers([record], rollout, updating, now).boot };
+    return {
+      checks: number,
+      took: now - NOON,
+      boot: markProvedMembers([record], rollout, updating, now).boot,
+    };
   }
   throw new Error('it is never proved');
 };
@@ -69,30 +77,30 @@ describe('secondsToCheck', () => {
   });
 
   it('checks an instance at once that has not been checked for a long time', () => {
-    expect(secondsToCheck([{ launchedAt: NOON - 10 * MINUTE }], spec(), undefined, NOON)).toBe(1);
+    expect(secondsUntilNextCheck([{ launchedAt: NOON - 10 * MINUTE }], spec(), undefined, NOON)).toBe(1);
     const boot = { atLeast: 55 * SECOND, atMost: MINUTE };
-    expect(secondsToCheck([{ launchedAt: NOON - 10 * MINUTE }], spec(), boot, NOON)).toBe(1);
+    expect(secondsUntilNextCheck([{ launchedAt: NOON - 10 * MINUTE }], spec(), boot, NOON)).toBe(1);
   });
 
   it("checks when an instance's HealthTimeout ends, and at least once a minute", () => {
-    const checks = afterCheck(undefined, { health: 'unknown', reason: '' }, NOON);
+    const checks = checksAfterReport(undefined, { health: 'unknown', reason: '' }, NOON);
     const old = [{ launchedAt: NOON - 10 * MINUTE, checks }];
-    expect(secondsToCheck(old, spec({ healthTimeoutSeconds: 630 }), undefined, NOON)).toBe(30);
-    expect(secondsToCheck(old, spec(), undefined, NOON)).toBe(60);
+    expect(secondsUntilNextCheck(old, spec({ healthTimeoutSeconds: 630 }), undefined, NOON)).toBe(30);
+    expect(secondsUntilNextCheck(old, spec(), undefined, NOON)).toBe(60);
   });
 
   it('checks again soon after a registration, backs off, and hurries no failing call', () => {
     const unknown = { health: 'unknown', reason: '' } as const;
     const initial = { ...unknown, unanswered: true } as const;
-    const waiting = afterCheck(undefined, { ...unknown, initializing: true }, NOON - MINUTE);
-    const registered = afterCheck(waiting, initial, NOON);
-    const waitAfter = (checks: HealthChecks) =>
-      secondsToCheck([{ launchedAt: NOON - 200 * SECOND, checks }], spec(), undefined, checks.at);
+    const waiting = checksAfterReport(undefined, { ...unknown, initializing: true }, NOON - MINUTE);
+    const registered = checksAfterReport(waiting, initial, NOON);
+    const waitAfter = (checks: RolloutHealthChecks) =>
+      secondsUntilNextCheck([{ launchedAt: NOON - 200 * SECOND, checks }], spec(), undefined, checks.at);
     expect(waitAfter(registered)).toBe(10);
-    expect(waitAfter(afterCheck(registered, initial, NOON + MINUTE))).toBe(30);
-    expect(waitAfter(afterCheck(registered, initial, NOON + 3 * MINUTE))).toBe(60);
+    expect(waitAfter(checksAfterReport(registered, initial, NOON + MINUTE))).toBe(30);
+    expect(waitAfter(checksAfterReport(registered, initial, NOON + 3 * MINUTE))).toBe(60);
     const failed = { ...initial, failedCall: 'ec2:DescribeInstanceStatus' };
-    expect(waitAfter(afterCheck(waiting, failed, NOON))).toBe(60);
+    expect(waitAfter(checksAfterReport(waiting, failed, NOON))).toBe(60);
   });
 
   it('follows the earliest launch of a batch', () => {
@@ -102,7 +110,7 @@ describe('secondsToCheck', () => {
       { launchedAt: NOON - 40 * SECOND },
       { launchedAt: NOON - 20 * SECOND },
     ];
-    expect(secondsToCheck(batch, spec(), boot, NOON)).toBe(20);
+    expect(secondsUntilNextCheck(batch, spec(), boot, NOON)).toBe(20);
   });
 
   it('spaces checks ten seconds apart for a Count, and checks at the end of a Duration', () => {
@@ -119,21 +127,21 @@ describe('expectedBoot', () => {
 
   it("lies between two thirds of the quickest member's boot time and all of it, since passes are infrequent", () => {
     const members = [took(90), took(66), took(400)];
-    expect(expectedBoot(members, spec())).toEqual({ atLeast: 44_000, atMost: 66_000, isGuess: true });
+    expect(expectedBootTime(members, spec())).toEqual({ atLeast: 44_000, atMost: 66_000, isGuess: true });
   });
 
   it('is learnt from lost members when no healthy one is left', () => {
-    expect(expectedBoot([took(60, { goneAt: NOON })], spec())).toMatchObject({ atMost: 60_000 });
+    expect(expectedBootTime([took(60, { goneAt: NOON })], spec())).toMatchObject({ atMost: 60_000 });
   });
 
   it('is not learnt from a member that is unhealthy, gone, or slower than a new one may be', () => {
     const others = [took(5, { health: 'unhealthy' }), took(5, { goneAt: NOON }), took(901)];
-    expect(expectedBoot([], spec())).toBeUndefined();
-    expect(expectedBoot(others, spec())).toBeUndefined();
+    expect(expectedBootTime([], spec())).toBeUndefined();
+    expect(expectedBootTime(others, spec())).toBeUndefined();
   });
 
   it('is never negative, even with clock skew', () => {
-    expect(expectedBoot([took(-2)], spec())).toMatchObject({ atLeast: 0, atMost: 0 });
+    expect(expectedBootTime([took(-2)], spec())).toMatchObject({ atLeast: 0, atMost: 0 });
   });
 
   it.each([
@@ -141,7 +149,10 @@ describe('expectedBoot', () => {
     ['half of it', 30, 1, 55],
     ['three times as long', 180, 5, 209],
   ])('saves checks of the first new instance that boots %s', (_, seconds, checks, took) => {
-    const expected = expectedBoot([member('i-1', { launchedAt: NOON, healthSince: NOON + 66_000 })], spec());
+    const expected = expectedBootTime(
+      [member('i-1', { launchedAt: NOON, healthSince: NOON + 66_000 })],
+      spec(),
+    );
     expect(watch(seconds * SECOND, expected)).toMatchObject({ checks, took: took * SECOND });
     expect(watch(seconds * SECOND, undefined).checks).toBeGreaterThan(checks);
   });

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { HealthChecks, HealthReport } from '../../../lib/core/member/instance.js';
-import { afterCheck, hasEnoughHealthyChecks, proveMembers } from '../../../lib/core/rollout/prove.js';
+import type { HealthReport, RolloutHealthChecks } from '../../../lib/core/member/instance.js';
+import {
+  checksAfterReport,
+  hasEnoughHealthyChecks,
+  markProvedMembers,
+} from '../../../lib/core/rollout/prove.js';
 import {
   booting,
   type Change,
@@ -17,9 +21,11 @@ const ill: HealthReport = { health: 'unhealthy', reason: 'impaired' };
 const unsure: HealthReport = { health: 'unknown', reason: 'initializing' };
 
 /** The checks after these reports, given by the second at which they came. */
-const checksOf = (...reports: readonly (readonly [number, HealthReport])[]): HealthChecks | undefined =>
-  reports.reduce<HealthChecks | undefined>(
-    (before, [seconds, report]) => afterCheck(before, report, NOON + seconds * SECOND),
+const checksOf = (
+  ...reports: readonly (readonly [number, HealthReport])[]
+): RolloutHealthChecks | undefined =>
+  reports.reduce<RolloutHealthChecks | undefined>(
+    (before, [seconds, report]) => checksAfterReport(before, report, NOON + seconds * SECOND),
     undefined,
   );
 
@@ -36,7 +42,7 @@ describe('afterCheck', () => {
     expect(checksOf([0, well])).toMatchObject({ healthy: 1, at: NOON, healthySince: NOON });
     expect(checksOf([0, well], [10, well], [20, well])?.healthy).toBe(3);
     const first = checksOf([0, well]);
-    expect(afterCheck(first, well, NOON + 9 * SECOND)).toBe(first);
+    expect(checksAfterReport(first, well, NOON + 9 * SECOND)).toBe(first);
   });
 
   it('starts counting again after a check that is not healthy, however soon it comes', () => {
@@ -55,7 +61,7 @@ describe('afterCheck without an answer', () => {
 
   it('does not reset the count of consecutive healthy checks', () => {
     const first = checksOf([0, well]);
-    expect(afterCheck(first, silent, NOON + 10 * SECOND)).toBe(first);
+    expect(checksAfterReport(first, silent, NOON + 10 * SECOND)).toBe(first);
   });
 
   it('does not count as a failed check', () => {
@@ -71,13 +77,13 @@ describe('afterCheck without an answer', () => {
 
 describe('hasEnoughHealthyChecks', () => {
   it('requires one healthy check unless the spec requires more', () => {
-    expect(hasEnoughHealthyChecks(checksOf([0, unsure]) as HealthChecks, {})).toBe(false);
-    expect(hasEnoughHealthyChecks(checksOf([0, well]) as HealthChecks, {})).toBe(true);
+    expect(hasEnoughHealthyChecks(checksOf([0, unsure]) as RolloutHealthChecks, {})).toBe(false);
+    expect(hasEnoughHealthyChecks(checksOf([0, well]) as RolloutHealthChecks, {})).toBe(true);
   });
 
   it('requires Count checks in a row, and Duration between the first and the last', () => {
-    const two = checksOf([0, well], [10, well]) as HealthChecks;
-    const three = checksOf([0, well], [10, well], [30, well]) as HealthChecks;
+    const two = checksOf([0, well], [10, well]) as RolloutHealthChecks;
+    const three = checksOf([0, well], [10, well], [30, well]) as RolloutHealthChecks;
     expect([hasEnoughHealthyChecks(two, { count: 3 }), hasEnoughHealthyChecks(three, { count: 3 })]).toEqual([
       false,
       true,
@@ -91,8 +97,8 @@ describe('hasEnoughHealthyChecks', () => {
 });
 
 describe('proveMembers', () => {
-  const prove = (records: Parameters<typeof proveMembers>[0], how = {}, rollout = roll) =>
-    proveMembers(records, rollout, { ...updating, ...how }, NOON + MINUTE);
+  const prove = (records: Parameters<typeof markProvedMembers>[0], how = {}, rollout = roll) =>
+    markProvedMembers(records, rollout, { ...updating, ...how }, NOON + MINUTE);
 
   it('marks members as healthy when their checks have verified them, and reports how long they took', () => {
     const { records, changed, times, boot } = prove([fresh(checked([0, unsure], [20, well]))]);

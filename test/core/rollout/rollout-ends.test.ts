@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { configHash, instanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isHeld, isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning, isRolloutSuspended } from '../../../lib/core/rollout.js';
 import { seededShuffle } from '../../golden/seeded-shuffle.js';
 import {
   count,
@@ -42,11 +42,11 @@ const HAPPENINGS: readonly Happening[] = [
   (world, _, round) => withAny(world, round, (id) => world.warn(id, 'interruption', 'spot interruption')),
   (world) => world.command({ restartBefore: world.now(), rolls: true }),
   (world) => {
-    if (isRolling(world.group().rollout))
+    if (isRolloutRunning(world.group().rollout))
       world.rollout((before) => ({ ...before, status: 'stopped', reason: 'stopped by a user' }));
   },
   (world) => {
-    if (isHeld(world.group().rollout)) world.resume();
+    if (isRolloutSuspended(world.group().rollout)) world.resume();
   },
   (world) => world.stopExecution(),
   (world) => world.launchesAre({ neverHealthy: true }),
@@ -147,12 +147,12 @@ const expectEnd = (spec: Declared, story: readonly { what: number; after: number
   }
   calm(world);
   for (let tries = 0; tries < 3; tries += 1) {
-    if (isHeld(world.group().rollout)) world.resume();
-    world.until((plan) => plan.converged || isHeld(plan.rollout), 6 * HOUR);
+    if (isRolloutSuspended(world.group().rollout)) world.resume();
+    world.until((plan) => plan.converged || isRolloutSuspended(plan.rollout), 6 * HOUR);
   }
   const { rollout } = world.group();
   expect(world.converged(), world.lines.slice(-30).join('\n')).toBe(true);
-  expect(isRolling(rollout) || isHeld(rollout)).toBe(false);
+  expect(isRolloutRunning(rollout) || isRolloutSuspended(rollout)).toBe(false);
 };
 
 describe('a rollout', () => {

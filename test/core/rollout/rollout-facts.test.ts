@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { logicalId } from '../../../lib/core/base/ids.js';
-import { classify } from '../../../lib/core/member/classify.js';
+import { classifyMembers } from '../../../lib/core/member/classify.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import {
-  clusterAllocation,
+  allocationForMajority,
   effectiveAllocation,
   rolloutFacts,
 } from '../../../lib/core/rollout/rollout-facts.js';
@@ -28,14 +28,14 @@ import {
   V2,
 } from '../../support/planner/planner-samples.js';
 
-const sorted = (members: readonly InstanceRecord[], orders: readonly Order[] = []) =>
-  classify(
+const sorted = (members: readonly InstanceRecord[], orders: readonly LedgerOrder[] = []) =>
+  classifyMembers(
     members,
     groupOf({ orders, rollout: rolloutOf() }),
     revisionOf({ hash: V2, updating: { healthTimeoutSeconds: 900 } }),
     NOON,
   );
-const facts = (members: readonly InstanceRecord[], orders: readonly Order[] = []) =>
+const facts = (members: readonly InstanceRecord[], orders: readonly LedgerOrder[] = []) =>
   rolloutFacts(sorted(members, orders), { orders, configHash: V2 });
 
 const old = (id: string) => healthy(id, { configHash: V1 });
@@ -127,7 +127,7 @@ describe('effectiveAllocation', () => {
 
 describe('clusterAllocation', () => {
   const needed = (size: number, basis: Allocation, rollout: Rollout) =>
-    clusterAllocation(specOf({ size }), { basis, rollout });
+    allocationForMajority(specOf({ size }), { basis, rollout });
 
   it('does not count members that a rollout adds at its end', () => {
     expect(needed(5, sizes(3), rolloutOf())).toEqual(sizes(3));

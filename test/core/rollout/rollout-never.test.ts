@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { type RollingScene, rollingScene, rollingSceneOf } from '../../support/planner/arbitrary-rollout.js';
 import {
   destroyed,
@@ -116,7 +116,7 @@ describe('a plan with a rollout never', () => {
   it('rolls while it is frozen, outside its window, held or over', () => {
     check(rollingScene, (s, plan) => {
       if (s.group.freeze !== undefined) expect(plan.actions).toEqual([]);
-      const isHeld = s.observed.window?.open === false || !isRolling(plan.rollout);
+      const isHeld = s.observed.window?.open === false || !isRolloutRunning(plan.rollout);
       if (isHeld) expect(rolledBy(plan)).toEqual([]);
       const { alarms } = s.observed;
       const isKnown = alarms !== undefined && alarms !== 'unreadable' && alarms.get('errors') === 'OK';
@@ -183,7 +183,7 @@ describe('a plan with a rollout never', () => {
   it('is converged while it rolls, or with outdated members that are to be replaced', () => {
     check(rollingScene, (s, plan) => {
       if (!plan.converged) return;
-      expect(isRolling(plan.rollout)).toBe(false);
+      expect(isRolloutRunning(plan.rollout)).toBe(false);
       const there = s.members.filter((member) => !isOver(member));
       expect(there.every(serves(s))).toBe(true);
       expect(there).toHaveLength(sizeOf(s));
@@ -205,8 +205,8 @@ describe('a plan with a rollout never', () => {
   it('plans an immediate pass with nothing to do', () => {
     check(rollingScene, (_, plan) => {
       if (plan.actions.length === 0) expect(plan.lookAgainAt).toBeGreaterThan(NOON);
-      if (isRolling(plan.rollout)) expect(plan.pace?.seconds).toBeGreaterThanOrEqual(0);
-      if (isRolling(plan.rollout)) expect(plan.pace?.next).not.toBe('end');
+      if (isRolloutRunning(plan.rollout)) expect(plan.pace?.seconds).toBeGreaterThanOrEqual(0);
+      if (isRolloutRunning(plan.rollout)) expect(plan.pace?.next).not.toBe('end');
     });
   });
 
@@ -233,7 +233,7 @@ describe('a plan with a rollout never', () => {
 /** The scene once a plan's orders are on record. */
 const written = (s: RollingScene, plan: Plan, round: number): RollingScene => {
   const orders = plan.actions.map(
-    (action, index): Order =>
+    (action, index): LedgerOrder =>
       action.kind !== 'launch'
         ? destroyOrder(action.instance, { at: NOON })
         : launchOrder(`n-${round}-${index}`, {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { instanceId, specHash } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
-import type { HealthChecks, InstanceRecord } from '../../../lib/core/member/instance.js';
+import type { InstanceRecord, RolloutHealthChecks } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import {
@@ -280,9 +280,9 @@ describe('a rollout waits', () => {
 });
 
 describe('a new instance past HealthTimeout', () => {
-  const late = (checks?: HealthChecks) =>
+  const late = (checks?: RolloutHealthChecks) =>
     roll([old('i-1'), old('i-2'), proving('i-3', 20 * MINUTE, checks === undefined ? {} : { checks })]);
-  const check = (agoMs: number, healthy: number): HealthChecks => ({
+  const check = (agoMs: number, healthy: number): RolloutHealthChecks => ({
     at: NOON - agoMs,
     health: healthy > 0 ? 'healthy' : 'unknown',
     reason: '',

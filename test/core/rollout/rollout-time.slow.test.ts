@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Amount } from '../../../lib/core/spec/group-spec.js';
+import type { CountOrPercent } from '../../../lib/core/spec/group-spec.js';
 import { seededShuffle } from '../../golden/seeded-shuffle.js';
 import { count, HOUR, percent, SECOND, V2 } from '../../support/planner/planner-samples.js';
 import { plannerWorld } from '../../support/planner/planner-world.js';
 
 /** Rolls a whole group in virtual time and counts what that took. */
-const roll = (size: number, maxUnavailable: Amount, bootMs: number, drainMs: number) => {
+const roll = (size: number, maxUnavailable: CountOrPercent, bootMs: number, drainMs: number) => {
   const world = plannerWorld(seededShuffle(0));
   const limits = { atMost: size, atLeast: 0 };
   world.launchesAre({ bootMs });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../lib/core/group/observation.js';
-import { failRollout, troubleOf } from '../../../lib/core/rollout/rollout-trouble.js';
+import { failRollout, rolloutTroubleOf } from '../../../lib/core/rollout/rollout-trouble.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import type { AlarmState } from '../../../lib/core/scaling/follow-rules.js';
-import type { Updating } from '../../../lib/core/spec/group-spec.js';
+import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
 import {
   groupOf,
   MINUTE,
@@ -16,12 +16,12 @@ import {
 } from '../../support/planner/planner-samples.js';
 
 const trouble = (
-  updating: Partial<Updating>,
+  updating: Partial<UpdatePolicy>,
   rollout: Partial<Rollout> = {},
   alarms?: Readonly<Record<string, AlarmState>> | 'unreadable',
 ) => {
   const states = alarms === undefined || alarms === 'unreadable' ? alarms : new Map(Object.entries(alarms));
-  return troubleOf(
+  return rolloutTroubleOf(
     rolloutOf(rollout),
     specOf({ updating }),
     states === undefined ? {} : { alarms: states },
@@ -72,7 +72,7 @@ describe('troubleOf', () => {
 describe('failRollout', () => {
   const steady = { number: 1, specHash: 's1' as never, configHash: V1 };
   const fail = (
-    onFailure: Updating['onFailure'],
+    onFailure: UpdatePolicy['onFailure'],
     rollout: Partial<Rollout> = {},
     whole: object = { steady },
     observed: Pick<Observation, 'steady'> = { steady: revisionOf() },

@@ -1,12 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { cpuTotal, NO_SAMPLE, warmAt, withSample } from '../../../lib/core/scaling/cpu-load.js';
-import type { Points } from '../../../lib/core/scaling/read-points.js';
+import {
+  EMPTY_CPU_SAMPLE,
+  nextCpuWarmUpEndsAt,
+  totalCpuLoad,
+  withCpuSample,
+} from '../../../lib/core/scaling/cpu-load.js';
+import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { booting, HOUR, healthy, MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
-const CPU = { cpu: NO_SAMPLE, perInstance: 60 };
+const CPU = { cpu: EMPTY_CPU_SAMPLE, perInstance: 60 };
 const serving = (id: string, zone: string, since = NOON - HOUR) => healthy(id, { zone, healthSince: since });
 const sampled = (members: readonly ReturnType<typeof serving>[]) => {
-  const [source] = withSample([CPU], members, NOON);
+  const [source] = withCpuSample([CPU], members, NOON);
   return source?.cpu;
 };
 
@@ -14,8 +19,8 @@ describe('the CPU sample', () => {
   it('has the members in service for five minutes, and a pass is planned for when the next one qualifies', () => {
     const members = [serving('i-1', 'a'), serving('i-2', 'a', NOON - MINUTE), booting('i-3', MINUTE)];
     expect(sampled(members)).toEqual({ instances: ['i-1'], of: 1, warming: true });
-    expect(warmAt(members, NOON)).toBe(NOON + 4 * MINUTE);
-    expect(warmAt(members.slice(0, 1), NOON)).toBeUndefined();
+    expect(nextCpuWarmUpEndsAt(members, NOON)).toBe(NOON + 4 * MINUTE);
+    expect(nextCpuWarmUpEndsAt(members.slice(0, 1), NOON)).toBeUndefined();
   });
 
   it('has at most 20 members, spread over the zones', () => {
@@ -31,25 +36,28 @@ describe('the CPU sample', () => {
 });
 
 describe('cpuTotal', () => {
-  const flat = (value: number): Points => Array(16).fill(value);
-  const every5 = (value: number): Points =>
+  const flat = (value: number): MetricPoints => Array(16).fill(value);
+  const every5 = (value: number): MetricPoints =>
     flat(value).map((it, index) => (index % 5 === 2 ? it : undefined));
 
   it('is the mean of the sample times the number of members in service', () => {
-    expect(cpuTotal({ instances: [], of: 10 }, [flat(40), every5(60)])).toEqual({ least: 500, most: 500 });
+    expect(totalCpuLoad({ instances: [], of: 10 }, [flat(40), every5(60)])).toEqual({
+      least: 500,
+      most: 500,
+    });
   });
 
   it('counts a one-minute spike only in its upper bound', () => {
     const odd = [...flat(40).slice(1), 100];
-    expect(cpuTotal({ instances: [], of: 1 }, [odd])).toEqual({ least: 40, most: 100 });
+    expect(totalCpuLoad({ instances: [], of: 1 }, [odd])).toEqual({ least: 40, most: 100 });
   });
 
   it('has no upper bound while a member has no data or others are warming up, and is unknown without any data', () => {
-    expect(cpuTotal({ instances: [], of: 2 }, [flat(40), []])).toEqual({ least: 80 });
-    expect(cpuTotal({ instances: [], of: 1, warming: true }, [flat(40)])).toEqual({
+    expect(totalCpuLoad({ instances: [], of: 2 }, [flat(40), []])).toEqual({ least: 80 });
+    expect(totalCpuLoad({ instances: [], of: 1, warming: true }, [flat(40)])).toEqual({
       least: 40,
       isSettling: true,
     });
-    expect(cpuTotal({ instances: [], of: 1 }, [[]])).toBeUndefined();
+    expect(totalCpuLoad({ instances: [], of: 1 }, [[]])).toBeUndefined();
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { followAll, type ScaleInput } from '../../../lib/core/scaling/follow-rules.js';
+import { type ScalingInput, sizeByLoadsAndRules } from '../../../lib/core/scaling/follow-rules.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
-import type { Total } from '../../../lib/core/scaling/load-source.js';
-import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
+import type { RecentLoad } from '../../../lib/core/scaling/load-source.js';
+import { nextScaleInAt, type ScalingState } from '../../../lib/core/scaling/scaled.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const WEB = {
@@ -12,12 +12,12 @@ const WEB = {
 const JOBS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs', perInstance: 10 };
 const SHORT = { share: 0.01, afterSeconds: 0 };
 
-const needs = (size: number): Total => ({
+const needs = (size: number): RecentLoad => ({
   least: 1,
   most: 1,
   forecast: { size, expected: size - 1.5, minutes: 4_320 },
 });
-const input = (change: Partial<ScaleInput>): ScaleInput => ({
+const input = (change: Partial<ScalingInput>): ScalingInput => ({
   track: [WEB],
   short: SHORT,
   scaleInAfterSeconds: 900,
@@ -27,26 +27,27 @@ const input = (change: Partial<ScaleInput>): ScaleInput => ({
   now: NOON,
   ...change,
 });
-const at = (size: number): Scaled => ({ size, since: NOON - 60 * MINUTE, because: 'test' });
+const at = (size: number): ScalingState => ({ size, since: NOON - 60 * MINUTE, because: 'test' });
 
 /** The sizes after each reading, which are `apartMs` apart. */
 const sizes = (
-  before: Scaled,
-  readings: readonly (readonly Total[])[],
-  change: Partial<ScaleInput> = {},
+  before: ScalingState,
+  readings: readonly (readonly RecentLoad[])[],
+  change: Partial<ScalingInput> = {},
   apartMs = MINUTE,
 ) => {
   let scaled = before;
   return readings.map((totals, index) => {
-    scaled = followAll(scaled, input({ totals, now: NOON + index * apartMs, ...change }));
+    scaled = sizeByLoadsAndRules(scaled, input({ totals, now: NOON + index * apartMs, ...change }));
     return scaled.size;
   });
 };
-const times = (count: number, ...totals: Total[]): readonly (readonly Total[])[] => Array(count).fill(totals);
+const times = (count: number, ...totals: RecentLoad[]): readonly (readonly RecentLoad[])[] =>
+  Array(count).fill(totals);
 
 describe('a group with Short', () => {
   it('keeps the instances that the newest point needs while it follows a pattern, and launches none for it', () => {
-    const spike = (latest: number): Total => ({
+    const spike = (latest: number): RecentLoad => ({
       least: 1,
       most: 1,
       forecast: { size: 4, expected: 3, minutes: 4_320, latest },
@@ -55,7 +56,7 @@ describe('a group with Short', () => {
   });
 
   it('scales out at once to its forecast, within Max, and says why', () => {
-    expect(followAll(at(4), input({ totals: [needs(12)] }))).toEqual({
+    expect(sizeByLoadsAndRules(at(4), input({ totals: [needs(12)] }))).toEqual({
       size: 12,
       since: NOON,
       because: 'a forecast 1050 requests a minute to web needs 10.5 instances, plus a reserve',
@@ -66,7 +67,9 @@ describe('a group with Short', () => {
   it('scales in by a quarter per minute, down to Min, however often it is evaluated', () => {
     expect(sizes(at(16), times(8, needs(0)))).toEqual([12, 9, 7, 6, 5, 4, 3, 2]);
     expect(sizes(at(16), times(5, needs(0)), {}, 20_000)).toEqual([12, 12, 12, 9, 9]);
-    expect(smallerAt(followAll(at(16), input({ totals: [needs(0)] })), 900)).toBe(NOON + MINUTE);
+    expect(nextScaleInAt(sizeByLoadsAndRules(at(16), input({ totals: [needs(0)] })), 900)).toBe(
+      NOON + MINUTE,
+    );
   });
 
   it('leaves the pace to the planner if the document sets a limit', () => {
@@ -84,7 +87,9 @@ describe('a group with Short', () => {
     const gap = { least: 1, forecast: { size: 2, expected: 1, minutes: 4_320 } };
     expect(sizes(at(16), [[undefined], [gap]])).toEqual([16, 16]);
     expect(sizes(at(16), [[needs(2), undefined]], { track: [WEB, WEB] })).toEqual([16]);
-    expect(followAll(at(16), input({ totals: [needs(3)], held: 'the breaker is open' }))).toMatchObject({
+    expect(
+      sizeByLoadsAndRules(at(16), input({ totals: [needs(3)], held: 'the breaker is open' })),
+    ).toMatchObject({
       size: 16,
       kept: { need: 3, by: 'the breaker is open' },
     });
@@ -111,15 +116,15 @@ describe('a group with Short', () => {
   });
 
   it('needs no pass while only its forecast moves', () => {
-    const scaled = followAll(at(4), input({ totals: [needs(12)] }));
-    const moved: Total = { least: 7, most: 9, forecast: { size: 12, expected: 11, minutes: 4_321 } };
+    const scaled = sizeByLoadsAndRules(at(4), input({ totals: [needs(12)] }));
+    const moved: RecentLoad = { least: 7, most: 9, forecast: { size: 12, expected: 11, minutes: 4_321 } };
     expect(hasLoadChanged({ ...input({}), scaled }, { totals: [moved] }, NOON + MINUTE)).toBe(false);
     expect(hasLoadChanged({ ...input({}), scaled }, { totals: [needs(13)] }, NOON + MINUTE)).toBe(true);
   });
 
   it('drops its timer when Short is removed', () => {
-    const stepping = followAll(at(16), input({ totals: [needs(0)] }));
+    const stepping = sizeByLoadsAndRules(at(16), input({ totals: [needs(0)] }));
     const { short: _, ...plain } = input({ totals: [{ least: 1_200, most: 1_200 }] });
-    expect(smallerAt(followAll(stepping, plain), 900)).toBeUndefined();
+    expect(nextScaleInAt(sizeByLoadsAndRules(stepping, plain), 900)).toBeUndefined();
   });
 });

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { followLoad, type LoadInput } from '../../../lib/core/scaling/follow-load.js';
+import { type LoadScalingInput, sizeByLoad } from '../../../lib/core/scaling/follow-load.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
-import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
+import { nextScaleInAt, type ScalingState } from '../../../lib/core/scaling/scaled.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const JOBS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs', perInstance: 100 };
 const MAILS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/mails', perInstance: 10 };
 
-const input = (change: Partial<LoadInput> = {}): LoadInput => ({
+const input = (change: Partial<LoadScalingInput> = {}): LoadScalingInput => ({
   track: [JOBS],
   scaleInAfterSeconds: 900,
   totals: [0],
@@ -18,7 +18,7 @@ const input = (change: Partial<LoadInput> = {}): LoadInput => ({
   ...change,
 });
 
-const at = (size: number, change: Partial<Scaled> = {}): Scaled => ({
+const at = (size: number, change: Partial<ScalingState> = {}): ScalingState => ({
   size,
   since: NOON - 60 * MINUTE,
   because: 'test',
@@ -26,29 +26,33 @@ const at = (size: number, change: Partial<Scaled> = {}): Scaled => ({
 });
 
 /** Sizes from minute to minute, for totals of one source. */
-const sizes = (totals: readonly (number | undefined)[], before = at(1), change: Partial<LoadInput> = {}) => {
+const sizes = (
+  totals: readonly (number | undefined)[],
+  before = at(1),
+  change: Partial<LoadScalingInput> = {},
+) => {
   let scaled = before;
   return totals.map((total, minute) => {
-    scaled = followLoad(scaled, input({ totals: [total], now: NOON + minute * MINUTE, ...change }));
+    scaled = sizeByLoad(scaled, input({ totals: [total], now: NOON + minute * MINUTE, ...change }));
     return scaled.size;
   });
 };
 
 describe('followLoad', () => {
   it('begins with the declared size, within the limits', () => {
-    expect(followLoad(undefined, input({ totals: [undefined] })).size).toBe(2);
-    expect(followLoad(undefined, input({ declared: 50, totals: [undefined] })).size).toBe(20);
+    expect(sizeByLoad(undefined, input({ totals: [undefined] })).size).toBe(2);
+    expect(sizeByLoad(undefined, input({ declared: 50, totals: [undefined] })).size).toBe(20);
   });
 
   it('grows at once to the size that the messages need', () => {
-    const grown = followLoad(at(2), input({ totals: [1201] }));
+    const grown = sizeByLoad(at(2), input({ totals: [1201] }));
     expect(grown).toMatchObject({ size: 13, since: NOON, because: '1201 messages in jobs, 100 an instance' });
-    expect(followLoad(at(0), input({ totals: [1], limits: { min: 0, max: 5 } })).size).toBe(1);
+    expect(sizeByLoad(at(0), input({ totals: [1], limits: { min: 0, max: 5 } })).size).toBe(1);
   });
 
   it('follows the source that needs the most, even when another cannot be read', () => {
-    expect(followLoad(at(2), input({ track: [JOBS, MAILS], totals: [300, 75] })).size).toBe(8);
-    expect(followLoad(at(2), input({ track: [JOBS, MAILS], totals: [undefined, 75] })).size).toBe(8);
+    expect(sizeByLoad(at(2), input({ track: [JOBS, MAILS], totals: [300, 75] })).size).toBe(8);
+    expect(sizeByLoad(at(2), input({ track: [JOBS, MAILS], totals: [undefined, 75] })).size).toBe(8);
   });
 
   it('scales in after a full period of lower load, to the peak of that period', () => {
@@ -83,8 +87,8 @@ describe('followLoad', () => {
   });
 
   it('applies the current limits at once, whatever the load', () => {
-    expect(followLoad(at(10), input({ totals: [undefined], limits: { min: 0, max: 3 } })).size).toBe(3);
-    expect(followLoad(at(1), input({ totals: [0], limits: { min: 4, max: 9 } })).size).toBe(4);
+    expect(sizeByLoad(at(10), input({ totals: [undefined], limits: { min: 0, max: 3 } })).size).toBe(3);
+    expect(sizeByLoad(at(1), input({ totals: [0], limits: { min: 4, max: 9 } })).size).toBe(4);
   });
 
   it('removes a single instance of many only after a much longer time of lower load', () => {
@@ -161,7 +165,7 @@ describe('followLoad', () => {
 
 describe('a load that the sweep reads', () => {
   const followed = { track: [JOBS], scaleInAfterSeconds: 900, limits: { min: 1, max: 20 } };
-  const isNews = (scaled: Scaled, total: number | undefined): boolean =>
+  const isNews = (scaled: ScalingState, total: number | undefined): boolean =>
     hasLoadChanged({ ...followed, scaled }, { totals: [total] }, NOON);
 
   it('wakes the group when more instances are needed, or when fewer may suffice', () => {
@@ -179,6 +183,6 @@ describe('a load that the sweep reads', () => {
     const since = NOON - MINUTE;
     const below = at(10, { below: { since, need: 5 }, less: { since, need: 5 } });
     expect([0, 450, 451, undefined].map((total) => isNews(below, total))).toEqual([false, false, true, true]);
-    expect(smallerAt(below, 900)).toBe(since + 15 * MINUTE);
+    expect(nextScaleInAt(below, 900)).toBe(since + 15 * MINUTE);
   });
 });

@@ -1,9 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type AlarmState, followAll, type ScaleInput } from '../../../lib/core/scaling/follow-rules.js';
-import { hasLoadChanged, isSameScaled } from '../../../lib/core/scaling/load-changed.js';
-import type { Total } from '../../../lib/core/scaling/load-source.js';
-import { type Scaled, sizeReason, smallerAt } from '../../../lib/core/scaling/scaled.js';
+import {
+  type AlarmState,
+  type ScalingInput,
+  sizeByLoadsAndRules,
+} from '../../../lib/core/scaling/follow-rules.js';
+import { hasLoadChanged, isSameScalingState } from '../../../lib/core/scaling/load-changed.js';
+import type { RecentLoad } from '../../../lib/core/scaling/load-source.js';
+import { nextScaleInAt, type ScalingState, sizeReason } from '../../../lib/core/scaling/scaled.js';
 import type { ScalingRule } from '../../../lib/core/spec/group-spec.js';
 import { count, MINUTE, NOON, percent } from '../../support/planner/planner-samples.js';
 
@@ -12,9 +16,9 @@ const IDLE: ScalingRule = { alarm: 'idle', adds: false, by: count(1), cooldownSe
 const TRACK = [{ queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs', perInstance: 100 }];
 
 /** A minute: the states of both alarms in one letter each, `-` for no data and `?` for an alarm that is not there. */
-type Minute = readonly [slow: string, idle: string, total?: Total];
+type Minute = readonly [slow: string, idle: string, total?: RecentLoad];
 const STATES: Readonly<Record<string, AlarmState>> = { A: 'ALARM', O: 'OK', '-': 'INSUFFICIENT_DATA' };
-const alarmsOf = ([slow, idle]: Minute): ScaleInput['alarms'] =>
+const alarmsOf = ([slow, idle]: Minute): ScalingInput['alarms'] =>
   slow === 'x'
     ? 'unreadable'
     : new Map(
@@ -30,12 +34,12 @@ const lasting = (minutes: number, ...minute: Minute): readonly Minute[] =>
 const follow = (
   minutes: readonly Minute[],
   size: number,
-  more: Partial<ScaleInput> = {},
-  before: Partial<Scaled> = {},
-): readonly Scaled[] => {
-  let scaled: Scaled = { size, since: NOON - 60 * MINUTE, because: 'test', ...before };
+  more: Partial<ScalingInput> = {},
+  before: Partial<ScalingState> = {},
+): readonly ScalingState[] => {
+  let scaled: ScalingState = { size, since: NOON - 60 * MINUTE, because: 'test', ...before };
   return minutes.map((minute, index) => {
-    scaled = followAll(scaled, {
+    scaled = sizeByLoadsAndRules(scaled, {
       track: [],
       rules: [SLOW, IDLE],
       alarms: alarmsOf(minute),
@@ -77,7 +81,7 @@ describe('followAll by rules alone', () => {
   });
 
   it("returns to its size from before a user's hold, once no alarm needs the held size", () => {
-    const sizesAfter = (minutes: readonly Minute[], size: number, more: Partial<ScaleInput> = {}) =>
+    const sizesAfter = (minutes: readonly Minute[], size: number, more: Partial<ScalingInput> = {}) =>
       follow(minutes, size, more, { unheld: 2 }).map((scaled) => scaled.size);
     expect(sizesAfter(lasting(2, 'O', 'O'), 6)).toEqual([2, 2]);
     expect(sizesAfter(lasting(2, 'O', 'O'), 1), 'held at fewer').toEqual([2, 2]);
@@ -136,8 +140,8 @@ describe('followAll by rules beside a load', () => {
     const found = follow([...lasting(4, 'A', 'O', 380), ...lasting(7, 'O', 'O', 380)], 4, { track });
     expect(found.map(({ size }) => size)).toEqual([6, 6, 6, 6, 6, 6, 6, 6, 6, 4, 4]);
     expect(found[0]?.because).toBe('alarm "slow": 2 more');
-    expect(smallerAt(found[2], 300)).toBeUndefined();
-    expect(smallerAt(found[5], 300)).toBe(NOON + 9 * MINUTE);
+    expect(nextScaleInAt(found[2], 300)).toBeUndefined();
+    expect(nextScaleInAt(found[5], 300)).toBe(NOON + 9 * MINUTE);
   });
 
   it('grows with a load that needs more than the alarm did, and names the larger need', () => {
@@ -173,10 +177,12 @@ describe('followAll by rules beside a load', () => {
       declared: 2,
       now: NOON + minute * MINUTE,
     });
-    const kept = followAll(lifted, minuteLater(1));
-    expect([kept.size, followAll(kept, minuteLater(5)).size, followAll(kept, minuteLater(6)).size]).toEqual([
-      6, 6, 4,
-    ]);
+    const kept = sizeByLoadsAndRules(lifted, minuteLater(1));
+    expect([
+      kept.size,
+      sizeByLoadsAndRules(kept, minuteLater(5)).size,
+      sizeByLoadsAndRules(kept, minuteLater(6)).size,
+    ]).toEqual([6, 6, 4]);
   });
 });
 
@@ -224,7 +230,9 @@ describe('followAll', () => {
           limits: { min: 1, max: 10 },
         };
         const seen = { totals: [last[2]], alarms: alarmsOf(last) };
-        expect(isSameScaled(scaled, followAll(scaled, { ...input, ...seen, declared: 2, now }))).toBe(true);
+        expect(
+          isSameScalingState(scaled, sizeByLoadsAndRules(scaled, { ...input, ...seen, declared: 2, now })),
+        ).toBe(true);
         expect(hasLoadChanged({ ...input, scaled }, seen, now)).toBe(false);
       }),
       {

@@ -1,15 +1,21 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { learnLoad } from '../../../lib/core/scaling/forecaster.js';
-import type { Points } from '../../../lib/core/scaling/read-points.js';
+import { trainForecaster } from '../../../lib/core/scaling/forecaster.js';
+import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 
 const GOAL = { share: 0.01, ahead: 4 };
-const lesson = (loads: Points, from = 0) => ({ from, loads, settled: loads.length, isDown: () => false });
-const forecastOf = (loads: Points, goal = GOAL) => learnLoad(undefined, goal, lesson(loads)).forecast;
-const minutes = (length: number, at: (minute: number) => number | undefined): Points =>
+const lesson = (loads: MetricPoints, from = 0) => ({
+  from,
+  loads,
+  settled: loads.length,
+  isDown: () => false,
+});
+const forecastOf = (loads: MetricPoints, goal = GOAL) =>
+  trainForecaster(undefined, goal, lesson(loads)).forecast;
+const minutes = (length: number, at: (minute: number) => number | undefined): MetricPoints =>
   Array.from({ length }, (_, minute) => at(minute));
-const noisy = (length: number): Points => {
+const noisy = (length: number): MetricPoints => {
   const { fraction } = seededRandom(1);
   return minutes(length, () => 80 + 40 * fraction());
 };
@@ -51,7 +57,7 @@ describe('learnLoad', () => {
   });
 
   it('learns nothing from missing minutes, or from those in which no instance was in service', () => {
-    const { packed, forecast } = learnLoad(undefined, GOAL, lesson(noisy(2_000)));
+    const { packed, forecast } = trainForecaster(undefined, GOAL, lesson(noisy(2_000)));
     const outage = {
       ...lesson(
         minutes(100, () => 0),
@@ -59,9 +65,9 @@ describe('learnLoad', () => {
       ),
       isDown: () => true,
     };
-    expect(learnLoad(packed, GOAL, outage).forecast).toEqual(forecast);
+    expect(trainForecaster(packed, GOAL, outage).forecast).toEqual(forecast);
     expect(
-      learnLoad(
+      trainForecaster(
         packed,
         GOAL,
         lesson(
@@ -73,14 +79,14 @@ describe('learnLoad', () => {
   });
 
   it('stores only the minutes that are final', () => {
-    const early = learnLoad(undefined, GOAL, { ...lesson([...noisy(200), 3, 3]), settled: 200 });
-    expect(early.packed).toBe(learnLoad(undefined, GOAL, lesson(noisy(200))).packed);
+    const early = trainForecaster(undefined, GOAL, { ...lesson([...noisy(200), 3, 3]), settled: 200 });
+    expect(early.packed).toBe(trainForecaster(undefined, GOAL, lesson(noisy(200))).packed);
     expect(early.forecast.minutes).toBe(202);
   });
 
   it('keeps what it has learned when its horizon changes', () => {
-    const { packed } = learnLoad(undefined, GOAL, lesson(noisy(2_000)));
-    expect(learnLoad(packed, { ...GOAL, ahead: 9 }, lesson([100], 2_000)).forecast.minutes).toBe(2_001);
+    const { packed } = trainForecaster(undefined, GOAL, lesson(noisy(2_000)));
+    expect(trainForecaster(packed, { ...GOAL, ahead: 9 }, lesson([100], 2_000)).forecast.minutes).toBe(2_001);
   });
 
   it('never depends on when its state was stored, and never sizes below the two newest loads', () => {
@@ -90,9 +96,9 @@ describe('learnLoad', () => {
     fc.assert(
       fc.property(fc.array(load, { minLength: 2, maxLength: 200, size: 'max' }), fc.nat(), (loads, luck) => {
         const cut = luck % loads.length;
-        const whole = learnLoad(undefined, GOAL, lesson(loads));
-        const { packed } = learnLoad(undefined, GOAL, lesson(loads.slice(0, cut)));
-        expect(learnLoad(packed, GOAL, lesson(loads.slice(cut), cut))).toEqual(whole);
+        const whole = trainForecaster(undefined, GOAL, lesson(loads));
+        const { packed } = trainForecaster(undefined, GOAL, lesson(loads.slice(0, cut)));
+        expect(trainForecaster(packed, GOAL, lesson(loads.slice(cut), cut))).toEqual(whole);
         const [last = 0, before = 0] = loads.filter((value) => value !== undefined).toReversed();
         expect(whole.forecast.size).toBeGreaterThanOrEqual(Math.min(last, before) - 1e-3);
         expect(Number.isInteger(whole.forecast.size)).toBe(true);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { followLoad } from '../../../lib/core/scaling/follow-load.js';
-import { learnLoads, resumeLearning } from '../../../lib/core/scaling/learned.js';
-import { type Points, totalOf } from '../../../lib/core/scaling/read-points.js';
-import type { Scaled } from '../../../lib/core/scaling/scaled.js';
+import { sizeByLoad } from '../../../lib/core/scaling/follow-load.js';
+import { learnFromLoadReadings, resumeLearning } from '../../../lib/core/scaling/learned.js';
+import { type MetricPoints, recentLoadOf } from '../../../lib/core/scaling/read-points.js';
+import type { ScalingState } from '../../../lib/core/scaling/scaled.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
@@ -23,15 +23,20 @@ const NOISY = flat(1_800, 0).map(() => 18 + 2 * fraction());
 const RAMP = NOISY.map((load, minute) => load * (1 + Math.max(0, minute - 1_500) / 100));
 
 /** The size in each minute from `from` on. `published` turns the true loads so far into CloudWatch's points. */
-const sizesOf = (hasShort: boolean, loads: Points, from: number, published = (points: Points) => points) => {
+const sizesOf = (
+  hasShort: boolean,
+  loads: MetricPoints,
+  from: number,
+  published = (points: MetricPoints) => points,
+) => {
   let learned = resumeLearning(undefined, { track, short }, 120, NOON);
-  let scaled: Scaled | undefined;
+  let scaled: ScalingState | undefined;
   return loads.slice(from).map((_, index) => {
     const now = NOON + index * MINUTE;
     const points = published(loads.slice(0, from + index + 1));
-    const total = totalOf(points.slice(-8));
+    const total = recentLoadOf(points.slice(-8));
     const found = hasShort
-      ? learnLoads(learned, { track, short }, [{ total, points }], now)
+      ? learnFromLoadReadings(learned, { track, short }, [{ total, points }], now)
       : { learned, totals: [total] };
     learned = found.learned;
     const policy = {
@@ -40,7 +45,7 @@ const sizesOf = (hasShort: boolean, loads: Points, from: number, published = (po
       limits: { min: 2, max: 500 },
       ...(hasShort && { short }),
     };
-    scaled = followLoad(scaled, { ...policy, totals: found.totals, declared: 2, now });
+    scaled = sizeByLoad(scaled, { ...policy, totals: found.totals, declared: 2, now });
     return scaled.size;
   });
 };
@@ -74,7 +79,7 @@ describe.each([
   it.each([0, 1, 10, 70, 1_500])(
     'launches at most two more instances after an absurd point in minute %d',
     (minute) => {
-      const largest = (loads: Points) =>
+      const largest = (loads: MetricPoints) =>
         Math.max(...sizesOf(hasShort, loads.slice(0, minute + 120), Math.max(0, minute - 5)));
       for (const absurd of [WRAPPED, 400])
         expect(largest(NOISY.with(minute, absurd))).toBeLessThanOrEqual(largest(NOISY) + 2);

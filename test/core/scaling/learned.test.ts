@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { learnedBytes, storedBytes } from '../../../lib/core/group/item-size.js';
-import { NO_SAMPLE } from '../../../lib/core/scaling/cpu-load.js';
-import { cpuPoints, isSparseCpu } from '../../../lib/core/scaling/cpu-points.js';
+import { dynamoDbBytes, maxForecastStateBytes } from '../../../lib/core/group/item-size.js';
+import { EMPTY_CPU_SAMPLE } from '../../../lib/core/scaling/cpu-load.js';
+import { groupCpuPoints, isSparseCpu } from '../../../lib/core/scaling/cpu-points.js';
 import {
   type ForecastSettings,
-  type Learned,
-  learnLoads,
+  type LearnedLoadState,
+  learnFromLoadReadings,
   minutesToLearn,
   resumeLearning,
-  withService,
+  withInServiceCount,
 } from '../../../lib/core/scaling/learned.js';
-import { MOST_GROWTHS } from '../../../lib/core/scaling/pattern/next-growths.js';
+import { MAX_PLANNED_SCALE_OUTS } from '../../../lib/core/scaling/pattern/next-growths.js';
 import { OUTLOOK_MINUTES } from '../../../lib/core/scaling/pattern/outlook.js';
-import { type Points, totalOf } from '../../../lib/core/scaling/read-points.js';
+import { type MetricPoints, recentLoadOf } from '../../../lib/core/scaling/read-points.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const metric = (name: string, perInstance = 10) =>
@@ -21,10 +21,10 @@ const metric = (name: string, perInstance = 10) =>
     perInstance,
   }) as const;
 const SETTINGS: ForecastSettings = { track: [metric('Load')], short: { share: 0.01 } };
-const read = (points: Points) => ({ total: totalOf(points.slice(-8)), points });
-const steady = (length: number, value: number | undefined): Points => Array(length).fill(value);
-const taught = (points: Points, settings = SETTINGS, bootSeconds = 120) =>
-  learnLoads(
+const read = (points: MetricPoints) => ({ total: recentLoadOf(points.slice(-8)), points });
+const steady = (length: number, value: number | undefined): MetricPoints => Array(length).fill(value);
+const taught = (points: MetricPoints, settings = SETTINGS, bootSeconds = 120) =>
+  learnFromLoadReadings(
     resumeLearning(undefined, settings, bootSeconds, NOON),
     settings,
     settings.track.map(() => read(points)),
@@ -54,7 +54,7 @@ describe('the learned model of a group with Short', () => {
   });
 
   it('keeps a CPU model when the boot time changes', () => {
-    const settings = { ...SETTINGS, track: [{ cpu: NO_SAMPLE, perInstance: 80 }] };
+    const settings = { ...SETTINGS, track: [{ cpu: EMPTY_CPU_SAMPLE, perInstance: 80 }] };
     const { learned } = taught(steady(100, 400), settings);
     expect(minutesToLearn(resumeLearning(learned, settings, 360, NOON), NOON)).toBe(12);
   });
@@ -71,18 +71,18 @@ describe('the learned model of a group with Short', () => {
   it('reads the minutes of an unreadable source again', () => {
     const { learned } = taught(steady(100, 95));
     const later = NOON + 30 * MINUTE;
-    const found = learnLoads(learned, SETTINGS, [{ total: undefined }], later);
+    const found = learnFromLoadReadings(learned, SETTINGS, [{ total: undefined }], later);
     expect(found.totals).toEqual([undefined]);
     expect(minutesToLearn(found.learned, later)).toBe(33);
   });
 
   it('counts each minute once in which the load exceeded the instances in service', () => {
-    let learned: Learned = withService(taught(steady(100, 95)).learned, 10, NOON);
-    learned = withService(learned, 9, NOON + 10 * MINUTE);
-    learned = withService(learned, 10, NOON + 14 * MINUTE);
+    let learned: LearnedLoadState = withInServiceCount(taught(steady(100, 95)).learned, 10, NOON);
+    learned = withInServiceCount(learned, 9, NOON + 10 * MINUTE);
+    learned = withInServiceCount(learned, 10, NOON + 14 * MINUTE);
     const points = [...steady(20, 95), ...steady(2, undefined), 101, ...steady(10, 95)];
     for (let again = 0; again < 2; again += 1)
-      learned = learnLoads(learned, SETTINGS, [read(points)], NOON + 33 * MINUTE).learned;
+      learned = learnFromLoadReadings(learned, SETTINGS, [read(points)], NOON + 33 * MINUTE).learned;
     expect(learned.days).toMatchObject([{ minutes: 28, short: 5 }]);
   });
 
@@ -95,7 +95,7 @@ describe('the learned model of a group with Short', () => {
     const { learned } = taught(steady(20, 95).with(-4, 1e6), settings, 86_400);
     const many = <Item>(length: number, item: (index: number) => Item) =>
       Array.from({ length }, (_, index) => item(index));
-    const full: Learned = {
+    const full: LearnedLoadState = {
       ...learned,
       outlooks: learned.models.map(({ key, through, state = '', ahead }) => ({
         key,
@@ -111,17 +111,17 @@ describe('the learned model of a group with Short', () => {
             rise: { from: Math.PI, to: 109.542, seen: Math.PI, at: through },
           },
           saving: 0.55,
-          growths: many(MOST_GROWTHS, () => ({ at: through, expected: 11_999.9 })),
+          growths: many(MAX_PLANNED_SCALE_OUTS, () => ({ at: through, expected: 11_999.9 })),
         },
       })),
       serving: many(30, () => ({ from: 29_000_000, count: 10_000 })),
       days: many(7, () => ({ day: 20_000, minutes: 1_440, short: 1_440 })),
       warmFrom: Object.fromEntries(many(20, (index) => [`i-${String(index).padStart(17, '0')}`, 29_000_000])),
     };
-    expect(storedBytes(full)).toBeLessThanOrEqual(learnedBytes(5));
+    expect(dynamoDbBytes(full)).toBeLessThanOrEqual(maxForecastStateBytes(5));
     expect(
-      storedBytes({ ...full, models: full.models.slice(0, 1), outlooks: full.outlooks?.slice(0, 1) }),
-    ).toBeLessThanOrEqual(learnedBytes(1));
+      dynamoDbBytes({ ...full, models: full.models.slice(0, 1), outlooks: full.outlooks?.slice(0, 1) }),
+    ).toBeLessThanOrEqual(maxForecastStateBytes(1));
   });
 });
 
@@ -130,7 +130,7 @@ describe('cpuPoints', () => {
 
   it('multiplies the mean by the instances that were in service in that minute', () => {
     expect(
-      cpuPoints(
+      groupCpuPoints(
         [
           [40, 40, 80, _],
           [60, 60, _, _],
@@ -143,6 +143,6 @@ describe('cpuPoints', () => {
   it('spreads a point of basic monitoring over its five minutes', () => {
     const points = [40, _, _, _, _, 50, _, _, _, _, _];
     expect([isSparseCpu([points]), isSparseCpu([[1, 2]]), isSparseCpu([[1, _]])]).toEqual([true, false, _]);
-    expect(cpuPoints([points], () => 2)).toEqual([...steady(5, 80), ...steady(5, 100), _]);
+    expect(groupCpuPoints([points], () => 2)).toEqual([...steady(5, 80), ...steady(5, 100), _]);
   });
 });

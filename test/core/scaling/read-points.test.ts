@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import {
-  hasGap,
-  type Points,
-  totalOf,
-  withHeldPoints,
-  withoutSilence,
+  hasMetricGap,
+  type MetricPoints,
+  recentLoadOf,
+  withMissingAsZero,
+  withRepeatedPoints,
 } from '../../../lib/core/scaling/read-points.js';
 
 const NONE = undefined;
 
 describe('totalOf', () => {
-  it.each<readonly [string, Points, ReturnType<typeof totalOf>]>([
+  it.each<readonly [string, MetricPoints, ReturnType<typeof recentLoadOf>]>([
     ['a steady load', [5, 5, 5, 5, 5, 5, 5, 5], { least: 5, most: 5 }],
     [
       'one odd minute: no more is needed by it, nor less',
@@ -25,16 +25,16 @@ describe('totalOf', () => {
     ['a single point', [NONE, NONE, NONE, NONE, NONE, NONE, NONE, 9], undefined],
     ['silence', Array(8).fill(NONE), undefined],
   ])('reads %s', (_, points, total) => {
-    expect(totalOf(points)).toEqual(total);
+    expect(recentLoadOf(points)).toEqual(total);
   });
 });
 
 describe('missing data', () => {
-  const silent: Points = Array(8).fill(NONE);
+  const silent: MetricPoints = Array(8).fill(NONE);
 
   it('counts as zero load in the minutes in which the source reported', () => {
-    expect(totalOf(withoutSilence(silent, Array(8).fill(3)))).toEqual({ least: 0, most: 0 });
-    expect(withoutSilence([4, NONE, 4, 4, 4, 4, NONE, NONE], Array(8).fill(3))).toEqual([
+    expect(recentLoadOf(withMissingAsZero(silent, Array(8).fill(3)))).toEqual({ least: 0, most: 0 });
+    expect(withMissingAsZero([4, NONE, 4, 4, 4, 4, NONE, NONE], Array(8).fill(3))).toEqual([
       4,
       0,
       4,
@@ -47,20 +47,21 @@ describe('missing data', () => {
   });
 
   it('stays unknown when the source has no data either, or has just stopped reporting', () => {
-    expect(totalOf(withoutSilence(silent, silent))).toBeUndefined();
-    expect(totalOf(withoutSilence(silent, [3, 3, 3, NONE, NONE, NONE, NONE, NONE]))).toBeUndefined();
+    expect(recentLoadOf(withMissingAsZero(silent, silent))).toBeUndefined();
+    expect(recentLoadOf(withMissingAsZero(silent, [3, 3, 3, NONE, NONE, NONE, NONE, NONE]))).toBeUndefined();
   });
 
   it('counts as a gap only when a minute is missing and not merely late', () => {
-    expect(hasGap([1, 1, 1, 1, 1, NONE, NONE, NONE])).toBe(false);
-    expect(hasGap([1, 1, 1, 1, NONE, NONE, NONE, NONE])).toBe(true);
-    expect(hasGap([1, 1, 1, 1, 1, 1, NONE, 1])).toBe(true);
-    expect(hasGap(silent)).toBe(true);
+    expect(hasMetricGap([1, 1, 1, 1, 1, NONE, NONE, NONE])).toBe(false);
+    expect(hasMetricGap([1, 1, 1, 1, NONE, NONE, NONE, NONE])).toBe(true);
+    expect(hasMetricGap([1, 1, 1, 1, 1, 1, NONE, 1])).toBe(true);
+    expect(hasMetricGap(silent)).toBe(true);
   });
 });
 
 describe('withHeldPoints', () => {
-  const pointsOf = (text: string): Points => [...text].map((sign) => (sign === '.' ? NONE : Number(sign)));
+  const pointsOf = (text: string): MetricPoints =>
+    [...text].map((sign) => (sign === '.' ? NONE : Number(sign)));
 
   it.each([
     ['holds a period of two minutes', '1.2.3....', '112233...'],
@@ -71,6 +72,6 @@ describe('withHeldPoints', () => {
     ['leaves the gaps of a metric of one minute', '11.22...3..44.', '11.22...3..44.'],
     ['leaves a single point', '...1...', '...1...'],
   ])('%s', (_, given, held) => {
-    expect(withHeldPoints(pointsOf(given))).toEqual(pointsOf(held));
+    expect(withRepeatedPoints(pointsOf(given))).toEqual(pointsOf(held));
   });
 });

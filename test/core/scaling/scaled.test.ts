@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { smallerAt, uncounted } from '../../../lib/core/scaling/scaled.js';
+import { nextScaleInAt, withoutScaleInTimers } from '../../../lib/core/scaling/scaled.js';
 
 const sized = (size: number) => ({ size, since: 0, because: '' });
 const counting = { ...sized(4), below: { since: 0, need: 1 }, less: { since: 0, need: 1 } };
@@ -11,8 +11,8 @@ describe('a size whose load was not read for a while', () => {
     ['the alarm that lifted it was over', { ...sized(6), alarms, lifted: { to: sized(6), load: sized(4) } }],
     ['the load under an alarm was low', { ...sized(4), lifted: { to: sized(4), load: counting } }],
   ])('stays, and no scale-in is due just because %s before', (_, scaled) => {
-    expect(smallerAt(scaled, 60)).toBe(60_000);
-    expect(smallerAt(uncounted(scaled), 60)).toBeUndefined();
-    expect(uncounted(scaled).size).toBe(scaled.size);
+    expect(nextScaleInAt(scaled, 60)).toBe(60_000);
+    expect(nextScaleInAt(withoutScaleInTimers(scaled), 60)).toBeUndefined();
+    expect(withoutScaleInTimers(scaled).size).toBe(scaled.size);
   });
 });

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { scaledText, sizesInEvents } from '../../../lib/core/scaling/size-changes.js';
+import { scaledEventText, sizesInEvents } from '../../../lib/core/scaling/size-changes.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const scaled = (minute: number, before: number, size: number) => ({
   event: 'group.scaled' as const,
   time: NOON + minute * MINUTE,
-  reason: scaledText(before, { size, because: '410 messages in jobs, 100 an instance' }),
+  reason: scaledEventText(before, { size, because: '410 messages in jobs, 100 an instance' }),
   facts: { sizes: { from: before, to: size } },
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import { totalOf } from '../../../lib/core/scaling/read-points.js';
+import { recentLoadOf } from '../../../lib/core/scaling/read-points.js';
 import {
   destroyed,
   groupOf,
@@ -30,7 +30,7 @@ const planWith = (failing: number, points: readonly number[], breaker = {}) =>
       members: [0, 1, 2, 3].map((at) => (at < failing ? unhealthy : healthy)(`i-${at}`)),
       foreign: [],
       limits: { min: 1, max: 40 },
-      totals: [totalOf(points)],
+      totals: [recentLoadOf(points)],
     },
     NOON,
   );

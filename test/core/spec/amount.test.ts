@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { budgetOf, resolveAmount } from '../../../lib/core/spec/amount.js';
+import { disruptionBudgetOf, resolveAmount } from '../../../lib/core/spec/amount.js';
 import { count, type Declared, percent, specOf } from '../../support/planner/planner-samples.js';
 
-const budget = (declared: Declared) => budgetOf(specOf(declared));
+const budget = (declared: Declared) => disruptionBudgetOf(specOf(declared));
 
 describe('the budget', () => {
   it('rounds MaxUnavailable down and MaxSurge up', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { logicalId } from '../../../lib/core/base/ids.js';
-import { explainChange, explainNew } from '../../../lib/core/spec/explain-commit.js';
+import { explainGroupChange, explainNewGroup } from '../../../lib/core/spec/explain-commit.js';
 import type { Allocation } from '../../../lib/core/spec/group-spec.js';
 
 const size = (n: number): Allocation => ({ kind: 'size', size: n });
@@ -9,13 +9,13 @@ const pets = (...ids: readonly string[]): Allocation => ({
   logicalIds: ids.map(logicalId),
 });
 const explain = (from: Allocation, to: Allocation, outdated: number, upToDate: number) =>
-  explainChange({ from, to, outdated, upToDate });
+  explainGroupChange({ from, to, outdated, upToDate });
 
 describe('plan strings of InfraKit', () => {
   it('names a new group by its size', () => {
-    expect(explainNew(size(3))).toBe('Managing 3 instances');
-    expect(explainNew(pets('a', 'b'))).toBe('Managing 2 instances');
-    expect(explainNew(size(0))).toBe('Managing 0 instances');
+    expect(explainNewGroup(size(3))).toBe('Managing 3 instances');
+    expect(explainNewGroup(pets('a', 'b'))).toBe('Managing 2 instances');
+    expect(explainNewGroup(size(0))).toBe('Managing 0 instances');
   });
 
   it('is Noop when nothing changes (TestScalerPlanUpdateNoChanges, TestQuorumPlanUpdateNoChanges)', () => {
@@ -69,10 +69,10 @@ describe('logical IDs that are exchanged', () => {
   it('are said to be terminated only where they have an instance', () => {
     const exchange = { from: pets('a', 'b', 'c'), to: pets('a', 'd'), outdated: 0, upToDate: 2 };
     const present = (...ids: readonly string[]) => ({ present: new Set(ids.map(logicalId)) });
-    expect(explainChange({ ...exchange, ...present('a', 'b') })).toMatch(
+    expect(explainGroupChange({ ...exchange, ...present('a', 'b') })).toMatch(
       /: terminating b, removing c without an instance, adding d$/,
     );
-    expect(explainChange({ ...exchange, ...present('a') })).toMatch(
+    expect(explainGroupChange({ ...exchange, ...present('a') })).toMatch(
       /: removing b, c without an instance, adding d$/,
     );
   });

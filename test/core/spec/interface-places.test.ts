@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Pool, Revision } from '../../../lib/core/spec/group-spec.js';
-import { onDeclaredInterfaces } from '../../../lib/core/spec/interface-places.js';
-import { poolsForSlot } from '../../../lib/core/spec/pools.js';
+import type { LaunchPool, Revision } from '../../../lib/core/spec/group-spec.js';
+import { withDeclaredInterfaces } from '../../../lib/core/spec/interface-places.js';
+import { poolsForLogicalId } from '../../../lib/core/spec/pools.js';
 
 const own = (slots: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(slots).map(([slot, subnet]) => [slot, { id: `eni-${slot}`, subnet }]));
 
-const revision = (pools: readonly Pool[], slots: Readonly<Record<string, string>> | undefined) =>
+const revision = (pools: readonly LaunchPool[], slots: Readonly<Record<string, string>> | undefined) =>
   ({ number: 1, pools, ...(slots ? { interfaces: own(slots) } : {}) }) as unknown as Revision;
 
 describe('an earlier revision that is used to launch pets', () => {
@@ -20,14 +20,14 @@ describe('an earlier revision that is used to launch pets', () => {
   );
 
   it('has the currently declared interfaces and its own instance types', () => {
-    const now = onDeclaredInterfaces(former, declared);
-    expect(poolsForSlot('two' as never, now)).toEqual([
+    const now = withDeclaredInterfaces(former, declared);
+    expect(poolsForLogicalId('two' as never, now)).toEqual([
       { subnet: 'subnet-2', zone: 'b', instanceType: 't3.small' },
     ]);
     expect(now.number).toBe(1);
   });
 
   it('creates an interface for each launch when none are declared any more', () => {
-    expect(onDeclaredInterfaces(former, revision([{}], undefined)).interfaces).toBeUndefined();
+    expect(withDeclaredInterfaces(former, revision([{}], undefined)).interfaces).toBeUndefined();
   });
 });

@@ -1,9 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Spot } from '../../../lib/core/spec/group-spec.js';
-import { keepsMajority, marketsOf, priceIn } from '../../../lib/core/spec/markets.js';
+import type { SpotPolicy } from '../../../lib/core/spec/group-spec.js';
+import {
+  majoritySurvivesSpotLoss,
+  splitSizeByMarket,
+  spotPriceOfPool,
+} from '../../../lib/core/spec/markets.js';
 
-const spot = (onDemandBase: number, sharePercent: number): Spot => ({
+const spot = (onDemandBase: number, sharePercent: number): SpotPolicy => ({
   onDemandBase,
   sharePercent,
   fallback: { kind: 'percent', percent: 100 },
@@ -18,7 +22,9 @@ describe('marketsOf', () => {
     [1, 50, [0, 0, 0, 1, 1, 2]],
     [0, 0, [0, 0, 0, 0, 0, 0]],
   ])('splits sizes 0 to 5 with a base of %i and %i%%', (base, share, expected) => {
-    expect([0, 1, 2, 3, 4, 5].map((size) => marketsOf(spot(base, share), size).spot)).toEqual(expected);
+    expect([0, 1, 2, 3, 4, 5].map((size) => splitSizeByMarket(spot(base, share), size).spot)).toEqual(
+      expected,
+    );
   });
 
   it('never shrinks one market when a group grows', () => {
@@ -29,7 +35,10 @@ describe('marketsOf', () => {
     });
     fc.assert(
       fc.property(any, ({ base, share, size }) => {
-        const [before, after] = [marketsOf(spot(base, share), size), marketsOf(spot(base, share), size + 1)];
+        const [before, after] = [
+          splitSizeByMarket(spot(base, share), size),
+          splitSizeByMarket(spot(base, share), size + 1),
+        ];
         expect([after.spot - before.spot, after['on-demand'] - before['on-demand']].sort()).toEqual([0, 1]);
         expect(after['on-demand']).toBeGreaterThanOrEqual(Math.min(base, size + 1));
       }),
@@ -38,14 +47,14 @@ describe('marketsOf', () => {
 });
 
 it('keepsMajority counts the members that remain when all Spot instances are gone', () => {
-  expect([1, 2].map((base) => keepsMajority(spot(base, 100), 3))).toEqual([false, true]);
-  expect([2, 3].map((base) => keepsMajority(spot(base, 100), 4))).toEqual([false, true]);
+  expect([1, 2].map((base) => majoritySurvivesSpotLoss(spot(base, 100), 3))).toEqual([false, true]);
+  expect([2, 3].map((base) => majoritySurvivesSpotLoss(spot(base, 100), 4))).toEqual([false, true]);
 });
 
 it("priceIn returns a type's highest price when no zone is given", () => {
   const price = (instanceType: string, zone: string, perHour: number) => ({ instanceType, zone, perHour });
   const prices = [price('a.x', '1', 2), price('a.x', '2', 3), price('b.x', '1', 1)];
-  expect(priceIn(prices, { instanceType: 'a.x' })?.perHour).toBe(3);
-  expect(priceIn(prices, { instanceType: 'a.x', zone: '1' })?.perHour).toBe(2);
-  expect(priceIn(prices, { instanceType: 'c.x' })).toBeUndefined();
+  expect(spotPriceOfPool(prices, { instanceType: 'a.x' })?.perHour).toBe(3);
+  expect(spotPriceOfPool(prices, { instanceType: 'a.x', zone: '1' })?.perHour).toBe(2);
+  expect(spotPriceOfPool(prices, { instanceType: 'c.x' })).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { poolFor } from '../../../lib/core/spec/pools.js';
+import { poolForAddress } from '../../../lib/core/spec/pools.js';
 
 describe('poolFor', () => {
   const pools = [
@@ -8,7 +8,7 @@ describe('poolFor', () => {
     { subnet: 'subnet-c' },
   ];
   it('finds the subnet that holds the address', () =>
-    expect(poolFor('10.0.2.9', pools)?.subnet).toBe('subnet-b'));
-  it('finds none for a reserved address', () => expect(poolFor('10.0.2.3', pools)).toBeUndefined());
-  it('finds none outside every range', () => expect(poolFor('10.0.3.9', pools)).toBeUndefined());
+    expect(poolForAddress('10.0.2.9', pools)?.subnet).toBe('subnet-b'));
+  it('finds none for a reserved address', () => expect(poolForAddress('10.0.2.3', pools)).toBeUndefined());
+  it('finds none outside every range', () => expect(poolForAddress('10.0.3.9', pools)).toBeUndefined());
 });

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import {
-  provedBy,
-  type Resolved,
-  type Served,
-  withoutOutage,
-  withServed,
+  type AliasResolutions,
+  type ConvergedImages,
+  imagesConvergedFor,
+  withConvergedImages,
+  withoutOutageTime,
 } from '../../../lib/core/spec/resolved.js';
 import { groupOf, HOUR, NOON } from '../../support/planner/planner-samples.js';
 
-const image = (id: string): Resolved => ({ 'resolve:ssm:/web': id });
+const image = (id: string): AliasResolutions => ({ 'resolve:ssm:/web': id });
 const [A, B, C] = [image('ami-a'), image('ami-b'), image('ami-c')] as const;
-const servedAfter = (...images: readonly Resolved[]): readonly Served[] | undefined =>
-  images.reduce<readonly Served[] | undefined>(
-    (served, names, index) => withServed(served, names, NOON + index * HOUR),
+const servedAfter = (...images: readonly AliasResolutions[]): readonly ConvergedImages[] | undefined =>
+  images.reduce<readonly ConvergedImages[] | undefined>(
+    (served, names, index) => withConvergedImages(served, names, NOON + index * HOUR),
     undefined,
   );
 
@@ -30,12 +30,13 @@ describe('the history of images that a group has converged with', () => {
 
   it('closes an entry at the start of an outage, but not before its own start', () => {
     const until = (outageSince: number) =>
-      withServed(servedAfter(A), B, NOON + 9 * HOUR, outageSince)?.[1]?.until;
+      withConvergedImages(servedAfter(A), B, NOON + 9 * HOUR, outageSince)?.[1]?.until;
     expect([until(NOON + HOUR), until(NOON - HOUR)]).toEqual([NOON + HOUR, NOON]);
   });
 
   it('takes an outage off the time of the current images only', () => {
-    const without = (outageSince: number) => withoutOutage(servedAfter(A, B), outageSince, NOON + 9 * HOUR);
+    const without = (outageSince: number) =>
+      withoutOutageTime(servedAfter(A, B), outageSince, NOON + 9 * HOUR);
     const earlier = { names: A, since: NOON, until: NOON + HOUR };
     expect(without(NOON + 3 * HOUR)).toEqual([{ names: B, since: NOON + 7 * HOUR }, earlier]);
     expect(without(NOON)).toEqual([{ names: B, since: NOON + 9 * HOUR }, earlier]);
@@ -49,7 +50,11 @@ describe('the history of images that a group has converged with', () => {
     const served = servedAfter(A, B) ?? [];
     const proved = (hours: number, at: number, converged = true) => {
       const group = groupOf({ served });
-      return provedBy({ ...group, status: { ...group.status, converged } }, hours * 3600, NOON + at * HOUR);
+      return imagesConvergedFor(
+        { ...group, status: { ...group.status, converged } },
+        hours * 3600,
+        NOON + at * HOUR,
+      );
     };
     expect(proved(1, 1.5)).toEqual(A);
     expect(proved(1, 2)).toEqual(B);

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { stepView } from '../../../lib/app/views/problem-views.js';
-import { COMMANDS } from '../../../lib/cli/commands/index.js';
+import { CLI_COMMANDS } from '../../../lib/cli/commands/index.js';
 import { readCommandLine } from '../../../lib/cli/program.js';
-import { addressSteps } from '../../../lib/cli/target/address-steps.js';
-import { ADVICE, stepsFor } from '../../../lib/core/state/advice/steps-for.js';
+import { stepsWithTargetOptions } from '../../../lib/cli/target/address-steps.js';
+import { ADVICE_BY_CAUSE, stepsForProblem } from '../../../lib/core/state/advice/steps-for.js';
 import { storedCause } from './stored-causes.js';
 
 const instance = 'i-0a1b2c3d4e5f60001';
@@ -13,18 +13,18 @@ const TARGETS = [
 ] as const;
 
 /** The advice for every cause, on each kind of control plane. */
-const CASES = Object.keys(ADVICE).flatMap((kind) =>
+const CASES = Object.keys(ADVICE_BY_CAUSE).flatMap((kind) =>
   TARGETS.flatMap((target) =>
     [true as const, undefined].map((canRollBack) => {
       const cause = storedCause(kind, { resource: 'thing', instances: instance, count: 3 });
-      const steps = stepsFor(
+      const steps = stepsForProblem(
         { name: 'diverged', why: '', cause, instance, canRollBack },
         { group: 'web', now: 0 },
       );
       return {
         kind,
         target,
-        steps: addressSteps(
+        steps: stepsWithTargetOptions(
           { choices: [target], stacks: [], io: { env: {} } },
           undefined,
           steps.map(stepView),
@@ -47,16 +47,15 @@ it('suggests only commands that exist, and none of the AWS CLI on the local clou
   );
   for (const command of new Set(commands)) {
     const [program, ...words] = command.split(' ');
-    expect([program, readCommandLine(words, COMMANDS, { version: '', width: 80 }).kind], command).toEqual([
-      'holdfast',
-      'run',
-    ]);
+    expect([program, readCommandLine(words, CLI_COMMANDS, { version: '', width: 80 }).kind], command).toEqual(
+      ['holdfast', 'run'],
+    );
   }
 });
 
 it('offers to replace a pet whose termination waits for a snapshot, and no pet of a late schedule', () => {
   const commandsFor = (instances?: string) =>
-    stepsFor(
+    stepsForProblem(
       { name: 'action refused', why: '', cause: { kind: 'snapshot-failing', instances } },
       { group: 'db', now: 0 },
     ).flatMap(({ risk, command }) => (risk ? command : []));

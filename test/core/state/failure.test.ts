@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { failureSteps } from '../../../lib/core/state/advice/failure-advice.js';
+import { controlPlaneFailureSteps } from '../../../lib/core/state/advice/failure-advice.js';
 import {
+  addFailureToSeries,
   affectedGroups,
-  type FailureRecord,
-  isLasting,
-  withFailure,
-  withSuccess,
+  type ControlPlaneFailureSeries,
+  failureSeriesAfterSuccess,
+  isLastingFailure,
 } from '../../../lib/core/state/failure.js';
 
-const fail = (known: FailureRecord | undefined, seconds: number, group = 'web') =>
-  withFailure(known, {
+const fail = (known: ControlPlaneFailureSeries | undefined, seconds: number, group = 'web') =>
+  addFailureToSeries(known, {
     function: 'reconcile',
     action: 'ec2:RunInstances',
     kind: 'denied',
@@ -27,7 +27,7 @@ test.each([
   [[60, 400], 400, false],
 ])('a failure at 0 s and at %j s is lasting at %i s: %s', (times, now, lasts) => {
   expect(
-    isLasting(
+    isLastingFailure(
       times.reduce((known, at) => fail(known, at), fail(undefined, 0)),
       now * 1000,
     ),
@@ -36,7 +36,7 @@ test.each([
 
 test('a thousand failing groups cost few writes, and count as the whole fleet', () => {
   let known = fail(undefined, 0);
-  const written = new Set<FailureRecord>();
+  const written = new Set<ControlPlaneFailureSeries>();
   for (let n = 0; n < 1_000; n += 1) {
     known = fail(known, n * 0.06, `group-${n}`);
     written.add(known);
@@ -46,10 +46,13 @@ test('a thousand failing groups cost few writes, and count as the whole fleet', 
 });
 
 test("one group's success does not end the denial of another", () => {
-  const rest = withSuccess(fail(fail(undefined, 0), 1, 'db'), 'web');
-  expect(rest && [affectedGroups(rest, 2_000), withSuccess(rest, 'db')]).toEqual([['db'], undefined]);
+  const rest = failureSeriesAfterSuccess(fail(fail(undefined, 0), 1, 'db'), 'web');
+  expect(rest && [affectedGroups(rest, 2_000), failureSeriesAfterSuccess(rest, 'db')]).toEqual([
+    ['db'],
+    undefined,
+  ]);
 });
 
 test('the step names the permission that AWS has denied', () => {
-  expect(failureSteps(fail(undefined, 0))).toMatchObject([{ target: 'iam:PassRole' }]);
+  expect(controlPlaneFailureSteps(fail(undefined, 0))).toMatchObject([{ target: 'iam:PassRole' }]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { majorityInOneZone } from '../../../lib/core/state/cluster-problems.js';
+import { majorityInOneZoneProblem } from '../../../lib/core/state/cluster-problems.js';
 import { groupOf, healthy, NOON, revisionOf, ZONES } from '../../support/planner/planner-samples.js';
 
 it.each([
@@ -10,7 +10,9 @@ it.each([
     healthy(id, { ...ZONES[Math.min(at, 1)], ...(id === leader && { leader: true }) }),
   );
   const revision = { ...revisionOf({ size: 3, pools: ZONES }), quorum: Object({}) };
-  expect(majorityInOneZone(Object({ group: groupOf(), revision, records }), NOON)?.cause).toMatchObject({
+  expect(
+    majorityInOneZoneProblem(Object({ group: groupOf(), revision, records }), NOON)?.cause,
+  ).toMatchObject({
     resource,
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { rolloutId } from '../../../lib/core/base/ids.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
-import { type RolloutProgress, rolloutProgress } from '../../../lib/core/state/rollout-progress.js';
+import { nextRolloutProgress, type RolloutProgress } from '../../../lib/core/state/rollout-progress.js';
 import {
   booting,
   destroyOrder,
@@ -22,7 +22,7 @@ const OLD = [healthy('i-1'), healthy('i-2')];
 type Pass = readonly [
   minute: number,
   rollout?: Partial<Rollout>,
-  orders?: readonly Order[],
+  orders?: readonly LedgerOrder[],
   members?: readonly InstanceRecord[],
 ];
 
@@ -35,7 +35,7 @@ const stuckAt = (...passes: readonly Pass[]): readonly number[] => {
       orders,
       status: { ...groupOf().status, rolloutProgress: stored },
     });
-    stored = rolloutProgress(
+    stored = nextRolloutProgress(
       group,
       rolloutOf({ progressedAt: NOON, replaced: 1, ...change }),
       specOf(),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rolloutProgress } from '../../../lib/core/state/rollout-progress.js';
-import { rolloutState } from '../../../lib/core/state/rollout-state.js';
+import { nextRolloutProgress } from '../../../lib/core/state/rollout-progress.js';
+import { rolloutStatusFields } from '../../../lib/core/state/rollout-state.js';
 import { groupOf, HOUR, NOON, revisionOf, rolloutOf } from '../../support/planner/planner-samples.js';
 
 it.each([
@@ -9,8 +9,8 @@ it.each([
 ])('names the last attempt of a stuck rollout, if it has one: %s', (why, text) => {
   const [group, rollout, now] = [groupOf(), rolloutOf({ waitsFor: 'waiting for its turn' }), NOON + 5 * HOUR];
   const progress = {
-    ...rolloutProgress(group, rollout, revisionOf().spec, [], now),
+    ...nextRolloutProgress(group, rollout, revisionOf().spec, [], now),
     obstacle: { stuckOn: 'quorum' as const, why },
   };
-  expect(rolloutState(group, rollout, progress, now).rollout?.problem?.why).toMatch(text);
+  expect(rolloutStatusFields(group, rollout, progress, now).rollout?.problem?.why).toMatch(text);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sharedFailure } from '../../../lib/core/state/shared-failure.js';
+import { sharedFailureReason } from '../../../lib/core/state/shared-failure.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 
 it.each([
@@ -13,5 +13,5 @@ it.each([
     health: 'unhealthy' as const,
     healthReason,
   }));
-  expect(sharedFailure(records)?.why).toBe(why);
+  expect(sharedFailureReason(records)?.why).toBe(why);
 });

@@ -3,8 +3,8 @@ import { problemViews } from '../../../lib/app/views/problem-views.js';
 import type { ClusterTraits } from '../../../lib/core/cluster/recovery.js';
 import type { Cause } from '../../../lib/core/problem/cause.js';
 import { PROBLEM_NAMES, type Problem } from '../../../lib/core/problem/problem.js';
-import type { Surroundings } from '../../../lib/core/state/advice/step.js';
-import { ADVICE } from '../../../lib/core/state/advice/steps-for.js';
+import type { GroupAdviceFacts } from '../../../lib/core/state/advice/step.js';
+import { ADVICE_BY_CAUSE } from '../../../lib/core/state/advice/steps-for.js';
 import { STORED_OBSTACLES, storedCause } from './stored-causes.js';
 
 const instance = 'i-0a1b2c3d4e5f60001';
@@ -43,7 +43,7 @@ const OPTIONAL_FACTS = Object.entries({
 }).map(([name, value]) => ({ [name]: value }));
 
 const cluster: ClusterTraits = { path: '/holdfast/prod/web', recovery: 'guided', restoresAlone: false };
-const PLACES: readonly Surroundings[] = [
+const PLACES: readonly GroupAdviceFacts[] = [
   { group: 'web', now: 0 },
   { group: 'web', now: 0, plugin: 'acme/metal', cluster },
   { group: 'web', now: 0, cluster: { ...cluster, archive: 'restoring' } },
@@ -59,7 +59,7 @@ const faultsOf = (problem: Problem): readonly string[] =>
 const problemWith = (cause: Cause): Problem => ({ name: 'diverged', why: '', instance, cause });
 
 describe('status prints no missing fact', () => {
-  const kinds = Object.keys(ADVICE);
+  const kinds = Object.keys(ADVICE_BY_CAUSE);
 
   it('for a cause with only the facts that every release has stored', () => {
     expect(kinds.flatMap((kind) => faultsOf(problemWith(storedCause(kind))))).toEqual([]);

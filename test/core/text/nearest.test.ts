@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nearest } from '../../../lib/core/text/nearest.js';
+import { nearestSpelling } from '../../../lib/core/text/nearest.js';
 
 const KEYS = ['Allocation', 'Instance', 'Flavor', 'Updating', 'Repair', 'Protect'];
 
@@ -15,10 +15,10 @@ describe('nearest', () => {
     ['', undefined],
     ['x'.repeat(10_000), undefined],
   ])('corrects %s to %s', (word, meant) => {
-    expect(nearest(word, KEYS)).toBe(meant);
+    expect(nearestSpelling(word, KEYS)).toBe(meant);
   });
 
   it('prefers the nearer of two', () => {
-    expect(nearest('SubnetID', ['SubnetIds', 'SubnetId'])).toBe('SubnetId');
+    expect(nearestSpelling('SubnetID', ['SubnetIds', 'SubnetId'])).toBe('SubnetId');
   });
 });

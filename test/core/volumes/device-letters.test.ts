@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { freeLetters } from '../../../lib/core/volumes/device-letters.js';
+import { freeDeviceLetters } from '../../../lib/core/volumes/device-letters.js';
 
 /** One volume for each letter, named by its position. */
 const free = (letters: string, ...declared: readonly number[]) =>
-  freeLetters(
+  freeDeviceLetters(
     [...letters].map((letter, at) => ({ name: `v${at}`, letter })),
     declared.map((at) => ({ name: `v${at}` })),
   ).join('');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { diskReport, disksOn } from '../../../lib/core/volumes/disks.js';
+import { attachmentStateOf, volumeHealthReport } from '../../../lib/core/volumes/disks.js';
 
 const REVISION = { volumes: [{ name: 'data' }], spec: { configHash: 'a' } } as never;
 
@@ -8,8 +8,13 @@ const REVISION = { volumes: [{ name: 'data' }], spec: { configHash: 'a' } } as n
 const healthAt = (seconds: number, everHealthy: boolean, state = 'attaching') => {
   const member = { id: 'i-1', configHash: 'a', launchedAt: 0, everHealthy } as InstanceRecord;
   const seen = [{ id: 'vol-1', attachments: [{ instance: 'i-1', state, at: 0 }] }];
-  const disks = disksOn(member, [{ id: 'vol-1', name: 'data' }] as never, seen as never, seconds * 1000);
-  return diskReport(REVISION, { ...member, disks }, seconds * 1000);
+  const disks = attachmentStateOf(
+    member,
+    [{ id: 'vol-1', name: 'data' }] as never,
+    seen as never,
+    seconds * 1000,
+  );
+  return volumeHealthReport(REVISION, { ...member, disks }, seconds * 1000);
 };
 
 describe('an attachment that never completes', () => {
@@ -29,8 +34,8 @@ describe('a volume that the read by tags omits', () => {
   const healthIf = (listed: readonly string[] | undefined, seen: readonly object[] = []) => {
     const member = { id: 'i-1', configHash: 'a', everHealthy: true, disks: { since: 0 } } as InstanceRecord;
     const wanted = [{ id: 'vol-1', name: 'data' }] as never;
-    const disks = disksOn(member, wanted, seen as never, 3_600_000, listed as never);
-    return diskReport(REVISION, { ...member, disks }, 3_600_000)?.health ?? 'healthy';
+    const disks = attachmentStateOf(member, wanted, seen as never, 3_600_000, listed as never);
+    return volumeHealthReport(REVISION, { ...member, disks }, 3_600_000)?.health ?? 'healthy';
   };
 
   it('is lost only if the instance no longer lists it', () => {

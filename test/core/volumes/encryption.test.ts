@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { allowsKeyChange, lacksDeclaredEncryption } from '../../../lib/core/volumes/encryption.js';
+import { allowsKmsKeyChange, lacksDeclaredEncryption } from '../../../lib/core/volumes/encryption.js';
 
 const ARN = 'arn:aws:kms:eu-west-1:123456789012:key/1111';
 const UNDER_KEY = { encrypted: true, kmsKey: ARN } as const;
@@ -27,5 +27,5 @@ it.each([
   [ARN, undefined, false],
   ['alias/data', undefined, false],
 ])("judges the change of a volume's declared key from %s to %s", (old, next, isAllowed) => {
-  expect(allowsKeyChange(UNDER_KEY, keyed(old), keyed(next))).toBe(isAllowed);
+  expect(allowsKmsKeyChange(UNDER_KEY, keyed(old), keyed(next))).toBe(isAllowed);
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { logicalId, volumeId } from '../../../lib/core/base/ids.js';
-import { diskDigest } from '../../../lib/core/member/disk-fault.js';
+import { diskFaultDigest } from '../../../lib/core/member/disk-fault.js';
 import { volumeGrowth } from '../../../lib/core/volumes/growth.js';
 
 type Facts = Parameters<typeof volumeGrowth>[0];
@@ -63,6 +63,7 @@ describe('volumeGrowth', () => {
 });
 
 it("gives a disk's report the same digest in any order of its volumes", () => {
-  const digest = (usedGib: Record<string, number>) => diskDigest({ state: 'full', mount: '/a', usedGib });
+  const digest = (usedGib: Record<string, number>) =>
+    diskFaultDigest({ state: 'full', mount: '/a', usedGib });
   expect([digest({ a: 1, b: 2 }), digest({ b: 2, a: 1 })]).toEqual(Array(2).fill('full, a 1, b 2'));
 });

@@ -3,8 +3,8 @@ import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { Code, Function as LambdaFunction, Runtime } from 'aws-cdk-lib/aws-lambda';
 import { describe, expect, it } from 'vitest';
-import { documentName } from '../../../lib/aws/ssm-node-shell.js';
-import { fromShortForm } from '../../../lib/core/document-names.js';
+import { deployedDocumentName } from '../../../lib/aws/ssm-node-shell.js';
+import { unpackDocumentNames } from '../../../lib/core/document-names.js';
 import { nodeDocuments } from '../../../lib/flavors/index.js';
 import { ControlPlane } from '../../../lib/infra/control-plane.js';
 import { deployedValues, environmentBytes } from '../../support/deployed-names.js';
@@ -42,10 +42,10 @@ describe("a function's environment", () => {
     const { plane, template, name } = nested('');
     const { Variables } = template.Resources[logicalIdOf(plane.functions.reconcile)].Properties.Environment;
     expect(deployedValues(template, name).text(Variables.HOLDFAST_DOCUMENTS)).not.toContain('{');
-    const names = fromShortForm(deployedValues(template, 'S').text(Variables.HOLDFAST_DOCUMENTS));
+    const names = unpackDocumentNames(deployedValues(template, 'S').text(Variables.HOLDFAST_DOCUMENTS));
     const plain = (text: string) => text.toLowerCase().replaceAll('-', '');
     for (const it of nodeDocuments)
-      expect(plain(documentName(names, it.name))).toMatch(new RegExp(`holdfast.+${plain(it.name)}`));
+      expect(plain(deployedDocumentName(names, it.name))).toMatch(new RegExp(`holdfast.+${plain(it.name)}`));
   });
 
   it('gets a warning if only the deployment knows whether it fits', () => {

@@ -2,7 +2,7 @@ import { RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type GroupResource, task } from '../../../lambdas/group-resource.js';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { groupApiCaller, invokeLater } from '../../../lib/aws/lambda/group-api-caller.js';
+import { groupApiCaller, invokeAsynchronously } from '../../../lib/aws/lambda/group-api-caller.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 
@@ -55,7 +55,10 @@ const ask = async (spec: SpecDocument, asked: Asked = {}): Promise<Answer> => {
     ...(asked.from === undefined ? {} : { OldResourceProperties: resourceOf(asked.from) }),
   };
   const before = answers.length;
-  await plane.clock.run(() => invokeLater(plane.cloud.clients('user').lambda, FUNCTION, event), 'deploy');
+  await plane.clock.run(
+    () => invokeAsynchronously(plane.cloud.clients('user').lambda, FUNCTION, event),
+    'deploy',
+  );
   await plane.until('an answer', async () => answers.length > before);
   const answer = answers.at(-1);
   if (answer === undefined) throw new Error('no answer');
@@ -87,7 +90,7 @@ beforeAll(async () => {
       return { ok: true, status: 200 };
     },
     isRollingBack: async () => rollingBack,
-    goOn: (functionArn, event) => invokeLater(lambda, functionArn, event),
+    goOn: (functionArn, event) => invokeAsynchronously(lambda, functionArn, event),
   };
   plane.cloud.registerFunction(
     FUNCTION,

@@ -1,8 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { Match, Template } from 'aws-cdk-lib/assertions';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { STATE_MACHINE_SHAPES, STATE_MACHINES, type StateMachineName } from '../../../lib/core/deployment.js';
-import { definitionOf } from '../../../lib/infra/bundles.js';
+import {
+  STATE_MACHINE_SETTINGS,
+  STATE_MACHINES,
+  type StateMachineName,
+} from '../../../lib/core/deployment.js';
+import { stateMachineDefinitionPath } from '../../../lib/infra/bundles.js';
 import { judge, type Statement } from '../../support/iam/policy.js';
 import type { Principal } from '../../support/policy-evaluator.js';
 import { synthesized } from '../../support/synthesized.js';
@@ -28,14 +32,14 @@ const may = (principal: Principal, action: string, resource: string): boolean =>
 describe('the state machines', () => {
   it.each(STATE_MACHINES)('are deployed from their definition files: %s', (name) => {
     const { DefinitionString, DefinitionSubstitutions } = properties(name);
-    expect(DefinitionString).toBe(readFileSync(definitionOf(name), 'utf8'));
+    expect(DefinitionString).toBe(readFileSync(stateMachineDefinitionPath(name), 'utf8'));
     const placeholders = String(DefinitionString).match(/\$\{\w+\}/g) ?? [];
     const named = Object.keys(Object(DefinitionSubstitutions)).map((key) => `\${${key}}`);
     expect([...new Set(placeholders)].sort()).toEqual(named.sort());
   });
 
   it.each(STATE_MACHINES)('call the targets that the deployment defines: %s', (name) => {
-    const { functions, machines, integrations } = STATE_MACHINE_SHAPES[name];
+    const { functions, machines, integrations } = STATE_MACHINE_SETTINGS[name];
     const { values, functions: ids } = synthesized();
     const expected = [
       ...Object.entries(integrations).map(([key, api]) => [key, `arn:aws:states:::${api}`]),

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { FunctionName } from '../../../lib/core/deployment.js';
-import { FUNCTIONS } from '../../../lib/core/deployment.js';
+import { FUNCTION_NAMES } from '../../../lib/core/deployment.js';
 import type { IamWorld, PolicyEvaluator } from '../../support/policy-evaluator.js';
 import { type Synthesized, synthesized, synthesizedWith } from '../../support/synthesized.js';
 
@@ -128,7 +128,7 @@ describe('launching', () => {
   });
 
   it('is allowed only for reconcile', () => {
-    for (const name of FUNCTIONS) {
+    for (const name of FUNCTION_NAMES) {
       for (const { actions } of stack.policiesOf(name)) {
         const touching = actions.filter((it) =>
           /^(ec2:(?!Describe|GetInstanceTypesFromInstanceRequirements$)|ssm:(Delete|Put)|iam:)/.test(it),
@@ -335,7 +335,7 @@ describe('the remaining IAM policy', () => {
       'arn:aws:elasticloadbalancing:eu-west-1:000000000000:targetgroup/web/0123456789abcdef';
     const elsewhere = TargetGroupArn.replace('eu-west-1', 'us-east-1');
     const may = (operation: string, input: object = { TargetGroupArn }) =>
-      FUNCTIONS.filter((name) => call(name, 'Elastic Load Balancing v2', operation, input) === 'allow');
+      FUNCTION_NAMES.filter((name) => call(name, 'Elastic Load Balancing v2', operation, input) === 'allow');
     expect(may('RegisterTargets')).toEqual(['reconcile', 'check-health']);
     expect(may('DeregisterTargets')).toEqual(['reconcile']);
     expect(may('DeregisterTargets', { TargetGroupArn: elsewhere })).toEqual([]);

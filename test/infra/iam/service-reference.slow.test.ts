@@ -10,7 +10,10 @@ import { TemplateStack } from '../../../bin/build/template-stack.js';
 import { ControlPlane } from '../../../lib/infra/control-plane.js';
 import { Group } from '../../../lib/infra/group.js';
 import { NodeRole } from '../../../lib/infra/node-role.js';
-import { type Template, TemplateValues } from '../../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  TemplateValueResolver,
+} from '../../../lib/local/account/template-values.js';
 import { goodProperties } from '../../config/group-text.js';
 import { readStatements, type Statement } from '../../support/iam/policy.js';
 import { actionsNamed, mismatchesOf, typesLeftOut } from '../../support/iam/service-reference.js';
@@ -28,7 +31,7 @@ const parameters = Object({
 });
 
 /** The plain template, and stacks with every option that adds to a policy. */
-function templates(): readonly Template[] {
+function templates(): readonly CloudFormationTemplate[] {
   const app = appLikeOurs();
   const bundles = fakeBundles();
   const [stack, observing] = [new Stack(app, 'Full'), new Stack(app, 'Observing')];
@@ -90,7 +93,7 @@ let roles: readonly (readonly Statement[])[];
 
 beforeAll(() => {
   const read = templates().map((template) => {
-    const values = new TemplateValues(template, { ...PLACE, parameters });
+    const values = new TemplateValueResolver(template, { ...PLACE, parameters });
     const of = (value: unknown) =>
       documentsIn(value).flatMap(({ Statement: all }) =>
         readStatements(

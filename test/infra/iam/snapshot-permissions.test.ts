@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FUNCTIONS, type FunctionName } from '../../../lib/core/deployment.js';
+import { FUNCTION_NAMES, type FunctionName } from '../../../lib/core/deployment.js';
 import { synthesized } from '../../support/synthesized.js';
 
 const OURS = { 'holdfast.stack': 'Holdfast', 'infrakit.group': 'db' };
@@ -24,7 +24,7 @@ const mayTake = (principal: FunctionName, InstanceId: string, Value = 'Holdfast/
 
 describe('snapshots', () => {
   it("are taken only by the reconciler, of its own instances, and under its stack's name", () => {
-    expect(FUNCTIONS.filter((name) => mayTake(name, 'i-ours'))).toEqual(['reconcile']);
+    expect(FUNCTION_NAMES.filter((name) => mayTake(name, 'i-ours'))).toEqual(['reconcile']);
     expect([mayTake('reconcile', 'i-theirs'), mayTake('reconcile', 'i-ours', 'Other/db')]).toEqual([
       false,
       false,
@@ -32,7 +32,7 @@ describe('snapshots', () => {
   });
 
   it('are deleted only by the reconciler, and only if it has taken them', () => {
-    const allowed = FUNCTIONS.flatMap((name) =>
+    const allowed = FUNCTION_NAMES.flatMap((name) =>
       ['snap-ours', 'snap-theirs', 'snap-dlm'].flatMap((SnapshotId) =>
         allows(name, 'DeleteSnapshot', { SnapshotId }) ? `${name} ${SnapshotId}` : [],
       ),

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { FUNCTIONS, type FunctionName } from '../../../lib/core/deployment.js';
+import { FUNCTION_NAMES, type FunctionName } from '../../../lib/core/deployment.js';
 import { nodePolicy, nodeStatements } from '../../support/iam/node-policy.js';
 import { synthesized } from '../../support/synthesized.js';
 
 const holdersOf = (action: string): readonly FunctionName[] =>
-  FUNCTIONS.filter((name) =>
+  FUNCTION_NAMES.filter((name) =>
     synthesized()
       .policiesOf(name)
       .some(({ effect, actions }) => effect === 'Allow' && actions.includes(action)),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CHAT_EVENTS } from '../../../lib/core/deployment.js';
-import { transform } from '../../../lib/local/events/input-transformer.js';
+import { applyInputTransformer } from '../../../lib/local/events/input-transformer.js';
 import { synthesized, synthesizedWith } from '../../support/synthesized.js';
 
 const chatty = synthesizedWith({ chatTopic: true });
@@ -24,7 +24,7 @@ const messageOf = (name: string) => {
   const { InputPathsMap: paths, InputTemplate: template } = target.InputTransformer;
   // EventBridge's API Reference, "InputTransformer".
   expect(template.length).toBeLessThanOrEqual(8_192);
-  return JSON.parse(transform({ paths, template }, eventOf(name) as never));
+  return JSON.parse(applyInputTransformer({ paths, template }, eventOf(name) as never));
 };
 
 describe('the chat topic', () => {

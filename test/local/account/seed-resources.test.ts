@@ -2,7 +2,7 @@ import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { describe, expect, it } from 'vitest';
 import { startControlPlane } from '../../../bin/commands/control-plane.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import { makeUp } from '../../../lib/local/account/seed-resources.js';
+import { seedMissingResources } from '../../../lib/local/account/seed-resources.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { models } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
@@ -118,14 +118,14 @@ describe('the local cloud, for a document of another account', () => {
   it('reports each placeholder resource that it creates, once', async () => {
     const cloud = await aCloud({ withoutTable: true });
     const document = DOCUMENTS['ids of an account of one’s own'] ?? {};
-    expect(await makeUp(cloud, document)).toEqual([
+    expect(await seedMissingResources(cloud, document)).toEqual([
       'image ami-0123456789abcdef0',
       'subnet subnet-0123456789abcdef0 (eu-west-1a, 10.0.4.0/24)',
       'subnet subnet-0fedcba9876543210 (eu-west-1b, 10.0.5.0/24)',
       'key pair ops',
       'security group sg-0123456789abcdef0',
     ]);
-    expect(await makeUp(cloud, document)).toEqual([]);
+    expect(await seedMissingResources(cloud, document)).toEqual([]);
   });
 
   it('widens a placeholder subnet for later addresses, but not a subnet that a user added', async () => {
@@ -135,9 +135,9 @@ describe('the local cloud, for a document of another account', () => {
       ...instance({ ImageId: 'ami-0abc', SubnetId: 'subnet-9' }),
     });
     const range = () => cloud.ec2.world().subnets.find(({ id }) => id === 'subnet-9')?.cidr;
-    await makeUp(cloud, pets('10.9.4.10'));
+    await seedMissingResources(cloud, pets('10.9.4.10'));
     expect(range()).toBe('10.9.4.0/24');
-    await makeUp(cloud, pets('10.9.5.10'));
+    await seedMissingResources(cloud, pets('10.9.5.10'));
     expect(range()).toBe('10.9.4.0/23');
     cloud.ec2.addSubnet({
       id: 'subnet-8',
@@ -146,13 +146,16 @@ describe('the local cloud, for a document of another account', () => {
       cidr: '10.8.0.0/24',
       defaultForZone: false,
     });
-    await makeUp(cloud, { ...pets('10.9.5.10'), ...instance({ ImageId: 'ami-0abc', SubnetId: 'subnet-8' }) });
+    await seedMissingResources(cloud, {
+      ...pets('10.9.5.10'),
+      ...instance({ ImageId: 'ami-0abc', SubnetId: 'subnet-8' }),
+    });
     expect(cloud.ec2.world().subnets.find(({ id }) => id === 'subnet-8')?.cidr).toBe('10.8.0.0/24');
   });
 
   it('creates no placeholder for a value that is not an EC2 ID', async () => {
     const cloud = await aCloud({ withoutTable: true });
     const wrong = instance({ ImageId: 'ubuntu', SubnetId: 'mine', SecurityGroupIds: ['web'] });
-    expect(await makeUp(cloud, wrong)).toEqual([]);
+    expect(await seedMissingResources(cloud, wrong)).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { templateGroups } from '../../../lib/local/account/template-groups.js';
+import { groupsOfTemplate } from '../../../lib/local/account/template-groups.js';
 
 const group = (id: string, properties: unknown, needs: readonly string[] = []) => ({
   Type: 'Custom::HoldfastGroup',
@@ -36,7 +36,7 @@ const TEMPLATE = {
 
 describe('the groups of a template', () => {
   it("are in CloudFormation's creation order, with references resolved", () => {
-    const { facts, groups } = templateGroups(TEMPLATE, PLACE);
+    const { facts, groups } = groupsOfTemplate(TEMPLATE, PLACE);
     expect(groups.map(({ id }) => id)).toEqual(['managers', 'workers']);
     const [subnet, targets] = facts;
     expect(subnet).toMatchObject({
@@ -63,7 +63,7 @@ describe('the groups of a template', () => {
         Web: group('web', { 'Fn::Join': ['', ['["', { 'Fn::Join': ['","', values] }, '"]']] }),
       },
     };
-    expect(templateGroups(template, PLACE)).toEqual({
+    expect(groupsOfTemplate(template, PLACE)).toEqual({
       facts: [{ Kind: 'alarms', ID: 'web-errors', Fields: {} }],
       groups: [
         {
@@ -79,7 +79,7 @@ describe('the groups of a template', () => {
   it('are refused when they use an attribute that the local cloud does not know', () => {
     const properties = { 'Fn::GetAtt': ['Vpc', 'Ipv6CidrBlocks'] };
     const template = { Resources: { ...TEMPLATE.Resources, Managers: group('managers', properties) } };
-    expect(() => templateGroups(template, PLACE)).toThrow(
+    expect(() => groupsOfTemplate(template, PLACE)).toThrow(
       'the local cloud does not know attribute Ipv6CidrBlocks of Vpc',
     );
   });

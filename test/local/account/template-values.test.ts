@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TemplateValues } from '../../../lib/local/account/template-values.js';
+import { TemplateValueResolver } from '../../../lib/local/account/template-values.js';
 
-const values = new TemplateValues(
+const values = new TemplateValueResolver(
   {
     Resources: {
       Table: { Type: 'AWS::DynamoDB::Table' },

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type AlarmState, alarmFromTemplate, judgeAlarm } from '../../../lib/local/cloudwatch/alarm.js';
+import { type AlarmState, alarmFromTemplate, nextAlarmState } from '../../../lib/local/cloudwatch/alarm.js';
 
 /** `0` within the threshold, `X` beyond it, `-` missing; oldest first. */
 const points = (drawn: string) =>
   drawn.split(' ').map((mark) => (mark === '-' ? undefined : mark === 'X' ? 9 : 0));
 
 const judged = (drawn: string, treat: string, needed: number, current: AlarmState) =>
-  judgeAlarm(
+  nextAlarmState(
     {
       AlarmName: 'a',
       ComparisonOperator: 'GreaterThanThreshold',
@@ -49,7 +49,7 @@ describe('judgeAlarm', () => {
     ['LessThanOrEqualToThreshold', [true, true, false]],
   ] as const)('it compares by %s', (ComparisonOperator, expected) => {
     const definition = { AlarmName: 'a', ComparisonOperator, Threshold: 5, EvaluationPeriods: 1 };
-    const states = [4, 5, 6].map((value) => judgeAlarm(definition, [value], 'OK') === 'ALARM');
+    const states = [4, 5, 6].map((value) => nextAlarmState(definition, [value], 'OK') === 'ALARM');
     expect(states).toEqual(expected);
   });
 });

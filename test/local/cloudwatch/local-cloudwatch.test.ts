@@ -8,8 +8,8 @@ import {
   SetAlarmStateCommand,
 } from '@aws-sdk/client-cloudwatch';
 import { describe, expect, test } from 'vitest';
-import { embeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
-import type { CloudEvent } from '../../../lib/local/events/event.js';
+import { parseEmbeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
+import type { LocalBusEvent } from '../../../lib/local/events/event.js';
 import { aCloud, type TestCloud } from '../a-cloud.js';
 
 const MINUTE = 60_000;
@@ -41,7 +41,7 @@ describe('local CloudWatch', () => {
     const cloud = await aCloud();
     const topic = cloud.createTopic('alarms');
     const { cloudwatch } = cloud.clients('app');
-    const changes: CloudEvent[] = [];
+    const changes: LocalBusEvent[] = [];
     cloud.events.onEvent((event) => void changes.push(event));
     await cloudwatch.send(alarm({ AlarmActions: [topic], OKActions: [topic] }));
     await cloud.clock.advance(MINUTE);
@@ -243,7 +243,7 @@ describe('local CloudWatch', () => {
 });
 
 test('embeddedMetrics finds nothing in JSON of another format', () => {
-  expect(embeddedMetrics('{"_aws": 3, "a": 1}')).toEqual([]);
-  expect(embeddedMetrics('{"_aws"')).toEqual([]);
-  expect(embeddedMetrics({ level: 'INFO', message: 'hello' })).toEqual([]);
+  expect(parseEmbeddedMetrics('{"_aws": 3, "a": 1}')).toEqual([]);
+  expect(parseEmbeddedMetrics('{"_aws"')).toEqual([]);
+  expect(parseEmbeddedMetrics({ level: 'INFO', message: 'hello' })).toEqual([]);
 });

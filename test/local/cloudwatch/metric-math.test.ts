@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { evaluateMath, type MathValue } from '../../../lib/local/cloudwatch/metric-math.js';
+import { evaluateMetricMath, type MetricMathValue } from '../../../lib/local/cloudwatch/metric-math.js';
 
-const METRICS = new Map<string, MathValue>([
+const METRICS = new Map<string, MetricMathValue>([
   ['m1', [1, 2, undefined, 4]],
   ['m2', [2, 0, 3, 8]],
 ]);
 
 describe('evaluateMath', () => {
-  test.each<[string, MathValue]>([
+  test.each<[string, MetricMathValue]>([
     ['m1/m2', [0.5, undefined, undefined, 0.5]],
     ['m1 + m2 * 2', [5, 2, undefined, 20]],
     ['(m1 + m2) * 2', [6, 4, undefined, 24]],
@@ -24,7 +24,7 @@ describe('evaluateMath', () => {
     ['AVG(m2)', 3.25],
     ['m2 - MIN(m1)', [1, -1, 2, 7]],
   ])('it evaluates %s', (expression, expected) => {
-    expect(evaluateMath(expression, METRICS)).toEqual(expected);
+    expect(evaluateMetricMath(expression, METRICS)).toEqual(expected);
   });
 
   test.each([
@@ -35,6 +35,6 @@ describe('evaluateMath', () => {
     ['m1 +', 'it ends too early'],
     ['m1 ; m2', 'cannot read "'],
   ])('it refuses %s', (expression, problem) => {
-    expect(() => evaluateMath(expression, METRICS)).toThrow(problem);
+    expect(() => evaluateMetricMath(expression, METRICS)).toThrow(problem);
   });
 });

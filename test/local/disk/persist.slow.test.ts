@@ -9,7 +9,7 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
 import { GetCommand } from '@aws-sdk/lib-dynamodb';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { persistIn } from '../../../lib/local/disk/persist.js';
+import { persistenceInFolder } from '../../../lib/local/disk/persist.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
 import type { RealClock } from '../../../lib/local/time/clock.js';
 import { realClock } from '../../../lib/local/time/paced-clock.js';
@@ -150,7 +150,7 @@ describe('persistence', () => {
 
   test('it writes a change promptly and atomically, and leaves no temporary file', async () => {
     let value = 1;
-    const persistence = persistIn(directory);
+    const persistence = persistenceInFolder(directory);
     const keeper = persistence.keep('part', { snapshot: () => ({ value }), restore: () => {} });
     keeper.changed();
     value = 2;

@@ -10,9 +10,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { persistIn } from '../../../lib/local/disk/persist.js';
-import { stateFolder } from '../../../lib/local/disk/state-folder.js';
-import { unwritten } from '../../../lib/local/disk/whole-file.js';
+import { persistenceInFolder } from '../../../lib/local/disk/persist.js';
+import { prepareStateFolder } from '../../../lib/local/disk/state-folder.js';
+import { writeFailedError } from '../../../lib/local/disk/whole-file.js';
 
 let folder = '';
 beforeEach(() => {
@@ -37,11 +37,11 @@ describe('the folder of a local cloud', () => {
   it('keeps its state in a folder of its own, beside files of the user’s', () => {
     write('s3/holiday.jpg', 'mine');
     write('ec2.json', '{"mine":true}');
-    const state = stateFolder(folder, false);
+    const state = prepareStateFolder(folder, false);
     writeFileSync(join(state, 'ssm.json'), '[]');
-    expect(stateFolder(folder, false)).toBe(state);
+    expect(prepareStateFolder(folder, false)).toBe(state);
     expect(existsSync(join(state, 'ssm.json'))).toBe(true);
-    expect(stateFolder(folder, true)).toBe(state);
+    expect(prepareStateFolder(folder, true)).toBe(state);
     expect(existsSync(join(state, 'ssm.json'))).toBe(false);
     expect(readFileSync(join(folder, 's3/holiday.jpg'), 'utf8')).toBe('mine');
     expect(readFileSync(join(folder, 'ec2.json'), 'utf8')).toBe('{"mine":true}');
@@ -49,14 +49,14 @@ describe('the folder of a local cloud', () => {
 
   it('is opened where an earlier release kept it', () => {
     writeEarlier();
-    expect(stateFolder(folder, false)).toBe(folder);
+    expect(prepareStateFolder(folder, false)).toBe(folder);
   });
 
   it('loses only what an earlier release wrote when it starts fresh', () => {
     writeEarlier();
     write('dynamodb.jsonl', '{"table":"holdfast"}');
     write('s3/holiday.jpg', 'mine');
-    const state = stateFolder(folder, true);
+    const state = prepareStateFolder(folder, true);
     expect(readdirSync(folder).sort()).toEqual(['local-cloud', 's3']);
     expect(readdirSync(join(folder, 's3'))).toEqual(['holiday.jpg']);
     expect(state).toBe(join(folder, 'local-cloud'));
@@ -66,13 +66,13 @@ describe('the folder of a local cloud', () => {
     writeEarlier();
     write('ec2.json', '{"schemaVersion": 1, "wor');
     const before = readdirSync(folder);
-    expect(() => stateFolder(folder, fresh)).toThrow(`"${join(folder, 'ec2.json')}" is damaged`);
+    expect(() => prepareStateFolder(folder, fresh)).toThrow(`"${join(folder, 'ec2.json')}" is damaged`);
     expect(readdirSync(folder)).toEqual(before);
   });
 
   it("refuses a user's folder that has the same name as its own", () => {
     write('local-cloud/thesis.tex', 'mine');
-    expect(() => stateFolder(folder, true)).toThrow('nothing was deleted');
+    expect(() => prepareStateFolder(folder, true)).toThrow('nothing was deleted');
     expect(readFileSync(join(folder, 'local-cloud/thesis.tex'), 'utf8')).toBe('mine');
   });
 });
@@ -82,7 +82,7 @@ describe('state that cannot be read or written', () => {
 
   it('reports a damaged file with a remedy, and leaves the file unchanged', () => {
     write('ssm.json', '[{"name": "/a"');
-    expect(() => persistIn(folder).keep('ssm', kept)).toThrow(
+    expect(() => persistenceInFolder(folder).keep('ssm', kept)).toThrow(
       /ssm\.json" is damaged .*put back a copy of it, or start empty with --fresh/,
     );
     expect(readFileSync(join(folder, 'ssm.json'), 'utf8')).toBe('[{"name": "/a"');
@@ -90,12 +90,12 @@ describe('state that cannot be read or written', () => {
 
   it('advises to free up space when the disk is full', () => {
     const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
-    expect(unwritten('ssm.json', full).message).toContain('free up disk space and start again');
+    expect(writeFailedError('ssm.json', full).message).toContain('free up disk space and start again');
   });
 
   it('reports a failed write, and keeps the old content intact', () => {
     const told: string[] = [];
-    const keeper = persistIn(folder, (error) => told.push(error.message)).keep('ssm', kept);
+    const keeper = persistenceInFolder(folder, (error) => told.push(error.message)).keep('ssm', kept);
     keeper.flush();
     // The temporary file cannot be written.
     mkdirSync(join(folder, 'ssm.json.new'));

@@ -14,8 +14,8 @@ import { documentClient } from '../../../lib/aws/clients.js';
 import { dynamoInProcess } from '../../../lib/local/dynamodb/dynamo-in-process.js';
 import { interceptDynamo } from '../../../lib/local/dynamodb/intercept-dynamo.js';
 import type { LocalDynamoDb } from '../../../lib/local/dynamodb/local-dynamodb.js';
-import { oneAtATime } from '../../../lib/local/dynamodb/one-at-a-time.js';
-import type { Answer } from '../../../lib/local/route-client.js';
+import { serialRequestQueue } from '../../../lib/local/dynamodb/one-at-a-time.js';
+import type { SdkOperationHandler } from '../../../lib/local/route-client.js';
 import { dynaliteForCloud } from '../../support/dynalite-table.js';
 
 type Send = (client: DynamoDBDocumentClient) => Promise<object>;
@@ -30,14 +30,14 @@ beforeAll(async () => {
 afterAll(() => dynalite.stop());
 
 /** What each request was answered, and what it cost. */
-const played = async (requests: readonly Send[], answer: Answer) => {
+const played = async (requests: readonly Send[], answer: SdkOperationHandler) => {
   const units: Units[] = [];
   const note = (...unit: Units) => void units.push(unit);
   const client = interceptDynamo(
     documentClient(new DynamoDBClient({ region: 'eu-west-1' })),
     [],
     note,
-    oneAtATime(),
+    serialRequestQueue(),
     answer,
   );
   const answers: unknown[] = [];

@@ -15,7 +15,7 @@ import { DeleteCommand, GetCommand, PutCommand, paginateScan, UpdateCommand } fr
 import { marshall } from '@aws-sdk/util-dynamodb';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { documentClient } from '../../../lib/aws/clients.js';
-import { TABLE_NAME } from '../../../lib/local/dynamodb/local-dynamodb.js';
+import { LOCAL_TABLE_NAME } from '../../../lib/local/dynamodb/local-dynamodb.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { dynaliteTable } from '../../support/dynalite-table.js';
@@ -29,7 +29,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const start = (at = START) => startLocalCloud({ clock: virtualClock(at), directory, seed: 1 });
 
-const itemsOf = async (cloud: LocalCloud, TableName = TABLE_NAME) => {
+const itemsOf = async (cloud: LocalCloud, TableName = LOCAL_TABLE_NAME) => {
   const items: Record<string, unknown>[] = [];
   for await (const page of paginateScan({ client: cloud.clients('user').dynamo }, { TableName })) {
     items.push(...(page.Items ?? []));
@@ -42,7 +42,7 @@ const log = () => join(directory, 'dynamodb.jsonl');
 /** A folder as release 0.1.0 left it when it was killed, with many writes and deletions. @returns what is in it. */
 const writeByDynalite = async (): Promise<readonly object[]> => {
   const path = join(directory, 'open');
-  const { client, create, close } = await dynaliteTable(TABLE_NAME, path);
+  const { client, create, close } = await dynaliteTable(LOCAL_TABLE_NAME, path);
   await create('holdfast-b');
   const documents = documentClient(client);
   const items = Array.from({ length: 2_000 }, (_, number) => ({
@@ -55,10 +55,10 @@ const writeByDynalite = async (): Promise<readonly object[]> => {
   }));
   for (let from = 0; from < items.length; from += 25) {
     const writes = items.slice(from, from + 25).map((it) => ({ PutRequest: { Item: marshall(it) } }));
-    await client.send(new BatchWriteItemCommand({ RequestItems: { [TABLE_NAME]: writes } }));
+    await client.send(new BatchWriteItemCommand({ RequestItems: { [LOCAL_TABLE_NAME]: writes } }));
   }
   for (const { pk, sk } of items.slice(0, 300)) {
-    await documents.send(new DeleteCommand({ TableName: TABLE_NAME, Key: { pk, sk } }));
+    await documents.send(new DeleteCommand({ TableName: LOCAL_TABLE_NAME, Key: { pk, sk } }));
   }
   await documents.send(new PutCommand({ TableName: 'holdfast-b', Item: { pk: 'b', sk: 'b' } }));
   cpSync(path, join(directory, 'dynamodb'), { recursive: true });
@@ -82,7 +82,7 @@ describe('tables in a folder', () => {
   }, 60_000);
 
   it('leave an earlier release’s data unchanged when it cannot be read', async () => {
-    const { close } = await dynaliteTable(TABLE_NAME, join(directory, 'open'));
+    const { close } = await dynaliteTable(LOCAL_TABLE_NAME, join(directory, 'open'));
     cpSync(join(directory, 'open'), join(directory, 'dynamodb'), { recursive: true });
     await close();
     const manifest = readFileSync(join(directory, 'dynamodb', 'CURRENT'), 'utf8').trim();
@@ -97,7 +97,7 @@ describe('tables in a folder', () => {
     const cloud = await start();
     const { dynamo } = cloud.clients('user');
     const put = (sk: string, more: object) =>
-      dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item: { pk: 'a', sk, ...more } }));
+      dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item: { pk: 'a', sk, ...more } }));
     await put('1', { expiresAt: START / 1000 + 60 });
     await put('2', { expiresAt: START / 1000 + 3_600 });
     await put('3', {});
@@ -111,12 +111,12 @@ describe('tables in a folder', () => {
     const cloud = await start();
     const { dynamo } = cloud.clients('user');
     const Key = { pk: 'a', sk: 'a' };
-    await dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item: Key }));
+    await dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item: Key }));
     await cloud.stop();
     const kept = readFileSync(log(), 'utf8');
     const requests = [
-      dynamo.send(new GetCommand({ TableName: TABLE_NAME, Key })),
-      dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item: { pk: 'b', sk: 'b' } })),
+      dynamo.send(new GetCommand({ TableName: LOCAL_TABLE_NAME, Key })),
+      dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item: { pk: 'b', sk: 'b' } })),
     ];
     for (const request of requests) await expect(request).rejects.toThrow('cannot answer');
     expect(readFileSync(log(), 'utf8')).toBe(kept);
@@ -131,7 +131,7 @@ describe('a change of a table', () => {
     const sizes: number[] = [];
     for (let turn = 0; turn < 200; turn += 1) {
       const Item = { pk: 'a', sk: `${turn % 10}`, text, turn };
-      await dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item }));
+      await dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item }));
       sizes.push(readFileSync(log()).length);
     }
     const grown = sizes.map((size, turn) => size - (sizes[turn - 1] ?? 0));
@@ -150,7 +150,7 @@ describe('a change of a table', () => {
     const cloud = await start();
     await cloud
       .clients('user')
-      .dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item: { pk: 'a', sk: 'a' } }));
+      .dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item: { pk: 'a', sk: 'a' } }));
     await cloud.stop();
     writeFileSync(log(), '{"table":"holdfast","put":{"pk":"b', { flag: 'a' });
     const again = await start();
@@ -170,14 +170,14 @@ describe('a change of a table', () => {
     });
     const { dynamo } = cloud.clients('user');
     const Key = { pk: 'a', sk: 'a' };
-    await dynamo.send(new PutCommand({ TableName: TABLE_NAME, Item: { ...Key, turn: 0 } }));
+    await dynamo.send(new PutCommand({ TableName: LOCAL_TABLE_NAME, Item: { ...Key, turn: 0 } }));
     // In the place of a full disk: the file cannot be written anew once it has grown.
     mkdirSync(`${log()}.new`);
     const raised = async () => {
       for (let turn = 1; ; turn += 1) {
         await dynamo.send(
           new UpdateCommand({
-            TableName: TABLE_NAME,
+            TableName: LOCAL_TABLE_NAME,
             Key,
             UpdateExpression: 'SET #turn = #turn + :one, #text = :text',
             ExpressionAttributeNames: { '#turn': 'turn', '#text': 'text' },

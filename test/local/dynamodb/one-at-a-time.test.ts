@@ -1,11 +1,16 @@
 import { expect, test } from 'vitest';
-import { oneAtATime } from '../../../lib/local/dynamodb/one-at-a-time.js';
-import { type Invocation, KilledError, kill, runAs } from '../../../lib/local/lambda/invocation.js';
+import { serialRequestQueue } from '../../../lib/local/dynamodb/one-at-a-time.js';
+import {
+  InvocationKilledError,
+  killInvocation,
+  type LocalInvocation,
+  runInInvocation,
+} from '../../../lib/local/lambda/invocation.js';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 test('oneAtATime runs tasks in submission order, each after the previous one has finished', async () => {
-  const line = oneAtATime();
+  const line = serialRequestQueue();
   const trail: string[] = [];
   const task = (name: string, turns: number) => async () => {
     trail.push(`${name} begins`);
@@ -20,17 +25,17 @@ test('oneAtATime runs tasks in submission order, each after the previous one has
 });
 
 test('oneAtATime does not run a task that was killed while it was queued', async () => {
-  const line = oneAtATime();
-  const invocation: Invocation = { functionName: 'f', requestId: 'r', deadline: 0, onKill: () => {} };
+  const line = serialRequestQueue();
+  const invocation: LocalInvocation = { functionName: 'f', requestId: 'r', deadline: 0, onKill: () => {} };
   let sent = false;
   const first = line(turn);
-  const second = runAs(invocation, () =>
+  const second = runInInvocation(invocation, () =>
     line(async () => {
       sent = true;
     }),
   );
-  kill(invocation, 'crashed');
-  expect(await second.catch((error: unknown) => error)).toBeInstanceOf(KilledError);
+  killInvocation(invocation, 'crashed');
+  expect(await second.catch((error: unknown) => error)).toBeInstanceOf(InvocationKilledError);
   await first;
   expect(sent).toBe(false);
 });

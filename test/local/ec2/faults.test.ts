@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { localEc2 } from '../../../lib/local/ec2/index.js';
 import { FAULT_KINDS, parseFaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { faultInterceptor, noFaults } from '../../../lib/local/faults/faults.js';
-import { routeClient } from '../../../lib/local/route-client.js';
+import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { freshEc2, idOf, refused } from './setup.js';
@@ -164,7 +164,7 @@ describe('calls', () => {
       random: seededRandom(1),
       emit: () => {},
     });
-    const client = routeClient(new EC2Client({ region: 'eu-west-1' }), ec2.answer);
+    const client = routeClientInProcess(new EC2Client({ region: 'eu-west-1' }), ec2.answer);
     expect((await client.send(new DescribeInstancesCommand({}))).Reservations).toEqual([]);
   });
 });

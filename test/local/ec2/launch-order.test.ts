@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { InstanceItem } from '../../../lib/local/ec2/instance-item.js';
-import { orderedIndex, placeAfter } from '../../../lib/local/ec2/launch-order.js';
+import type { StoredInstance } from '../../../lib/local/ec2/instance-item.js';
+import { indexAfterSequence, launchOrderIndex } from '../../../lib/local/ec2/launch-order.js';
 
-const item = (sequence: number): InstanceItem => ({
+const item = (sequence: number): StoredInstance => ({
   facts: {
     id: `i-${sequence}`,
     sequence,
@@ -34,7 +34,7 @@ describe('orderedIndex', () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(...items)), { maxLength: 40 });
     fc.assert(
       fc.property(steps, fc.integer({ min: 0, max: 13 }), (changes, after) => {
-        const index = orderedIndex();
+        const index = launchOrderIndex();
         const expected = new Set<number>();
         for (const [put, one] of changes) {
           if (put) index.put('key', one);
@@ -45,7 +45,9 @@ describe('orderedIndex', () => {
         const listed = index.of('key').map(({ facts }) => facts.sequence);
         const sorted = [...expected].sort((a, b) => a - b);
         expect(listed).toEqual(sorted);
-        expect(listed.slice(placeAfter(index.of('key'), after))).toEqual(sorted.filter((it) => it > after));
+        expect(listed.slice(indexAfterSequence(index.of('key'), after))).toEqual(
+          sorted.filter((it) => it > after),
+        );
       }),
     );
   });

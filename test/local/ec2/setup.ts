@@ -8,10 +8,10 @@ import {
   RunInstancesCommand,
   type RunInstancesCommandInput,
 } from '@aws-sdk/client-ec2';
-import { type CloudEvent, type LocalEc2Parts, localEc2 } from '../../../lib/local/ec2/index.js';
+import { type Ec2BusEvent, type LocalEc2Dependencies, localEc2 } from '../../../lib/local/ec2/index.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
-import { routeClient } from '../../../lib/local/route-client.js';
+import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 
@@ -29,11 +29,11 @@ export const TIMING = {
 };
 
 /** A fresh local EC2 with a real client in front of it, on virtual time. */
-export function freshEc2(parts: Partial<LocalEc2Parts> = {}) {
+export function freshEc2(parts: Partial<LocalEc2Dependencies> = {}) {
   const clock = virtualClock(START);
   const random = seededRandom(42);
   const faults = scriptedFaults(clock, random);
-  const events: { readonly at: number; readonly event: CloudEvent }[] = [];
+  const events: { readonly at: number; readonly event: Ec2BusEvent }[] = [];
   const ec2 = localEc2({
     clock,
     faults,
@@ -44,7 +44,7 @@ export function freshEc2(parts: Partial<LocalEc2Parts> = {}) {
     },
     ...parts,
   });
-  const client = routeClient(new EC2Client({ region: 'eu-west-1' }), ec2.answer);
+  const client = routeClientInProcess(new EC2Client({ region: 'eu-west-1' }), ec2.answer);
   const launch = async (input: Partial<RunInstancesCommandInput> = {}): Promise<readonly Instance[]> => {
     const answer = await client.send(
       new RunInstancesCommand({

@@ -2,7 +2,7 @@ import { AttachVolumeCommand, CreateVolumeCommand, type VolumeType } from '@aws-
 import { describe, expect, it } from 'vitest';
 import { ec2Snapshots } from '../../../lib/aws/ec2/ec2-snapshots.js';
 import { groupId, instanceId, volumeId } from '../../../lib/core/base/ids.js';
-import type { NewSet } from '../../../lib/ports/snapshots.js';
+import type { NewSnapshotSet } from '../../../lib/ports/snapshots.js';
 import { freshEc2, refused } from './setup.js';
 
 const group = groupId('db');
@@ -27,7 +27,7 @@ const withPet = async (type: VolumeType = 'gp3', tags: Readonly<Record<string, s
   await client.send(new AttachVolumeCommand({ VolumeId, InstanceId: instance, Device: '/dev/sdp' }));
   await clock.advance(20_000);
   const port = ec2Snapshots({ client, stack: 'ours' });
-  const take = (more: Partial<NewSet> = {}) =>
+  const take = (more: Partial<NewSnapshotSet> = {}) =>
     port.take({
       group,
       slot: 'a',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { matchesPattern } from '../../../lib/local/events/matches-pattern.js';
+import { matchesEventPattern } from '../../../lib/local/events/matches-pattern.js';
 
 const EVENT = {
   version: '0',
@@ -68,7 +68,7 @@ const CASES: readonly [string, object, boolean][] = [
 
 describe('matchesPattern', () => {
   test.each(CASES)('it %s', (_title, pattern, expected) => {
-    expect(matchesPattern(pattern, EVENT)).toBe(expected);
+    expect(matchesEventPattern(pattern, EVENT)).toBe(expected);
   });
 
   test('it matches when any element of an array of objects does', () => {
@@ -80,19 +80,19 @@ describe('matchesPattern', () => {
         ],
       },
     };
-    expect(matchesPattern({ detail: { items: { kind: ['b'], size: [2] } } }, event)).toBe(true);
-    expect(matchesPattern({ detail: { items: { kind: ['b'], size: [1] } } }, event)).toBe(false);
+    expect(matchesEventPattern({ detail: { items: { kind: ['b'], size: [2] } } }, event)).toBe(true);
+    expect(matchesEventPattern({ detail: { items: { kind: ['b'], size: [1] } } }, event)).toBe(false);
   });
 
   test('it matches addresses by range', () => {
     const pattern = { detail: { ip: [{ cidr: '10.0.0.0/24' }] } };
-    expect(matchesPattern(pattern, { detail: { ip: '10.0.0.255' } })).toBe(true);
-    expect(matchesPattern(pattern, { detail: { ip: '10.0.1.0' } })).toBe(false);
+    expect(matchesEventPattern(pattern, { detail: { ip: '10.0.0.255' } })).toBe(true);
+    expect(matchesEventPattern(pattern, { detail: { ip: '10.0.1.0' } })).toBe(false);
   });
 
   test('it matches an escaped star in a wildcard literally', () => {
-    expect(matchesPattern({ key: [{ wildcard: 'a\\**' }] }, { key: 'a*b' })).toBe(true);
-    expect(matchesPattern({ key: [{ wildcard: 'a\\**' }] }, { key: 'axb' })).toBe(false);
+    expect(matchesEventPattern({ key: [{ wildcard: 'a\\**' }] }, { key: 'a*b' })).toBe(true);
+    expect(matchesEventPattern({ key: [{ wildcard: 'a\\**' }] }, { key: 'axb' })).toBe(false);
   });
 
   test.each([
@@ -103,6 +103,6 @@ describe('matchesPattern', () => {
     ['numeric without a number', { detail: { 'c-count': [{ numeric: ['>'] }] } }],
     ['consecutive stars', { source: [{ wildcard: 'a**' }] }],
   ])('it refuses %s', (_title, pattern) => {
-    expect(() => matchesPattern(pattern, EVENT)).toThrow('event pattern is not valid');
+    expect(() => matchesEventPattern(pattern, EVENT)).toThrow('event pattern is not valid');
   });
 });

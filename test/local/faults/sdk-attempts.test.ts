@@ -2,12 +2,12 @@ import { Readable } from 'node:stream';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { DescribeInstanceInformationCommand, GetParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { afterEach, expect, test, vi } from 'vitest';
-import { clientConfig } from '../../../lib/aws/client-config.js';
-import { OTHERS } from '../../../lib/core/base/patience.js';
+import { awsClientConfig } from '../../../lib/aws/client-config.js';
+import { DEFAULT_CLIENT_TIMEOUTS } from '../../../lib/core/base/patience.js';
 import { type FaultRule, parseFaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { type AttemptFault, noFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
-import { sdkAttempts } from '../../../lib/local/faults/sdk-attempts.js';
-import { routeClient } from '../../../lib/local/route-client.js';
+import { sdkRetryInterceptor } from '../../../lib/local/faults/sdk-attempts.js';
+import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { completed } from '../../support/completed.js';
 import { aCloud, START, type TestCloud } from '../a-cloud.js';
@@ -87,10 +87,10 @@ test('attempts, delays and the retry quota equal those of the installed SDK', as
     return { response: { statusCode: fault ? 400 : 200, headers: {}, body } };
   };
   const config = {
-    ...clientConfig({ AWS_REGION: 'eu-west-1' }, OTHERS),
+    ...awsClientConfig({ AWS_REGION: 'eu-west-1' }, DEFAULT_CLIENT_TIMEOUTS),
     credentials: { accessKeyId: 'a', secretAccessKey: 'b' },
   };
-  const modelled = sdkAttempts('a-sweep', {
+  const modelled = sdkRetryInterceptor('a-sweep', {
     faults: { ...noFaults(), attempt: script() },
     clock: { now: () => 0, sleep: async () => {} },
     jitter: { fraction: () => 0.5 },
@@ -103,6 +103,6 @@ test('attempts, delays and the retry quota equal those of the installed SDK', as
   vi.spyOn(Math, 'random').mockReturnValue(0.5);
   vi.spyOn(globalThis, 'setTimeout').mockImplementation(((callback: () => void) => callback()) as never);
   const real = await play(new SSMClient({ ...config, requestHandler: { handle } }));
-  expect(await play(routeClient(new SSMClient(config), async () => ({}), [modelled]))).toEqual(real);
+  expect(await play(routeClientInProcess(new SSMClient(config), async () => ({}), [modelled]))).toEqual(real);
   expect(real).toContainEqual({ name: 'ThrottlingException', attempts: 1, delay: 0 });
 });

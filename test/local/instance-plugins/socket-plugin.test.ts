@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { NoSuchMethodError } from '../../../lib/core/spec/flavor-rpc.js';
-import { instanceResult } from '../../../lib/core/spec/instance-rpc.js';
+import { instanceRpcResult } from '../../../lib/core/spec/instance-rpc.js';
 import { socketPlugin } from '../../../lib/local/instance-plugins/socket-plugin.js';
 import { testFolder } from '../../support/test-folder.js';
 
 const socket = join(testFolder(), 'instance-file');
 
 const call = async (method: string, more = {}) =>
-  instanceResult(
+  instanceRpcResult(
     'instance-file',
     (await socketPlugin({ name: 'sim/compute', socket, ...more })(
       { jsonrpc: '2.0', id: 1, method, params: {} },

@@ -1,8 +1,8 @@
 import { GetCommandInvocationCommand, SendCommandCommand } from '@aws-sdk/client-ssm';
-import { bootScript } from '../../../lib/flavors/node/boot-script.js';
+import { buildBootScript } from '../../../lib/flavors/node/boot-script.js';
 import { type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
 import type { LocalCloudOptions } from '../../../lib/local/local-cloud.js';
-import { type Models, models } from '../../../lib/local/models/index.js';
+import { models, type SimulatedMachines } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { aCloud, type TestCloud } from '../a-cloud.js';
 
@@ -17,7 +17,7 @@ export interface StateEvent {
 /** A cloud whose machines run models, on virtual time. */
 export interface TestSite {
   readonly cloud: TestCloud;
-  readonly models: Models;
+  readonly models: SimulatedMachines;
   readonly faults: ScriptedFaults;
   /** Launches a machine with the boot script of a flavor. @returns its id. */
   launch(flavor: string, settings?: Readonly<Record<string, string>>, more?: { privateIp?: string }): string;
@@ -49,7 +49,7 @@ export function siteOn(cloud: TestCloud): TestSite {
     launch: (flavor, settings = {}, more = {}) =>
       cloud.ec2.others.launchForeign({
         tags: {},
-        userData: Buffer.from(bootScript(flavor, settings)).toString('base64'),
+        userData: Buffer.from(buildBootScript(flavor, settings)).toString('base64'),
         ...more,
       }),
     advance: (seconds) => cloud.clock.advance(seconds * 1000),

@@ -1,8 +1,8 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
-import { persistIn } from '../../../lib/local/disk/persist.js';
-import { playDisks } from '../../../lib/local/models/disks.js';
+import { persistenceInFolder } from '../../../lib/local/disk/persist.js';
+import { simulateDiskMounts } from '../../../lib/local/models/disks.js';
 import { testFolder } from '../../support/test-folder.js';
 
 it.each([
@@ -17,8 +17,8 @@ it.each([
   };
   const ec2 = { onBoot: vi.fn(), onEnd: vi.fn(), onAttached: vi.fn(), others: { shutDown: vi.fn() } };
   for (const boots of [1, 2]) {
-    const { keep, stop } = persistIn(directory);
-    playDisks({ ec2: Object(ec2), keep });
+    const { keep, stop } = persistenceInFolder(directory);
+    simulateDiskMounts({ ec2: Object(ec2), keep });
     for (let boot = 0; boot < boots; boot += 1) ec2.onBoot.mock.lastCall?.[0](instance);
     if (mounted) ec2.onAttached.mock.lastCall?.[0]({ id: 'vol-1', holds: 'data' }, instance);
     stop();

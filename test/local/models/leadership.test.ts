@@ -1,22 +1,26 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Leadership, leadershipAt, majorityOf } from '../../../lib/local/models/leadership.js';
+import {
+  majorityOfVoters,
+  nextLeadership,
+  type SimulatedLeadership,
+} from '../../../lib/local/models/leadership.js';
 
 const TIMES = { electionMs: 10_000, returnMs: 3_000 };
 const voters = (...there: readonly boolean[]) =>
   there.map((reachable, index) => ({ name: `n${index}`, reachable }));
-const LEADS: Leadership = { kind: 'leads', leader: 'n0', since: 0 };
+const LEADS: SimulatedLeadership = { kind: 'leads', leader: 'n0', since: 0 };
 
 describe('leadershipAt', () => {
   it('keeps a reachable leader', () => {
-    expect(leadershipAt(LEADS, voters(true, true, false), 50, TIMES)).toBe(LEADS);
+    expect(nextLeadership(LEADS, voters(true, true, false), 50, TIMES)).toBe(LEADS);
   });
 
   it('elects another leader after a delay when the leader is lost', () => {
-    const electing = leadershipAt(LEADS, voters(false, true, true), 1_000, TIMES);
+    const electing = nextLeadership(LEADS, voters(false, true, true), 1_000, TIMES);
     expect(electing).toEqual({ kind: 'electing', since: 1_000, until: 11_000 });
-    expect(leadershipAt(electing, voters(false, true, true), 10_999, TIMES)).toEqual(electing);
-    expect(leadershipAt(electing, voters(false, true, true), 60_000, TIMES)).toEqual({
+    expect(nextLeadership(electing, voters(false, true, true), 10_999, TIMES)).toEqual(electing);
+    expect(nextLeadership(electing, voters(false, true, true), 60_000, TIMES)).toEqual({
       kind: 'leads',
       leader: 'n1',
       since: 11_000,
@@ -24,19 +28,19 @@ describe('leadershipAt', () => {
   });
 
   it('elects the highest name when the software does so', () => {
-    const electing: Leadership = { kind: 'electing', since: 0, until: 1 };
-    expect(leadershipAt(electing, voters(false, true, true), 2, { ...TIMES, wins: 'highest' })).toMatchObject(
-      {
-        leader: 'n2',
-      },
-    );
+    const electing: SimulatedLeadership = { kind: 'electing', since: 0, until: 1 };
+    expect(
+      nextLeadership(electing, voters(false, true, true), 2, { ...TIMES, wins: 'highest' }),
+    ).toMatchObject({
+      leader: 'n2',
+    });
   });
 
   it('is lost without a majority, even with a reachable leader, and returns with the majority', () => {
-    const lost = leadershipAt(LEADS, voters(true, false, false), 500, TIMES);
+    const lost = nextLeadership(LEADS, voters(true, false, false), 500, TIMES);
     expect(lost).toEqual({ kind: 'lost', since: 500 });
-    expect(leadershipAt(lost, voters(true, false, false), 900, TIMES)).toBe(lost);
-    expect(leadershipAt(lost, voters(true, true, false), 1_000, TIMES)).toMatchObject({
+    expect(nextLeadership(lost, voters(true, false, false), 900, TIMES)).toBe(lost);
+    expect(nextLeadership(lost, voters(true, true, false), 1_000, TIMES)).toMatchObject({
       kind: 'electing',
       until: 4_000,
     });
@@ -49,14 +53,14 @@ describe('leadershipAt', () => {
     fc.assert(
       fc.property(steps, (moments) => {
         let now = 0;
-        let leadership: Leadership = LEADS;
+        let leadership: SimulatedLeadership = LEADS;
         for (const { ms, there } of moments) {
           now += ms;
-          leadership = leadershipAt(leadership, voters(...there), now, TIMES);
+          leadership = nextLeadership(leadership, voters(...there), now, TIMES);
           const here = voters(...there).filter(({ reachable }) => reachable);
           if (leadership.kind !== 'leads') continue;
           const { leader } = leadership;
-          expect(here.length).toBeGreaterThanOrEqual(majorityOf(5));
+          expect(here.length).toBeGreaterThanOrEqual(majorityOfVoters(5));
           expect(here.map(({ name }) => name)).toContain(leader);
         }
       }),

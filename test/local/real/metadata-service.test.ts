@@ -1,9 +1,13 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Described, metadataService, newRoleKeys } from '../../../lib/local/real/metadata-service.js';
+import {
+  type InstanceMetadata,
+  metadataService,
+  newRoleCredentials,
+} from '../../../lib/local/real/metadata-service.js';
 
-const INSTANCE: Described = {
+const INSTANCE: InstanceMetadata = {
   id: 'i-1',
   privateIp: '10.0.1.20',
   zone: 'eu-west-1a',
@@ -11,13 +15,13 @@ const INSTANCE: Described = {
   instanceType: 't3.small',
   instanceProfile: 'arn:aws:iam::123456789012:instance-profile/nodes/shop-worker',
   userData: Buffer.from('#!/bin/bash\necho hello\n').toString('base64'),
-  keys: newRoleKeys(),
+  keys: newRoleCredentials(),
 };
 
 describe('the instance metadata service', () => {
   let server: Server;
   let url: string;
-  let instance: Described | undefined;
+  let instance: InstanceMetadata | undefined;
 
   beforeEach(async () => {
     instance = INSTANCE;

@@ -11,15 +11,15 @@ import {
 } from '@aws-sdk/client-ssm';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
-  type Described,
-  newRoleKeys,
-  type RoleKeys,
-  withRotatedKeys,
+  type InstanceMetadata,
+  newRoleCredentials,
+  type RoleCredentials,
+  withRotatedCredentials,
 } from '../../../lib/local/real/metadata-service.js';
-import { parameterEndpoint } from '../../../lib/local/real/parameter-endpoint.js';
+import { parameterEndpointForNodes } from '../../../lib/local/real/parameter-endpoint.js';
 import { aCloud } from '../a-cloud.js';
 
-const node = (keys: RoleKeys): Described => ({
+const node = (keys: RoleCredentials): InstanceMetadata => ({
   id: 'i-1',
   privateIp: '127.0.0.1',
   zone: 'eu-west-1a',
@@ -34,14 +34,14 @@ describe('Parameter Store for nodes', () => {
   afterEach(() => server?.close());
 
   /** A real SDK client that talks to the endpoint over HTTP, with an instance's keys. */
-  const talkTo = async (instance: Described, region = 'eu-west-1') => {
+  const talkTo = async (instance: InstanceMetadata, region = 'eu-west-1') => {
     const cloud = await aCloud({
       authorise: ({ principal, input }) =>
         principal === 'node/i-1' && Object(input).Name === '/secret'
           ? { denied: 'its role does not allow it' }
           : 'allow',
     });
-    const listener = parameterEndpoint({
+    const listener = parameterEndpointForNodes({
       instanceAt: (address) => (address === instance.privateIp ? instance : undefined),
       clientOf: (id) => cloud.clients(`node/${id}`).ssm,
     });
@@ -49,7 +49,7 @@ describe('Parameter Store for nodes', () => {
     await once(server, 'listening');
     const at = server.address();
     const port = typeof at === 'object' ? at?.port : undefined;
-    const clientWith = ({ accessKeyId, secretAccessKey, sessionToken }: RoleKeys) =>
+    const clientWith = ({ accessKeyId, secretAccessKey, sessionToken }: RoleCredentials) =>
       new SSMClient({
         endpoint: `http://127.0.0.1:${port}`,
         region,
@@ -60,7 +60,7 @@ describe('Parameter Store for nodes', () => {
   };
 
   it('answers the SDK as Systems Manager does', async () => {
-    const keys = newRoleKeys();
+    const keys = newRoleCredentials();
     const { clientWith } = await talkTo(node(keys));
     const client = clientWith(keys);
     const put = (Name: string, Value: string) =>
@@ -86,7 +86,7 @@ describe('Parameter Store for nodes', () => {
   });
 
   it('denies what the role does not allow', async () => {
-    const keys = newRoleKeys();
+    const keys = newRoleCredentials();
     const { clientWith } = await talkTo(node(keys));
     await expect(clientWith(keys).send(new GetParameterCommand({ Name: '/secret' }))).rejects.toMatchObject({
       name: 'AccessDeniedException',
@@ -95,10 +95,13 @@ describe('Parameter Store for nodes', () => {
   });
 
   it.each([
-    ['of another instance', (keys: RoleKeys) => ({ ...newRoleKeys(), sessionToken: keys.sessionToken })],
-    ['with another token', (keys: RoleKeys) => ({ ...keys, sessionToken: 'x' })],
+    [
+      'of another instance',
+      (keys: RoleCredentials) => ({ ...newRoleCredentials(), sessionToken: keys.sessionToken }),
+    ],
+    ['with another token', (keys: RoleCredentials) => ({ ...keys, sessionToken: 'x' })],
   ])('refuses credentials %s', async (_, change) => {
-    const keys = newRoleKeys();
+    const keys = newRoleCredentials();
     const { clientWith } = await talkTo(node(keys));
     await expect(
       clientWith(change(keys)).send(new GetParameterCommand({ Name: '/shop/first' })),
@@ -113,8 +116,8 @@ describe('Parameter Store for nodes', () => {
   ])(
     'after %i s, still issues the first keys: %s, and answers them with %s',
     async (age, isCurrent, name) => {
-      const keys = newRoleKeys(0);
-      const instance = [age - 1, age].reduce((it, at) => withRotatedKeys(it, at * 1000), node(keys));
+      const keys = newRoleCredentials(0);
+      const instance = [age - 1, age].reduce((it, at) => withRotatedCredentials(it, at * 1000), node(keys));
       expect(instance.keys === keys).toBe(isCurrent);
       const { clientWith } = await talkTo(instance);
       await expect(clientWith(keys).send(new GetParameterCommand({ Name: '/none' }))).rejects.toMatchObject({
@@ -124,8 +127,8 @@ describe('Parameter Store for nodes', () => {
   );
 
   it('identifies callers by their address, and refuses a signature for another region', async () => {
-    const keys = newRoleKeys();
-    const ask = async (instance: Described, region?: string) => {
+    const keys = newRoleCredentials();
+    const ask = async (instance: InstanceMetadata, region?: string) => {
       const { clientWith } = await talkTo(instance, region);
       await expect(
         clientWith(keys).send(new GetParameterCommand({ Name: '/shop/first' })),

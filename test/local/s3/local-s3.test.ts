@@ -10,7 +10,7 @@ import {
   paginateListObjectsV2,
 } from '@aws-sdk/client-s3';
 import { describe, expect, test } from 'vitest';
-import type { CloudEvent } from '../../../lib/local/events/event.js';
+import type { LocalBusEvent } from '../../../lib/local/events/event.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
@@ -28,7 +28,7 @@ async function aBucket() {
     (await get(Key, VersionId)).Body?.transformToString();
   const remove = (Key: string, VersionId?: string) =>
     s3.send(new DeleteObjectCommand({ Bucket: 'config', Key, VersionId }));
-  const seen: CloudEvent[] = [];
+  const seen: LocalBusEvent[] = [];
   cloud.events.onEvent((event) => void seen.push(event));
   return { cloud, s3, put, get, text, remove, seen };
 }
@@ -36,7 +36,7 @@ async function aBucket() {
 interface Detail {
   readonly object: Readonly<Record<string, unknown>> & { readonly sequencer: string };
 }
-const detailOf = (event: CloudEvent | undefined) => event?.detail as Detail;
+const detailOf = (event: LocalBusEvent | undefined) => event?.detail as Detail;
 
 describe('local S3', () => {
   test('it keeps every version and reads each', async () => {

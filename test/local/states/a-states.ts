@@ -5,14 +5,14 @@ import {
   paginateGetExecutionHistory,
   StartExecutionCommand,
 } from '@aws-sdk/client-sfn';
-import type { Handler } from '../../../lib/local/lambda/invoke-function.js';
+import type { LambdaHandler } from '../../../lib/local/lambda/invoke-function.js';
 import type { LocalCloudOptions } from '../../../lib/local/local-cloud.js';
 import { aCloud, type TestCloud } from '../a-cloud.js';
 
 export interface TestStates extends TestCloud {
   /** Puts a machine of these states, named `m` unless told, which starts with the first. @returns its ARN. */
   machine(states: object, more?: { readonly name?: string; readonly TimeoutSeconds?: number }): string;
-  register(name: string, handler: Handler): void;
+  register(name: string, handler: LambdaHandler): void;
   /** Starts it and returns the ARN of the execution. */
   start(machine: string, input?: object, name?: string): Promise<string>;
   describe(executionArn: string): Promise<DescribeExecutionCommandOutput>;

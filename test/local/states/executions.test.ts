@@ -13,7 +13,7 @@ import {
   StopExecutionCommand,
 } from '@aws-sdk/client-sfn';
 import { describe, expect, test } from 'vitest';
-import type { CloudEvent } from '../../../lib/local/events/event.js';
+import type { LocalBusEvent } from '../../../lib/local/events/event.js';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
@@ -263,7 +263,7 @@ describe('authorisation and faults', () => {
 describe('events', () => {
   test('every status change is published to the bus', async () => {
     const states = await aStates();
-    const seen: CloudEvent[] = [];
+    const seen: LocalBusEvent[] = [];
     states.events.onEvent((event) => void seen.push(event));
     const executionArn = await states.start(states.machine(WAITING), { a: 1 }, 'one');
     await states.clock.advance(60_000);

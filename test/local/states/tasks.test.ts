@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { scriptedFaults } from '../../../lib/local/faults/faults.js';
-import type { Handler } from '../../../lib/local/lambda/invoke-function.js';
+import type { LambdaHandler } from '../../../lib/local/lambda/invoke-function.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { START } from '../a-cloud.js';
@@ -9,7 +9,7 @@ import { aStates, HOUR_MS, invoke, transitionsOf, typesOf } from './a-states.js'
 const named = (name: string, message = name): Error => Object.assign(new Error(message), { name });
 
 /** Fails with each error in turn, then answers. */
-const failing = (...errors: readonly Error[]): Handler => {
+const failing = (...errors: readonly Error[]): LambdaHandler => {
   const left = [...errors];
   return async () => {
     const next = left.shift();

@@ -2,15 +2,20 @@ import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { CATCH_UP_MS, catchUp, keepTime, startOf } from '../../../lib/local/time/keep-time.js';
-import { type PacedClock, pacedClock } from '../../../lib/local/time/paced-clock.js';
+import {
+  catchUpWithSystemTime,
+  clockStartTimeOf,
+  MAX_CLOCK_CATCH_UP_MS,
+  persistClock,
+} from '../../../lib/local/time/keep-time.js';
+import { type AdjustableSpeedClock, adjustableSpeedClock } from '../../../lib/local/time/paced-clock.js';
 
 const START = Date.UTC(2026, 0, 1);
 
-let clock: PacedClock;
+let clock: AdjustableSpeedClock;
 beforeEach(() => {
   vi.useFakeTimers({ now: START });
-  clock = pacedClock({
+  clock = adjustableSpeedClock({
     onError: (error) => {
       throw error;
     },
@@ -94,12 +99,12 @@ describe('the persisted time', () => {
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   it('restarts no earlier than any time that the clock showed, even after a kill', async () => {
-    const keeper = keepTime(clock, directory);
+    const keeper = persistClock(clock, directory);
     keeper.setSpeed(10);
     await vi.advanceTimersByTimeAsync(60_000);
     const shown = clock.now();
     expect(shown).toBe(START + 600_000);
-    expect(startOf(directory)).toBeGreaterThanOrEqual(shown);
+    expect(clockStartTimeOf(directory)).toBeGreaterThanOrEqual(shown);
   });
 
   it('restarts up to a minute in the past, and after the last write', () => {
@@ -107,7 +112,7 @@ describe('the persisted time', () => {
     writeFileSync(file, '');
     const behindAfter = (downMs: number) => {
       utimesSync(file, 0, new Date(START - downMs));
-      return START - startOf(directory, CATCH_UP_MS);
+      return START - clockStartTimeOf(directory, MAX_CLOCK_CATCH_UP_MS);
     };
     expect([0, 10_000, 3_600_000].map(behindAfter)).toEqual([0, 8_000, 60_000]);
   });
@@ -115,28 +120,28 @@ describe('the persisted time', () => {
   it('catches up with the system time, and runs the timers that become due', async () => {
     vi.useRealTimers();
     vi.useFakeTimers({ now: START + 5_000, toFake: ['Date'] });
-    clock = pacedClock({ onError: () => {}, startAt: START });
+    clock = adjustableSpeedClock({ onError: () => {}, startAt: START });
     let steps = 0;
     clock.at(START, async () => {
       for (; steps < 3; steps += 1) await clock.sleep(1_000);
     });
-    await catchUp(clock);
+    await catchUpWithSystemTime(clock);
     expect([passed(), steps]).toEqual([5_000, 3]);
   });
 
   it('restarts exactly where the clock was stopped', async () => {
-    const keeper = keepTime(clock, directory);
+    const keeper = persistClock(clock, directory);
     keeper.setSpeed(10);
     await vi.advanceTimersByTimeAsync(60_000);
     keeper.close();
-    expect(startOf(directory)).toBe(START + 600_000);
+    expect(clockStartTimeOf(directory)).toBe(START + 600_000);
   });
 
   it('is the system time when the clock was only paused', async () => {
-    const keeper = keepTime(clock, directory);
+    const keeper = persistClock(clock, directory);
     keeper.setSpeed(0);
     await vi.advanceTimersByTimeAsync(60_000);
     keeper.close();
-    expect(startOf(directory)).toBe(START + 60_000);
+    expect(clockStartTimeOf(directory)).toBe(START + 60_000);
   });
 });

@@ -7,15 +7,19 @@ import { createInterface } from 'node:readline';
 import { S3Client } from '@aws-sdk/client-s3';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { nodeDocuments } from '../../../lib/flavors/index.js';
-import { forgetful } from '../../../lib/local/disk/persist.js';
+import { noPersistence } from '../../../lib/local/disk/persist.js';
 import { defaultWorld } from '../../../lib/local/ec2/world.js';
 import { noFaults } from '../../../lib/local/faults/faults.js';
 import { type MachineCloud, models } from '../../../lib/local/models/index.js';
-import { type RealCloud, type RealSight, startRealNodes } from '../../../lib/local/real/real-nodes.js';
+import {
+  type CloudForRealNodes,
+  type RealNodeInstanceFields,
+  startRealNodes,
+} from '../../../lib/local/real/real-nodes.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { realClock } from '../../../lib/local/time/paced-clock.js';
 
-type Sight = RealSight & { readonly checksEndAs: 'ok' };
+type Sight = RealNodeInstanceFields & { readonly checksEndAs: 'ok' };
 
 type StateEvent =
   | { readonly kind: 'booted'; readonly instance: Omit<Sight, 'state' | 'checksEndAs'> }
@@ -49,7 +53,7 @@ const listeners = {
 };
 const clients = new Map<string, SSMClient>();
 
-const cloud: MachineCloud & RealCloud = {
+const cloud: MachineCloud & CloudForRealNodes = {
   clock: realClock(complain),
   random: seededRandom(1),
   ec2: {
@@ -72,7 +76,7 @@ const cloud: MachineCloud & RealCloud = {
     clients.set(accessKeyId, ssm);
     return { ssm, s3: new S3Client({ credentials, forcePathStyle: true }) };
   },
-  keep: forgetful.keep,
+  keep: noPersistence.keep,
 };
 const real =
   process.env.MACHINES === 'real'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { missingForNodes } from '../../../lib/local/real/requirements.js';
+import { missingRealNodeRequirements } from '../../../lib/local/real/requirements.js';
 import { type MotoServer, startMoto } from './moto-server.js';
 import { missingForMoto } from './programs.js';
 
@@ -16,7 +16,7 @@ export function describeOnMoto(
   story: (step: Step, server: () => MotoServer) => void,
   software?: readonly string[],
 ): void {
-  const missing = [...missingForMoto(), ...(software ? missingForNodes(software) : [])];
+  const missing = [...missingForMoto(), ...(software ? missingRealNodeRequirements(software) : [])];
   if (missing.length > 0) {
     process.stderr.write(`SKIPPED on this machine: "${name}" (${missing.join('; ')})\n`);
     describe.skip(name, () => it('needs moto', () => {}));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding } from '../../../lib/cli/doctor/finding.js';
+import type { DoctorFinding } from '../../../lib/cli/doctor/finding.js';
 import type { Account } from './account.js';
 import { type MotoServer, ROOT } from './moto-server.js';
 import { run } from './programs.js';
@@ -52,7 +52,7 @@ export async function doctorAs(
       env: { ...server.env, AWS_ACCESS_KEY_ID: role },
     },
   );
-  const { checks }: { readonly checks?: readonly Finding[] } = JSON.parse(stdout);
+  const { checks }: { readonly checks?: readonly DoctorFinding[] } = JSON.parse(stdout);
   if (checks === undefined) throw new Error(all);
   const lines = (check?: string) =>
     checks

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { afterAll, expect } from 'vitest';
 import { buildModuleFiles } from '../../../bin/build/build-module-files.js';
-import type { Method, Params, Result } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult } from '../../../lib/app/api-types.js';
 import { LATEST_RELEASE } from '../../released/releases.js';
 import { type Account, accountOn, eventually } from '../support/account.js';
 import { REGION } from '../support/moto-server.js';
@@ -50,7 +50,7 @@ for (const program of ['tofu', 'terraform'])
       return project.sh(`${program} ${words}`, code);
     };
     const expectEmptyPlan = () => command('plan -detailed-exitcode');
-    const api = async <M extends Method>(method: M, params: Params<M>): Promise<Result<M>> => {
+    const api = async <M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>> => {
       const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
       const lambda = new LambdaClient({
         endpoint: String(server().env.AWS_ENDPOINT_URL),

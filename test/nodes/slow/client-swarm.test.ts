@@ -1,5 +1,9 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { DOCUMENTS, DRAIN, PLANNED_DRAIN } from '../../../lib/flavors/swarm/documents.js';
+import {
+  SWARM_DOCUMENTS,
+  SWARM_DRAIN_DOCUMENT,
+  SWARM_PLANNED_DRAIN_DOCUMENT,
+} from '../../../lib/flavors/swarm/documents.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { type RealWorld, startRealWorld } from '../support/real-world.js';
 import { softwareImageWith } from '../support/test-image.js';
@@ -56,11 +60,11 @@ describeOnNodes("a client of a swarm's workers", () => {
 
   it('loses requests of every service with the drain that does not wait', async () => {
     await resize(world, ID, 1);
-    const [planned, immediate] = [PLANNED_DRAIN, DRAIN].map((name) =>
-      DOCUMENTS.find((it) => it.name === name),
+    const [planned, immediate] = [SWARM_PLANNED_DRAIN_DOCUMENT, SWARM_DRAIN_DOCUMENT].map((name) =>
+      SWARM_DOCUMENTS.find((it) => it.name === name),
     );
     if (!planned || !immediate) throw new Error('a drain has no document');
-    world.cloud.ssm.putDocument(world.plane.documentName(PLANNED_DRAIN), {
+    world.cloud.ssm.putDocument(world.plane.documentName(SWARM_PLANNED_DRAIN_DOCUMENT), {
       ...planned,
       script: immediate.script,
     });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { WITHOUT_SERVICES } from '../../../lib/local/real/own-image.js';
+import { DISABLE_SERVICES_LAYER } from '../../../lib/local/real/own-image.js';
 import { BACKUPS } from '../../support/iam/node-policy.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { ID, smaller } from '../support/postgres-archive.js';
@@ -19,7 +19,7 @@ describeOnNodes('the boot of PostgreSQL on an image without it', () => {
   beforeAll(async () => {
     const layers = [
       { name: 'postgres-offers', packages: ['etcd-server', 'etcd-client'], offers: OFFERS },
-      WITHOUT_SERVICES,
+      DISABLE_SERVICES_LAYER,
     ];
     world = await startRealWorld({
       image: { release: 'trixie', layers },

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, expect, it } from 'vitest';
-import { backup } from '../../../lib/flavors/postgres/documents.js';
+import { postgresBackupDocument } from '../../../lib/flavors/postgres/documents.js';
 import { BACKUPS } from '../../support/iam/node-policy.js';
 import { archiveObjects, type Damage } from '../support/archive-objects.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
@@ -34,7 +34,7 @@ describeOnNodes("the proof of PostgreSQL's archive", () => {
   /** Runs the proof's document without waiting for its turn, and then waits for the reader. */
   const prove = async () => {
     const { stdout, stderr } = await run(
-      `(Bucket=${BACKUPS} Keep=14 BaseSeconds=86400 Deadline=none\n${backup.script}\n)\n${READER_ENDS}`,
+      `(Bucket=${BACKUPS} Keep=14 BaseSeconds=86400 Deadline=none\n${postgresBackupDocument.script}\n)\n${READER_ENDS}`,
     );
     const [from, gap] = [/^restorable (\d+)/m, /^gap (\d+)/m].map((it) => it.exec(stdout)?.[1]);
     return from === undefined ? { failed: stderr.trim() } : { from: Number(from), gap: gap && Number(gap) };

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { withCommands } from '../../../lib/infra/group/beside-flavor.js';
-import { buildImage } from '../../../lib/local/real/guest-image.js';
-import { packagesImage } from '../../../lib/local/real/own-image.js';
+import { flavorWithUserData } from '../../../lib/infra/group/beside-flavor.js';
+import { buildGuestImage } from '../../../lib/local/real/guest-image.js';
+import { imageWithPackages } from '../../../lib/local/real/own-image.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { blocksOf } from '../support/page-blocks.js';
 import { openTerminals } from '../support/terminals.js';
@@ -25,7 +25,9 @@ describeOnNodes("PostgreSQL's pages, word for word on holdfast up --real-nodes",
   const health = () => paste('npx holdfast flavor healthy postgres');
 
   beforeAll(async () => {
-    await buildImage(packagesImage('trixie', /--node-packages (\S+)/.exec(up)?.[1]?.split(',') ?? []));
+    await buildGuestImage(
+      imageWithPackages('trixie', /--node-packages (\S+)/.exec(up)?.[1]?.split(',') ?? []),
+    );
     terminals = await openTerminals(up);
   });
   afterAll(() => terminals?.close());
@@ -109,7 +111,7 @@ describeOnNodes("PostgreSQL's pages, word for word on holdfast up --real-nodes",
     const document = parse(readFileSync(file, 'utf8'));
     const { Properties } = document.groups['postgres-drill'];
     Properties.Flavor.Properties.Restore = 'set by the page';
-    Properties.Flavor = withCommands(
+    Properties.Flavor = flavorWithUserData(
       Properties.Flavor,
       '#!/bin/bash\nsystemctl is-active patroni >/run/agent',
     );

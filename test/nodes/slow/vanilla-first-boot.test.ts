@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseFirstBoot } from '../../../lib/core/rollout/boot-watch.js';
-import { firstBoot } from '../../../lib/flavors/vanilla/documents.js';
+import { firstBootResultDocument } from '../../../lib/flavors/vanilla/documents.js';
 import { pets } from '../../support/scenario/scenario-specs.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { type RealWorld, startRealWorld } from '../support/real-world.js';
@@ -22,7 +22,7 @@ describeOnNodes("the result of a boot script in cloud-init's log", () => {
     );
   const only = () => world.members('db')[0]?.id ?? '';
   const answer = async () => {
-    const text = Buffer.from(firstBoot.script).toString('base64');
+    const text = Buffer.from(firstBootResultDocument.script).toString('base64');
     return parseFirstBoot((await world.exec(only(), `echo ${text} | base64 -d | bash`)).stdout);
   };
 

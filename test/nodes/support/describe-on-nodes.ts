@@ -1,5 +1,5 @@
 import { beforeEach, describe, type TestContext } from 'vitest';
-import { missingForNodes } from '../../../lib/local/real/requirements.js';
+import { missingRealNodeRequirements } from '../../../lib/local/real/requirements.js';
 
 /** Vitest prints errors when the whole run has ended, which can be half an hour later. */
 const printFailureAtOnce = ({ onTestFailed }: TestContext): void =>
@@ -10,7 +10,7 @@ const printFailureAtOnce = ({ onTestFailed }: TestContext): void =>
 
 /** A suite that runs where real nodes can, and is skipped elsewhere, loudly. @param programs that it needs besides. */
 export const describeOnNodes = (name: string, suite: () => void, programs: readonly string[] = []): void => {
-  const missing = missingForNodes([...new Set([...programs, 'mmdebstrap', 'nft'])]);
+  const missing = missingRealNodeRequirements([...new Set([...programs, 'mmdebstrap', 'nft'])]);
   if (missing.length === 0)
     return void describe(name, () => {
       beforeEach(printFailureAtOnce);

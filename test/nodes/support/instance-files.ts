@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rangeOf, textOf } from '../../../lib/local/ec2/addresses.js';
+import { numberToIpv4, parseCidr } from '../../../lib/local/ec2/addresses.js';
 import { LOCAL_REGION } from '../../../lib/local/place.js';
 import { hostNameOf } from '../../../lib/local/real/metadata-service.js';
 import { testFolder } from '../../support/test-folder.js';
@@ -22,8 +22,8 @@ done
 `;
 
 const addressesIn = (cidr: string): readonly string[] => {
-  const { first, size } = rangeOf(cidr);
-  return Array.from({ length: size }, (_, offset) => textOf(first + offset));
+  const { first, size } = parseCidr(cidr);
+  return Array.from({ length: size }, (_, offset) => numberToIpv4(first + offset));
 };
 
 /** The files that every instance gets, by their paths there. A VPC's resolver has a name for each private address. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
-import { portsOf } from '../../../lib/flavors/ports.js';
+import { flavorPortsOf } from '../../../lib/flavors/ports.js';
 import { fetchCertificate } from './clients.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
@@ -39,7 +39,7 @@ export const keptOnNodes = (software: Software): void => {
 
     beforeAll(async () => {
       // The server has to refuse plaintext by itself, so its port is open.
-      const ports = portsOf(software.flavor, 'none')?.clients ?? [];
+      const ports = flavorPortsOf(software.flavor, 'none')?.clients ?? [];
       cluster = await clusterInUse(software, title, { image: softwareImageWith(), ports });
       await cluster.declare('formed', { disks: true });
       await fetchCertificate(cluster.world, cluster.client, ID);

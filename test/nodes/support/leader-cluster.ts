@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { parse } from 'yaml';
 import type { ImageLayer } from '../../../lib/local/real/guest-image.js';
-import { WITHOUT_SERVICES } from '../../../lib/local/real/own-image.js';
+import { DISABLE_SERVICES_LAYER } from '../../../lib/local/real/own-image.js';
 import { BACKUPS } from '../../support/iam/node-policy.js';
 import { launchClient } from './clients.js';
 import { type RealWorld, type RealWorldOptions, startRealWorld } from './real-world.js';
@@ -134,7 +134,7 @@ export function leaderCluster(example: LeaderExample) {
     const layers = [
       JQ,
       { name: ID, packages: example.packages },
-      WITHOUT_SERVICES,
+      DISABLE_SERVICES_LAYER,
       ...(example.layers ?? []),
     ];
     const image = { release: 'trixie', layers } as const;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { mustRun } from '../../../lib/local/real/run-program.js';
+import { runProgramOrThrow } from '../../../lib/local/real/run-program.js';
 import { fetchCertificate } from './clients.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
@@ -34,7 +34,7 @@ export const withChain = async <T>(
   act: () => Promise<T>,
 ): Promise<T> => {
   const [program = '', ...prefix] = world.nodes.network;
-  const nft = (commands: string) => mustRun(program, [...prefix, '/usr/sbin/nft', commands]);
+  const nft = (commands: string) => runProgramOrThrow(program, [...prefix, '/usr/sbin/nft', commands]);
   await nft(`table ${family} outage {\nchain dropping {\n${chain}\n}\n}`);
   return act().finally(() => nft(`delete table ${family} outage`));
 };

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect } from 'vitest';
-import type { Method } from '../../../lib/app/api-types.js';
+import type { ApiMethod } from '../../../lib/app/api-types.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { run } from '../../cli/world.js';
 import { awsCli } from '../../docs/aws-cli.js';
@@ -26,7 +26,7 @@ export const holdfastOn = (
       send: ({ id, method, params }) => {
         // Each run of the command line counts its request IDs from 1.
         const { RequestId: _, ...rest } = Object(params);
-        return world.api(method as Method, rest).then(
+        return world.api(method as ApiMethod, rest).then(
           (result) => ({ jsonrpc: '2.0', id, result }),
           (error) => {
             if (!(error instanceof ApiError)) throw error;

@@ -1,24 +1,24 @@
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import type {
+  ApiMethod,
+  ApiParams,
+  ApiResult,
   GroupView,
-  Method,
-  Params,
-  Result,
   RpcResponse,
   SpecDocument,
 } from '../../../lib/app/api-types.js';
 import { dynamoGroupStore } from '../../../lib/aws/dynamo/dynamo-group-store.js';
 import { groupId } from '../../../lib/core/base/ids.js';
 import type { GroupEvent } from '../../../lib/core/group/group-event.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
-import { serialOf } from '../../../lib/local/real/real-disks.js';
+import { diskSerialOfVolume } from '../../../lib/local/real/real-disks.js';
 import { type RealNodes, type RealNodesOptions, startRealNodes } from '../../../lib/local/real/real-nodes.js';
-import type { Ran } from '../../../lib/local/real/run-program.js';
+import type { ProgramResult } from '../../../lib/local/real/run-program.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
-import { pacedClock } from '../../../lib/local/time/paced-clock.js';
+import { adjustableSpeedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { ReleaseName } from '../../released/releases.js';
@@ -84,27 +84,27 @@ export interface RealWorld {
   /** Skips this much of that time, unless a function or a node's command runs, which would time out. */
   skipIfIdle(ms: number): void;
   /** @throws {ApiError} */
-  api<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
-  commit(spec: SpecDocument, more?: { Confirm?: boolean }): Promise<Result<'Group.CommitGroup'>>;
+  api<M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>>;
+  commit(spec: SpecDocument, more?: { Confirm?: boolean }): Promise<ApiResult<'Group.CommitGroup'>>;
   view(id: string): Promise<GroupView>;
   events(id: string): Promise<readonly GroupEvent[]>;
   /** Live instances with our tags of a group, in truth. */
-  members(id: string): readonly InstanceSight[];
+  members(id: string): readonly TrueInstanceState[];
   /** Asks again and again; returns the seconds that it took. @throws with the story so far when it does not come true. */
   until(what: string, holds: () => boolean | Promise<boolean>, seconds: number): Promise<number>;
   /** The same request until it is granted, as a user would who reads a refusal that will pass: commands get lost here. */
-  insist<M extends Method>(
+  insist<M extends ApiMethod>(
     method: M,
-    params: Params<M>,
+    params: ApiParams<M>,
     seconds: number,
     isFinal?: (error: Error) => boolean,
-  ): Promise<Result<M>>;
+  ): Promise<ApiResult<M>>;
   /** Recovers a group until its members can decide, asking again as an operator would: the node may run out of its time. */
   recover(id: string, survivor: string): Promise<void>;
   /** Until the group is as declared and every member healthy; returns the seconds that it took. */
   settle(id: string, seconds: number): Promise<number>;
   /** A script for bash in an instance's namespaces. */
-  exec(id: string, script: string, timeoutMs?: number): Promise<Ran>;
+  exec(id: string, script: string, timeoutMs?: number): Promise<ProgramResult>;
   /** Its host fails: it goes silent, and its volumes lose what was not synced. EC2 still says that it runs. */
   kill(id: string): Promise<void>;
   /** Terminates it behind the control plane's back. */
@@ -176,7 +176,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const logs: LogLine[] = [];
   const denials: string[] = [];
   const problems: string[] = [];
-  const clock = pacedClock({ onError: (error) => void problems.push(textOf(error)) });
+  const clock = adjustableSpeedClock({ onError: (error) => void problems.push(textOf(error)) });
   const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile, {
     secureStrings: () => cloud.ssm.secureStrings(),
     allowsDefaultKey: release !== undefined,
@@ -289,7 +289,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     const response = JSON.parse(payload) as RpcResponse;
     if ('error' in response)
       throw new ApiError(response.error.message, response.error.code, response.error.data);
-    return response.result as Result<typeof method>;
+    return response.result as ApiResult<typeof method>;
   };
   const members: RealWorld['members'] = (id) =>
     cloud.ec2
@@ -408,7 +408,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     exec: nodes.exec,
     kill: (id) => failHost(nodes, id),
     terminate: (id) => cloud.ec2.others.terminate(id),
-    reboot: (id, without = []) => nodes.instance(id).reboot(without.map(serialOf)),
+    reboot: (id, without = []) => nodes.instance(id).reboot(without.map(diskSerialOfVolume)),
     booted: async (id) => {
       const hasBooted = () => cloud.ec2.instance(id)?.state === 'running' && nodes.instance(id).hasBooted;
       await until(`${id} has booted`, hasBooted, 120);

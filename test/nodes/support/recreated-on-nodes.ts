@@ -1,7 +1,7 @@
 import { paginateGetParametersByPath } from '@aws-sdk/client-ssm';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
-import { portsOf } from '../../../lib/flavors/ports.js';
+import { flavorPortsOf } from '../../../lib/flavors/ports.js';
 import { fetchCertificate } from './clients.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
@@ -19,7 +19,7 @@ export const recreatedOnNodes = (software: Software): void => {
     beforeAll(async () => {
       // The server has to refuse plaintext by itself, so its port is open.
       cluster = await clusterInUse(software, title, {
-        ports: portsOf(software.flavor, 'none')?.clients ?? [],
+        ports: flavorPortsOf(software.flavor, 'none')?.clients ?? [],
       });
       await declare('allowed');
       await cluster.setUp(cluster.idAt(ADDRESSES[0]));

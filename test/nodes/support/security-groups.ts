@@ -1,8 +1,8 @@
-import { encryptionOf } from '../../../lib/core/spec/encryption.js';
+import { parseEncryptionStep } from '../../../lib/core/spec/encryption.js';
 import { unpackedUserData } from '../../../lib/core/spec/user-data.js';
-import { portsOf } from '../../../lib/flavors/ports.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
-import { mustRun } from '../../../lib/local/real/run-program.js';
+import { flavorPortsOf } from '../../../lib/flavors/ports.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
+import { runProgramOrThrow } from '../../../lib/local/real/run-program.js';
 
 /** A number is a TCP port. */
 export type Port = number | `${number}/udp`;
@@ -16,9 +16,9 @@ const ORCHESTRATORS: Readonly<Record<string, readonly Port[]>> = {
 /** The ports of the flavors in this user data, at its step of encryption. */
 const flavorPorts = (userData: string): readonly Port[] => {
   const text = unpackedUserData(Buffer.from(userData, 'base64')).toString();
-  const step = encryptionOf(/^Encryption='(\w+)'$/m.exec(text)?.[1]);
+  const step = parseEncryptionStep(/^Encryption='(\w+)'$/m.exec(text)?.[1]);
   return [...text.matchAll(/^Flavor='(\w+)/gm)].flatMap(([, flavor = '']) => {
-    const { clients = [], members = [] } = portsOf(flavor, step) ?? {};
+    const { clients = [], members = [] } = flavorPortsOf(flavor, step) ?? {};
     return [...clients, ...members, ...(ORCHESTRATORS[flavor] ?? [])];
   });
 };
@@ -49,7 +49,7 @@ const ETCD_FALLBACK = ' tcp 2378';
 
 export interface SecurityGroups {
   /** Puts an instance into its group's security group. Call it before each boot. An instance of no group accepts everything. */
-  assign(instance: Pick<InstanceSight, 'privateIp' | 'tags' | 'userData'>): Promise<void>;
+  assign(instance: Pick<TrueInstanceState, 'privateIp' | 'tags' | 'userData'>): Promise<void>;
   /** The destinations of all dropped packets, such as `10.0.1.20 tcp 80`. */
   dropped(): Promise<readonly string[]>;
 }
@@ -63,7 +63,7 @@ export async function securityGroups(
   [program = '', ...prefix]: readonly string[],
   ports: readonly Port[],
 ): Promise<SecurityGroups> {
-  const nft = (commands: string) => mustRun(program, [...prefix, '/usr/sbin/nft', commands]);
+  const nft = (commands: string) => runProgramOrThrow(program, [...prefix, '/usr/sbin/nft', commands]);
   const groupAt = new Map<string, string>();
   const open = new Map<string, ReadonlySet<Port>>();
   const rules = () => [

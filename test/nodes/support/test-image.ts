@@ -1,9 +1,9 @@
 import {
-  type BuiltImage,
-  buildImage,
+  buildGuestImage,
   type DebianRelease,
   type GuestImage,
   type ImageLayer,
+  type ImageOverlayFolders,
 } from '../../../lib/local/real/guest-image.js';
 import { softwareImage } from '../../../lib/local/real/software-image.js';
 
@@ -32,7 +32,7 @@ export const retiredBackports = (mirror = 'file:/var/local/packages'): ImageLaye
   script: `echo 'deb ${mirror} stable-backports main' >/etc/apt/sources.list.d/backports.list`,
 });
 
-export const built = async (image: TestImage): Promise<BuiltImage | undefined> =>
+export const built = async (image: TestImage): Promise<ImageOverlayFolders | undefined> =>
   image === 'plain'
     ? undefined
-    : buildImage(image, (name) => process.stderr.write(`building the image ${name}\n`));
+    : buildGuestImage(image, (name) => process.stderr.write(`building the image ${name}\n`));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { buildImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
-import { mustRun, runProgram } from '../../../lib/local/real/run-program.js';
+import { buildGuestImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
+import { runProgram, runProgramOrThrow } from '../../../lib/local/real/run-program.js';
 import { testFolder } from '../../support/test-folder.js';
 import { bareImage } from './test-image.js';
 
@@ -60,11 +60,11 @@ const KVM_PROBE_MS = 10_000;
 
 /** Builds Debian with its cloud kernel and these layers into a disk. */
 export async function buildVmImage(...layers: readonly ImageLayer[]): Promise<VmImage> {
-  const lower = await buildImage(bareImage(KERNEL, EC2, ...layers));
+  const lower = await buildGuestImage(bareImage(KERNEL, EC2, ...layers));
   const folder = testFolder();
   const script = `cd "$1" && mkdir merged && mount -t overlay overlay -o "lowerdir=$2" merged && cp merged/{kernel,initrd} . &&
     mke2fs -q -t ext4 -U ${ROOT_UUID} -d merged root 2G`;
-  await mustRun('unshare', ['--mount', 'bash', '-c', script, 'disk', folder, lower.join(':')]);
+  await runProgramOrThrow('unshare', ['--mount', 'bash', '-c', script, 'disk', folder, lower.join(':')]);
   const kernel = join(folder, 'kernel');
   // Inside another VM, /dev/kvm may open and still run nothing.
   const { stdout } = await runProgram(

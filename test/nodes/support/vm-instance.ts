@@ -3,10 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeCgroups, removeCgroups } from '../../../lib/local/real/cgroups.js';
+import { createCgroups, removeCgroups } from '../../../lib/local/real/cgroups.js';
 import type { AttachedDisk } from '../../../lib/local/real/real-disks.js';
-import type { InstanceParts, RealInstance } from '../../../lib/local/real/real-instance.js';
-import { mustRun, runProgram } from '../../../lib/local/real/run-program.js';
+import type { RealInstance, RealInstanceSettings } from '../../../lib/local/real/real-instance.js';
+import { runProgram, runProgramOrThrow } from '../../../lib/local/real/run-program.js';
 import { AGENT_PORT, BOOTED, QEMU, ROOT_UUID, type VmImage } from './vm-image.js';
 
 /**
@@ -16,7 +16,7 @@ import { AGENT_PORT, BOOTED, QEMU, ROOT_UUID, type VmImage } from './vm-image.js
 const ACCELERATORS = { kvm: 'kvm', tcg: 'tcg,tb-size=512' } as const;
 
 /** An instance in QEMU, as Nitro shows it: NVMe disks with the volume's id as serial number, and a power button. */
-export const vmInstance = (image: VmImage, parts: InstanceParts): RealInstance => {
+export const vmInstance = (image: VmImage, parts: RealInstanceSettings): RealInstance => {
   const { host, id, disk, address } = parts;
   const link = `vm${parts.number}`;
   const [root, log] = [join(disk, 'root'), join(disk, 'console')];
@@ -44,7 +44,7 @@ export const vmInstance = (image: VmImage, parts: InstanceParts): RealInstance =
     isOn = true;
     if (!existsSync(root)) {
       mkdirSync(disk, { recursive: true });
-      await mustRun('cp', ['--sparse=always', image.root, root]);
+      await runProgramOrThrow('cp', ['--sparse=always', image.root, root]);
       await host.run('bash', '-c', `ip tuntap add ${link} mode tap && ip link set ${link} master lan up`);
     }
     bootBegan = written().length;
@@ -75,7 +75,9 @@ export const vmInstance = (image: VmImage, parts: InstanceParts): RealInstance =
         deviceOf(one),
       ]),
     ];
-    const groups = makeCgroups(parts.world, id, parts.limits).map((group) => `echo 0 >${group}/cgroup.procs`);
+    const groups = createCgroups(parts.world, id, parts.limits).map(
+      (group) => `echo 0 >${group}/cgroup.procs`,
+    );
     const enter = `${groups.join(' && ')} && exec nsenter "$@"`;
     qemu = spawn('sh', ['-c', enter, 'vm', ...host.inside, QEMU, ...options.flat()], {
       stdio: ['pipe', 'ignore', 'pipe'],

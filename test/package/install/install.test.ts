@@ -13,8 +13,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { addThing } from '../../../lib/local/account/account.js';
-import { localTemplate } from '../../../lib/local/account/template-groups.js';
+import { addAccountResource } from '../../../lib/local/account/account.js';
+import { parseTemplateForLocalCloud } from '../../../lib/local/account/template-groups.js';
 import { startLocalPlane } from '../../support/local-plane.js';
 import { gitRepository, pack, ROOT } from '../pack.js';
 import { STOCK_APP_FILES } from './stock-app.js';
@@ -167,7 +167,7 @@ describe('the package, installed into an app from `cdk init`', () => {
     const { status, said } = run(shop, 'npx', 'cdk', 'synth', '--quiet', '--strict');
     expect(status, said).toBe(0);
     const template = join(shop, 'cdk.out', 'Prod.template.json');
-    const { groups } = localTemplate(readFileSync(template, 'utf8'), 'eu-west-1');
+    const { groups } = parseTemplateForLocalCloud(readFileSync(template, 'utf8'), 'eu-west-1');
     expect(groups.map(({ id }) => id)).toEqual(['etcd', 'postgres', 'jenkins']);
     skip(run(shop, 'cfn-lint', '--version').status !== 0, 'cfn-lint is not installed');
     // W3005: the CDK states dependencies that a reference already implies.
@@ -195,7 +195,7 @@ describe('the example app, installed in a checkout', () => {
   };
 
   const synthesized = (stack: string, region: string) =>
-    localTemplate(readFileSync(join(app, 'cdk.out', `${stack}.template.json`), 'utf8'), region);
+    parseTemplateForLocalCloud(readFileSync(join(app, 'cdk.out', `${stack}.template.json`), 'utf8'), region);
 
   it.for([
     { stack: 'Shop', flags: [], ids: ['web', 'managers'] },
@@ -214,7 +214,7 @@ describe('the example app, installed in a checkout', () => {
       const plane = await startLocalPlane();
       try {
         for (const { Kind, ID, Fields } of facts)
-          expect(await addThing(plane.cloud, Kind, ID, Fields)).toEqual([]);
+          expect(await addAccountResource(plane.cloud, Kind, ID, Fields)).toEqual([]);
         for (const type of ['t3.small', 't3.medium']) {
           const Specs = groups.map(({ id, properties }) => ({
             ID: id,

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { basename, join } from 'node:path';
-import { buildImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
+import { buildGuestImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
 import { eventually, isolatedHost } from './isolated-host.js';
 
 /** The image of the example, and one that has no bash. */
@@ -12,7 +12,7 @@ const OFFERS_ETCD: ImageLayer = { name: 'offers-etcd', offers: ['etcd-server', '
 
 /** An isolated host with a Docker engine of its own, and two images that were imported from this machine's files. */
 export async function dockerHost(layer = OFFERS_ETCD) {
-  const layers = await buildImage({ release: 'bookworm', layers: [layer] });
+  const layers = await buildGuestImage({ release: 'bookworm', layers: [layer] });
   const host = await isolatedHost('instance-docker', (folder) => ({
     DOCKER_HOST: `unix://${join(folder, 'docker.sock')}`,
     DOCKER_CONFIG: join(folder, 'docker-config'),

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import { startRealHost } from '../../../lib/local/real/real-host.js';
-import { type Ran, runProgram } from '../../../lib/local/real/run-program.js';
+import { startNamespaceHost } from '../../../lib/local/real/real-host.js';
+import { type ProgramResult, runProgram } from '../../../lib/local/real/run-program.js';
 import { shellQuoted } from '../../../lib/providers/local-provider.js';
 import { builtCli } from '../../support/built-cli.js';
 import { testFolder } from '../../support/test-folder.js';
@@ -20,7 +20,7 @@ export async function isolatedHost(
   environment: (folder: string) => Readonly<Record<string, string>>,
 ) {
   const folder = testFolder();
-  const host = await startRealHost(join(folder, 'host'), []);
+  const host = await startNamespaceHost(join(folder, 'host'), []);
   await host.run('mount', '-t', 'proc', 'proc', '/proc');
   const variables = environment(folder);
   const cli = await builtCli();
@@ -33,7 +33,7 @@ export async function isolatedHost(
   /** The line that the latest `holdfast up` has printed for other terminals. */
   let exportUrl = '';
   const argsFor = (script: string) => [...host.inside, 'bash', '-c', [prelude, exportUrl, script].join('\n')];
-  const attempt = (script: string): Promise<Ran> => runProgram('nsenter', argsFor(script));
+  const attempt = (script: string): Promise<ProgramResult> => runProgram('nsenter', argsFor(script));
   let cloud: ChildProcess | undefined;
   let said = '';
   /** Runs a script for bash, and returns its output. */

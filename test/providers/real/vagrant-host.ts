@@ -1,4 +1,4 @@
-import { buildImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
+import { buildGuestImage, type ImageLayer } from '../../../lib/local/real/guest-image.js';
 import { install } from '../../nodes/support/install-packages.js';
 import { KERNEL } from '../../nodes/support/vm-image.js';
 import { eventually, isolatedHost } from './isolated-host.js';
@@ -69,7 +69,7 @@ stdio_handler = "file"`;
 
 /** An isolated host with libvirt and Vagrant, and a box of this name that is Debian 12 with these layers. */
 export async function vagrantHost(box: string, ...layers: readonly ImageLayer[]) {
-  const lower = await buildImage({ release: 'bookworm', layers: [KERNEL, BOX, ...layers] });
+  const lower = await buildGuestImage({ release: 'bookworm', layers: [KERNEL, BOX, ...layers] });
   const host = await isolatedHost('instance-vagrant', (folder) => ({
     VAGRANT_HOME: `${folder}/vagrant-home`,
     VAGRANT_CHECKPOINT_DISABLE: '1',

@@ -1,6 +1,6 @@
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { describe, expect } from 'vitest';
-import { EXECUTION_DUE } from '../../../lib/core/deployment.js';
+import { EXECUTION_DUE_EVENT } from '../../../lib/core/deployment.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
@@ -179,7 +179,7 @@ export const alarms = () =>
         async (world: World) =>
           world.cloud.emit({
             source: 'holdfast',
-            'detail-type': EXECUTION_DUE,
+            'detail-type': EXECUTION_DUE_EVENT,
             detail: { stack: 'holdfast-a', group: 'web', rollout: 'r-1', execution: 1, name: 'x-1' },
           }),
       ],

@@ -1,4 +1,4 @@
-import type { Params } from '../../../lib/app/api-types.js';
+import type { ApiParams } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { HookName } from '../../../lib/core/member/hooks.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
@@ -38,7 +38,7 @@ export const replace = (world: World, id: string) =>
 export const answer = (
   world: World,
   { instance, token, hook = 'BeforeEnd' }: Pick<Question, 'instance' | 'token'> & Partial<Question>,
-  Result: Params<'Group.CompleteHook'>['Result'] = 'done',
+  Result: ApiParams<'Group.CompleteHook'>['Result'] = 'done',
 ) =>
   world.api(
     'Group.CompleteHook',

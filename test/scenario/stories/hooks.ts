@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import type { Params } from '../../../lib/app/api-types.js';
+import type { ApiParams } from '../../../lib/app/api-types.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
@@ -174,7 +174,7 @@ export const beforeEnd = () =>
   });
 
 /** Answers whoever is asked, as a function of the user's would, until it dies. */
-const answering = (world: World, Result: Params<'Group.CompleteHook'>['Result'] = 'done') => {
+const answering = (world: World, Result: ApiParams<'Group.CompleteHook'>['Result'] = 'done') => {
   const answered = new Set<string>();
   const pending = () => questions(world).filter(({ token }) => !answered.has(token));
   return async (): Promise<void> => {

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
-import { addThing } from '../../../lib/local/account/account.js';
-import { withInterface } from '../../../lib/local/ec2/add-to-world.js';
+import { addAccountResource } from '../../../lib/local/account/account.js';
+import { withNetworkInterface } from '../../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
@@ -33,7 +33,7 @@ const db = (
 
 const make = (world: World, id: string, address: string) =>
   world.cloud.ec2.changeWorld((now) =>
-    withInterface(now, { id, address, publicIp: `203.0.113.${address.split('.').at(-1)}` }),
+    withNetworkInterface(now, { id, address, publicIp: `203.0.113.${address.split('.').at(-1)}` }),
   );
 
 /** Interface, address and public address of each pet, by what EC2 itself knows. */
@@ -60,8 +60,11 @@ export const interfaces = () =>
     scenario(
       'its pet can be updated in a subnet that another account shares',
       async (world) => {
-        await addThing(world.cloud, 'subnets', 'subnet-1', { owner: '210987654321' });
-        await addThing(world.cloud, 'network-interfaces', ONE, { address: A, 'security-group': 'sg-2' });
+        await addAccountResource(world.cloud, 'subnets', 'subnet-1', { owner: '210987654321' });
+        await addAccountResource(world.cloud, 'network-interfaces', ONE, {
+          address: A,
+          'security-group': 'sg-2',
+        });
         const plain = pets('plain', [A.replace(/\d+$/, '77')]);
         expect(await issueOf(world.commit(plain))).toContain('default security group');
         for (const InstanceType of ['t3.small', 't3.medium']) {

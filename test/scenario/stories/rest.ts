@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { ENVIRONMENT } from '../../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../../lib/core/deployment.js';
 import { pricedCount } from '../../support/priced-counts.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
@@ -46,7 +46,7 @@ export const resting = () =>
       'it reads one page of instances and two of impaired ones a minute, writes one item and logs nothing, for one group or many',
       async (world) => {
         // launch-checks.slow.test.ts counts the calls of the hourly checks.
-        world.plane.redeploy({ [ENVIRONMENT.launchChecks]: '' });
+        world.plane.redeploy({ [ENVIRONMENT_VARIABLES.launchChecks]: '' });
         await world.commit(cattle('web', 3));
         await world.settle('web');
         const one = await tenMinutesAtRest(world);

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { EXECUTION_DUE } from '../../../lib/core/deployment.js';
+import { EXECUTION_DUE_EVENT } from '../../../lib/core/deployment.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import {
   alarmState,
@@ -96,7 +96,7 @@ export const rolloutDeaths = () =>
     scenario(
       'it requests an execution again whose event was lost',
       async (world) => {
-        world.faults.add({ kind: 'events', how: 'never', detailType: EXECUTION_DUE, times: 1 });
+        world.faults.add({ kind: 'events', how: 'never', detailType: EXECUTION_DUE_EVENT, times: 1 });
         await rolls(world, () => undefined);
         expect((await world.record(ID)).rollout?.execution).toBe(2);
         expect(await statusesOf(world)).toBe('SUCCEEDED');
@@ -107,7 +107,7 @@ export const rolloutDeaths = () =>
     scenario(
       'it starts one execution for an event that arrives twice, even after the execution has ended',
       async (world) => {
-        world.faults.add({ kind: 'events', how: 'twice', ms: 240_000, detailType: EXECUTION_DUE });
+        world.faults.add({ kind: 'events', how: 'twice', ms: 240_000, detailType: EXECUTION_DUE_EVENT });
         await rolls(world, () => undefined);
         await world.advance(300);
         expect(await statusesOf(world)).toBe('SUCCEEDED');

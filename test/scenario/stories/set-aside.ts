@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import type { AsideAs } from '../../../lib/core/member/set-aside.js';
+import type { SetAsideKind } from '../../../lib/core/member/set-aside.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import type { Call } from '../../support/scenario/scenario-calls.js';
 import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
@@ -17,7 +17,7 @@ const settled = async (world: World, size: number): Promise<readonly string[]> =
 
 const ids = (world: World): readonly string[] => world.members(ID).map(({ id }) => id);
 
-const set = (world: World, As: AsideAs, Instance = '', For = '30m') =>
+const set = (world: World, As: SetAsideKind, Instance = '', For = '30m') =>
   world.api('Group.SetAside', { ID, Instance, As, For, Reason });
 
 const told = async (world: World, event: string) =>

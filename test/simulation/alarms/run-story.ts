@@ -1,4 +1,4 @@
-import { attentionOf } from '../../../lib/app/views/attention.js';
+import { attentionItemsOf } from '../../../lib/app/views/attention.js';
 import { startWorld, type World } from '../../support/world.js';
 import { unvaried, type Variation, variedIncident } from '../generators/variation.js';
 import { ENTRY_OF } from '../laws/alarms.js';
@@ -22,7 +22,7 @@ const alarmsOf = async (world: World): Promise<Pick<Minute, 'alarms' | 'unexplai
     .alarms()
     .flatMap(({ state, definition }) => (state === 'ALARM' ? definition : []));
   const { Groups = [], Fleet } = raised.length === 0 ? {} : await world.api('Group.List', {});
-  const items = attentionOf(Groups, [], Fleet);
+  const items = attentionItemsOf(Groups, [], Fleet);
   const nameOf = ({ AlarmName = '' }) => AlarmName;
   const unexplained = raised.filter(
     ({ MetricName = '' }) => !items.some(ENTRY_OF[MetricName] ?? (() => true)),

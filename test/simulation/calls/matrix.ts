@@ -1,6 +1,6 @@
-import { isRead } from '../../../lib/aws/calls/timeout-limit.js';
-import { FLEET, OTHERS, TABLE } from '../../../lib/core/base/patience.js';
-import { FUNCTIONS, type FunctionName, functionAlarmText } from '../../../lib/core/deployment.js';
+import { isReadOnlyAction } from '../../../lib/aws/calls/timeout-limit.js';
+import { DEFAULT_CLIENT_TIMEOUTS, DYNAMODB_TIMEOUTS, EC2_TIMEOUTS } from '../../../lib/core/base/patience.js';
+import { FUNCTION_NAMES, type FunctionName, functionAlarmText } from '../../../lib/core/deployment.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { ON_BEHALF } from '../../support/policy-evaluator.js';
 import { planeTemplate } from '../../support/scenario/scenario-template.js';
@@ -20,14 +20,14 @@ export type How = keyof typeof FAULTS;
 
 /** The faults of a call. A read has no effect that could outlast a late response. */
 export const howsOf = (call: string): readonly How[] =>
-  (Object.keys(FAULTS) as readonly How[]).filter((how) => how !== 'late' || !isRead(call));
+  (Object.keys(FAULTS) as readonly How[]).filter((how) => how !== 'late' || !isReadOnlyAction(call));
 
 /** Above the short limit after a timeout, and below the timeout of every client. */
 const LATE_MS = 2_400;
 /** The attempts of one call, by service. */
 const ATTEMPTS: Readonly<Record<string, number>> = {
-  ec2: FLEET.attempts,
-  dynamodb: TABLE.attempts,
+  ec2: EC2_TIMEOUTS.attempts,
+  dynamodb: DYNAMODB_TIMEOUTS.attempts,
   lambda: 1,
 };
 
@@ -47,7 +47,7 @@ const ONLY_FOR_TARGETS = [
 /** Every call that the template's policies allow, as `function action`. */
 export const allowedCalls = (): readonly string[] => [
   ...new Set(
-    FUNCTIONS.flatMap((name) =>
+    FUNCTION_NAMES.flatMap((name) =>
       planeTemplate(STACK)
         .evaluator.policiesOf(name)
         .filter(({ effect }) => effect === 'Allow')
@@ -94,7 +94,9 @@ export const playCell = async (
   const normal = await baseline(names);
   const rules = [...(normal.calls.get(call) ?? [])].map((operation) => ({
     ...FAULTS[how],
-    ...(how === 'late' && { times: ATTEMPTS[action.split(':')[0] ?? ''] ?? OTHERS.attempts }),
+    ...(how === 'late' && {
+      times: ATTEMPTS[action.split(':')[0] ?? ''] ?? DEFAULT_CLIENT_TIMEOUTS.attempts,
+    }),
     function: name,
     operation,
   }));

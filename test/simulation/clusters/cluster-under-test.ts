@@ -1,4 +1,4 @@
-import type { Method, Params, Result } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult } from '../../../lib/app/api-types.js';
 import { completed } from '../../support/completed.js';
 import { specOf } from '../generators/spec-of.js';
 import type { Wanted } from '../generators/story.js';
@@ -21,11 +21,11 @@ export const clusterUnderTest = (world: SimulatedWorld, { flavor, disk }: Cell) 
     repair: { Grace: '2m' },
     updating: { HealthTimeout: '4m' },
   };
-  const ask = async <M extends Method>(method: M, params: Params<M>): Promise<Result<M>> => {
+  const ask = async <M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>> => {
     const response = await completed(clock, () => world.ask('one', method, params));
     world.note(`> ${method}: ${'error' in response ? response.error.message : 'ok'}`);
     if ('error' in response) throw new Error(`${method}: ${response.error.message}`);
-    return response.result as Result<M>;
+    return response.result as ApiResult<M>;
   };
   const record = () => planes.one.table.groups.get(ID);
   const members = () => truth.members(planes.one.stack, ID);

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import { addThing } from '../../../lib/local/account/account.js';
+import { addAccountResource } from '../../../lib/local/account/account.js';
 import { refusal } from '../../../lib/local/ec2/errors.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { World } from '../../support/world.js';
 
 export const TYPES = {
@@ -43,7 +43,7 @@ export class Account {
    */
   iamLagMs = 0;
   /** Hears of the running instances whose instance profile is being deleted. */
-  onRoleLost: (instances: readonly InstanceSight[]) => void = () => {};
+  onRoleLost: (instances: readonly TrueInstanceState[]) => void = () => {};
   readonly #world: World;
   /** The input of each launch, by its token. */
   readonly #launches = new Map<string, string>();
@@ -77,7 +77,7 @@ export class Account {
     const { cloud } = this.#world;
     const { VpcId: vpc = '', SubnetId: subnet = '', PrivateIpAddress: address = '' } = properties;
     const add = async (kind: string, fields: JsonObject) =>
-      (await addThing(cloud, kind, name, fields))[0]?.message;
+      (await addAccountResource(cloud, kind, name, fields))[0]?.message;
     switch (type) {
       case TYPES.subnet:
         return add('subnets', {
@@ -136,7 +136,7 @@ export class Account {
     for (const name of this.#abandoned) if (this.#usersOf(name).length === 0) this.#deleteInterface(name);
   }
 
-  runningWith(name: string): readonly InstanceSight[] {
+  runningWith(name: string): readonly TrueInstanceState[] {
     return this.#usersOf(name).filter(({ state }) => state === 'running' || state === 'pending');
   }
 
@@ -148,7 +148,7 @@ export class Account {
     return this.#launches.get(this.#world.books.get(id)?.token ?? '')?.includes(`${name}"`) === true;
   }
 
-  #usersOf(name: string): readonly InstanceSight[] {
+  #usersOf(name: string): readonly TrueInstanceState[] {
     return this.#world.cloud.ec2
       .instances()
       .filter((it) => it.state !== 'terminated' && this.#uses(it.id, name));

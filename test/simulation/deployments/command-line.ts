@@ -1,5 +1,5 @@
 import { CloudFormationClient } from '@aws-sdk/client-cloudformation';
-import type { Method } from '../../../lib/app/api-types.js';
+import type { ApiMethod } from '../../../lib/app/api-types.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { stackTransport } from '../../../lib/cli/target/stack-target.js';
 import { type Given, run } from '../../cli/world.js';
@@ -32,7 +32,7 @@ export class CommandLine {
   async run(line: string, given: Given = {}): Promise<string> {
     let last: Promise<unknown> = Promise.resolve();
     const call = (method: string, params: unknown) =>
-      this.#world.api(method as Method, params as never).then(
+      this.#world.api(method as ApiMethod, params as never).then(
         (result) => ({ result }),
         (error: unknown) => {
           if (!(error instanceof ApiError)) throw error;

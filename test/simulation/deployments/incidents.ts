@@ -1,5 +1,5 @@
 import type { Json } from '../../../lib/core/base/json.js';
-import { getAt, type KeyPath, setAt } from '../../../lib/core/base/json-path.js';
+import { getAtPath, type KeyPath, setAtPath } from '../../../lib/core/base/json-path.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import type { ShardedStore } from '../../support/sharded-store.js';
 import { ApiError, START, type World } from '../../support/world.js';
@@ -105,7 +105,7 @@ export class Incidents {
 
   async #edit(path: KeyPath, change: (value: Json | undefined) => Json): Promise<void> {
     const { ID, Properties } = (await this.#world.api('Group.Inspect', { ID: this.#group })).Spec;
-    const edited = setAt(Properties, path, change(getAt(Properties, path)));
+    const edited = setAtPath(Properties, path, change(getAtPath(Properties, path)));
     await this.#world.commit({ ID, Properties: edited }, { Confirm: true });
   }
 }

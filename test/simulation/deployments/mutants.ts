@@ -58,7 +58,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: "wait for a closed window in a stack's rollback",
       file: 'lib/app/stack-wait.ts',
-      find: ' || awaitsOnlyWindow(group, deadline)',
+      find: '||\n  awaitsOnlyMaintenanceWindow(group, deadline)',
       replace: '',
       story: 'a window holds a rollback',
       rule: 'wait',
@@ -90,8 +90,8 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'fail the continued rollback for a role too',
       file: ROLLBACK,
-      find: 'withUnrestored(updates.slice(undone.length)',
-      replace: 'withUnrestored(updates',
+      find: 'withUnrestoredKeys(updates.slice(undone.length)',
+      replace: 'withUnrestoredKeys(updates',
       story: 'a user accepts the loss of a role',
       rule: 'stuck',
     },
@@ -106,15 +106,15 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: "keep the whole update if a stack's rollback is refused",
       file: ROLLBACK,
-      find: 'for (const keys of KEPT_IN_TURN)',
-      replace: 'for (const keys of KEPT_IN_TURN.slice(-1))',
+      find: 'for (const keys of UNRESTORED_KEY_CHOICES)',
+      replace: 'for (const keys of UNRESTORED_KEY_CHOICES.slice(-1))',
       story: 'the old image is gone',
       rule: 'undo',
     },
     {
       name: "trust a cached dry run in a stack's rollback",
       file: 'lib/app/api/stack-commit.ts',
-      find: 'forgetDryRuns(runtime);',
+      find: 'clearDryRunCache(runtime);',
       replace: '',
       story: 'the old image is gone',
       rule: 'undo',
@@ -122,7 +122,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: "hide the keys that a stack's rollback has kept",
       file: 'lib/app/pass/report/report-problems.ts',
-      find: 'stackDrift(state),',
+      find: 'stackDriftProblem(state),',
       replace: '',
       story: 'the old image is gone',
       rule: 'told',
@@ -146,7 +146,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'let a new tag wait for a member that was down before',
       file: HANDLER,
-      find: 'predatesUpdate(request, group, startedAt) || denied',
+      find: 'divergencePredatesUpdate(request, group, startedAt) || denied',
       replace: 'undefined',
       story: 'a member is down',
       rule: 'sound',
@@ -170,7 +170,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'offer an edit without the stack that declares the group',
       file: 'lib/app/pass/group-status.ts',
-      find: 'isInStack(state.group) &&',
+      find: 'isDeclaredByStack(state.group) &&',
       replace: 'false &&',
       story: 'a member is down',
       rule: 'steps',
@@ -202,7 +202,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'hide a change of members from group diff',
       file: 'lib/cli/template/unplanned.ts',
-      find: '[says, ...memberLines(members)]',
+      find: '[says, ...memberChangeLines(members)]',
       replace: '[says]',
       story: 'a member is exchanged',
       rule: 'members',
@@ -210,7 +210,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'commit in cloud deploy --pretend',
       file: 'lib/cli/commands/cloud-deploy.ts',
-      find: 'if (pretends(given)) {',
+      find: 'if (hasPretendFlag(given)) {',
       replace: 'if (false) {',
       story: 'a move is rehearsed',
       rule: 'rehearsal',

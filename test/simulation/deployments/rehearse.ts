@@ -1,4 +1,4 @@
-import type { Template } from '../../../lib/local/account/template-values.js';
+import type { CloudFormationTemplate } from '../../../lib/local/account/template-values.js';
 import { localCommandLine } from '../../support/local-command-line.js';
 import { startLocalPlane } from '../../support/local-plane.js';
 
@@ -8,10 +8,13 @@ export interface Rehearsal {
 }
 
 /** Runs `cloud deploy --pretend` on a separate local cloud, which has the stack's `deployed` template. */
-export const rehearse = async (deployed: Template | undefined, next: Template): Promise<Rehearsal> => {
+export const rehearse = async (
+  deployed: CloudFormationTemplate | undefined,
+  next: CloudFormationTemplate,
+): Promise<Rehearsal> => {
   const plane = await startLocalPlane({ strict: false });
   const holdfast = localCommandLine(plane);
-  const deploy = (template: Template, flag: string) =>
+  const deploy = (template: CloudFormationTemplate, flag: string) =>
     holdfast(`cloud deploy template.json ${flag}`, { 'template.json': JSON.stringify(template) });
   const specs = async () => JSON.stringify(await plane.api('Group.InspectGroups', {}));
   try {

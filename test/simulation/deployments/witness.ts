@@ -1,9 +1,9 @@
 import { contentHash } from '../../../lib/core/base/content-hash.js';
 import type { Json } from '../../../lib/core/base/json.js';
-import { getAt, keysAt } from '../../../lib/core/base/json-path.js';
-import { listThings } from '../../../lib/local/account/account.js';
-import type { Template } from '../../../lib/local/account/template-values.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { getAtPath, keysAtPath } from '../../../lib/core/base/json-path.js';
+import { listAccountResourcesOfKind } from '../../../lib/local/account/account.js';
+import type { CloudFormationTemplate } from '../../../lib/local/account/template-values.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { completed } from '../../support/completed.js';
 import type { ShardedStore } from '../../support/sharded-store.js';
 import { START, type World } from '../../support/world.js';
@@ -24,7 +24,7 @@ const SAYS_CA = /\bCA\b[^.]*\bdeleted|\bdeletes\b[^.]*\bCA\b/;
 /** The groups at one moment. */
 export interface Sight {
   readonly specs: ReadonlyMap<GroupName, Json>;
-  readonly members: readonly InstanceSight[];
+  readonly members: readonly TrueInstanceState[];
 }
 
 /** A stack's update that was rolled back. */
@@ -73,7 +73,7 @@ export class Witness {
   }
 
   /** The rollback of a move is a Delete inside the cleanup, which no answer of the handler stops. */
-  roleLost(instances: readonly InstanceSight[], undoesMove: boolean): void {
+  roleLost(instances: readonly TrueInstanceState[], undoesMove: boolean): void {
     if (instances.length === 0 || this.hasConsent) return;
     if (undoesMove) this.counted.add('moved');
     else this.breaks('role', `${instances.map(({ id }) => id).join(' and ')} lost their role`);
@@ -126,8 +126,9 @@ export class Witness {
       const [was, wanted] = [from[id], app[id]];
       const earlier = before.specs.get(id) ?? null;
       if (was === undefined || wanted === undefined || was.inSecondStack !== wanted.inSecondStack) continue;
-      const kept = keysAt([spec, earlier], []).filter(
-        (key) => contentHash(getAt(spec, [key]) ?? null) !== contentHash(getAt(earlier, [key]) ?? null),
+      const kept = keysAtPath([spec, earlier], []).filter(
+        (key) =>
+          contentHash(getAtPath(spec, [key]) ?? null) !== contentHash(getAtPath(earlier, [key]) ?? null),
       );
       const isGrown = id === 'web' && was.isProtected && sizeOf(wanted) > sizeOf(was);
       // The update's config names no interface for a member that it has removed.
@@ -145,8 +146,8 @@ export class Witness {
       }
       if (!Object(was).hasLaunchTemplate && JSON.stringify(spec).includes('LaunchTemplateId'))
         this.breaks('role', `${id} declares a launch template that the cleanup has deleted`);
-      const hadOtherImage = getAt(failed.specs.get(id), IMAGE) !== IMAGES.old;
-      if (isImageGone && hadOtherImage && getAt(spec, IMAGE) === IMAGES.old)
+      const hadOtherImage = getAtPath(failed.specs.get(id), IMAGE) !== IMAGES.old;
+      if (isImageGone && hadOtherImage && getAtPath(spec, IMAGE) === IMAGES.old)
         this.breaks('undo', `${id} has returned to a deleted image`);
       const own = members.filter(({ tags }) => tags['infrakit.group'] === id);
       const isUnhindered =
@@ -194,14 +195,14 @@ export class Witness {
 
   async #hasSpareInterface(app: App): Promise<boolean> {
     const spec = (await this.look(app)).specs.get('kv') ?? null;
-    const declared = Object(getAt(spec, ['Allocation', 'LogicalIDs']));
-    return keysAt([spec], ['Instance', 'Properties', 'NetworkInterfaceIds']).length > declared.length;
+    const declared = Object(getAtPath(spec, ['Allocation', 'LogicalIDs']));
+    return keysAtPath([spec], ['Instance', 'Properties', 'NetworkInterfaceIds']).length > declared.length;
   }
 
   /** The certificate of the cluster's CA, if there is one. */
   async ca(): Promise<string | undefined> {
     const { clock, cloud } = this.#world;
-    const parameters = await completed(clock, () => listThings(cloud, 'parameters'));
+    const parameters = await completed(clock, () => listAccountResourcesOfKind(cloud, 'parameters'));
     return JSON.stringify(parameters?.find((it) => JSON.stringify(it).includes('/ca.crt"')));
   }
 
@@ -212,7 +213,7 @@ export class Witness {
 
   /** `plan` was printed while the group had the members `before`. */
   membersAfter(before: Sight, plan: string): void {
-    const placesOf = (all: readonly Pick<InstanceSight, 'tags'>[]) =>
+    const placesOf = (all: readonly Pick<TrueInstanceState, 'tags'>[]) =>
       all.flatMap(({ tags }) => tags['infrakit.logical_id'] ?? []);
     const [was, is] = [placesOf(before.members), placesOf(this.#world.members('kv'))];
     const left = placesOf(this.#world.cloud.ec2.volumes()).filter(
@@ -236,7 +237,7 @@ export class Witness {
   }
 
   /** An IPv4 Network Load Balancer is reported not to resolve with the prefix `dualstack.` (aws-cdk issue 16987). */
-  aliases({ Resources }: Template): void {
+  aliases({ Resources }: CloudFormationTemplate): void {
     for (const { Properties } of Object.values(Resources)) {
       const name = Object(Properties?.AliasTarget).DNSName;
       if (name && name['Fn::GetAtt']?.[1] !== 'DNSName') this.breaks('alias', JSON.stringify(name));

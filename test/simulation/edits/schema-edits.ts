@@ -1,11 +1,11 @@
 /** Derives the edits of a value from its JSON Schema: each key is added, changed and removed. */
 
 import {
-  branchesOf,
-  isRefused,
-  membersOf,
-  NAMED,
-  requires,
+  isKeyRequired,
+  isRefusedKey,
+  NAME_PLACEHOLDER,
+  schemaBranchesOf,
+  schemaPropertiesOf,
 } from '../../../lib/config/reference/leaf-keys.js';
 import { isJsonObject, type Json, type JsonObject } from '../../../lib/core/base/json.js';
 import { nearbyValues, VALUES } from './values.js';
@@ -30,14 +30,14 @@ const namedValues = (schema: JsonObject, key: string): readonly Json[] => [
   ...listOf(schema.enum).slice(0, 3),
   ...(schema.const === undefined ? [] : [schema.const]),
   ...(schema.type === 'boolean' ? [true, false] : []),
-  ...branchesOf(schema).flatMap((branch) => (isJsonObject(branch) ? namedValues(branch, '?') : [])),
+  ...schemaBranchesOf(schema).flatMap((branch) => (isJsonObject(branch) ? namedValues(branch, '?') : [])),
 ];
 
 /** The value that an absent object starts from, when a key below it is added. */
 export const smallestValue = (schema: JsonObject, key: string): Json | undefined => {
   const [named] = namedValues(schema, key);
   if (named !== undefined || schema.type !== 'object') return named;
-  const required = membersOf(schema).filter(([name]) => requires(schema, name));
+  const required = schemaPropertiesOf(schema).filter(([name]) => isKeyRequired(schema, name));
   return Object.fromEntries(
     required.map(([name, it]) => [name, smallestValue(it, below(key, name)) ?? null]),
   );
@@ -55,7 +55,7 @@ export const mapEdits = <From, To>(
 
 /** Every edit of this value and of the keys below it. A list and a map are edited in their first item. */
 export const schemaEdits = (schema: JsonObject, current: Json | undefined, key: string): Edits => {
-  if (isRefused(schema)) return [];
+  if (isRefusedKey(schema)) return [];
   const values = [...namedValues(schema, key), ...nearbyValues(current)];
   return [
     ...(current === undefined ? [] : [{ key, does: 'remove', value: undefined }]),
@@ -71,10 +71,12 @@ const innerEdits = (schema: JsonObject, base: Json | undefined, key: string): Ed
   const { additionalProperties: named, items } = schema;
   const [first, ...rest] = listOf(base);
   return [
-    ...branchesOf(schema).flatMap((branch) => (isJsonObject(branch) ? innerEdits(branch, base, key) : [])),
-    ...membersOf(schema).flatMap(([name, inner]) => inKey(name, inner, name)),
+    ...schemaBranchesOf(schema).flatMap((branch) =>
+      isJsonObject(branch) ? innerEdits(branch, base, key) : [],
+    ),
+    ...schemaPropertiesOf(schema).flatMap(([name, inner]) => inKey(name, inner, name)),
     ...(isJsonObject(named) && isJsonObject(named.properties)
-      ? inKey(Object.keys(object)[0] ?? 'data', named, NAMED)
+      ? inKey(Object.keys(object)[0] ?? 'data', named, NAME_PLACEHOLDER)
       : []),
     ...(isJsonObject(items)
       ? mapEdits(innerEdits(items, first ?? smallestValue(items, '?'), key), (it) => [it ?? null, ...rest])

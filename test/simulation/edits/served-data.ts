@@ -1,6 +1,6 @@
 /** What a group serves, by the models of its machines. Nothing here reads a document or a record of the control plane. */
 
-import { type BootDisk, diskUnder } from '../../../lib/local/models/disks.js';
+import { type BootDisk, diskServingPath } from '../../../lib/local/models/disks.js';
 import type { World } from '../../support/world.js';
 
 interface PetData {
@@ -36,7 +36,7 @@ export const servedData = (world: World, group: string): ServedData => {
 
 /** The volume that serves a path, and the path's place on it. */
 const placeOf = ({ disks }: PetData, path: string | undefined): string => {
-  const disk = path === undefined ? undefined : diskUnder(disks, path);
+  const disk = path === undefined ? undefined : diskServingPath(disks, path);
   return disk === undefined ? ROOT_DISK : `${disk.volume}:${path?.slice(disk.mount.length) || '/'}`;
 };
 const ROOT_DISK = 'the root disk';

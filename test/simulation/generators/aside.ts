@@ -1,4 +1,4 @@
-import type { AsideAs } from '../../../lib/core/member/set-aside.js';
+import type { SetAsideKind } from '../../../lib/core/member/set-aside.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
@@ -50,7 +50,7 @@ const secondThoughts = (luck: Dice, from: number): readonly Step[] => {
 };
 
 /** Members are set aside just before a change that would remove them. Some then fail, or are taken back. */
-const episodeOf = (luck: Dice, at: number, wanted: Wanted, out: AsideAs): readonly Step[] => {
+const episodeOf = (luck: Dice, at: number, wanted: Wanted, out: SetAsideKind): readonly Step[] => {
   const as = luck.one(['protected', out] as const);
   const of = () => ({ ...OF, luck: luck.fraction(), as }) as const;
   const length = luck.one(['2m', '6m', '15m']);

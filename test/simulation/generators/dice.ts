@@ -1,4 +1,4 @@
-import type { Random } from '../../../lib/ports/random.js';
+import type { RandomSource } from '../../../lib/ports/random.js';
 
 /** Seeded random choices. */
 export interface Dice {
@@ -13,7 +13,7 @@ export interface Dice {
   weighted<Key extends string>(weights: Readonly<Record<Key, number>>): Key;
 }
 
-export const dice = ({ fraction }: Pick<Random, 'fraction'>): Dice => {
+export const dice = ({ fraction }: Pick<RandomSource, 'fraction'>): Dice => {
   const upTo = (limit: number) => Math.floor(fraction() * limit);
   return {
     fraction,

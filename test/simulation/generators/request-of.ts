@@ -1,9 +1,11 @@
-import type { Method, Params } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams } from '../../../lib/app/api-types.js';
 import { specOf } from './spec-of.js';
 import type { Command, Upload } from './story.js';
 
 /** A request to the group API. */
-export type Request = { readonly [M in Method]: { readonly method: M; readonly params: Params<M> } }[Method];
+export type Request = {
+  readonly [M in ApiMethod]: { readonly method: M; readonly params: ApiParams<M> };
+}[ApiMethod];
 
 /** The tag of an instance that a user has launched with `Instance.Provision`. */
 export const BY_HAND = 'by-hand';

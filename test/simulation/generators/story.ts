@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
-import type { AsideAs } from '../../../lib/core/member/set-aside.js';
+import type { SetAsideKind } from '../../../lib/core/member/set-aside.js';
 import type { AlarmState } from '../../../lib/local/cloudwatch/alarm.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 
@@ -129,8 +129,8 @@ export type Command = { readonly asInfraKit?: true } & (
   | (OfInstance & { readonly do: 'replace' | 'shrink' | 'destroy-instance' })
   /** With `now`, the member is reported unhealthy without a grace period. */
   | (OfInstance & { readonly do: 'report'; readonly as: 'unhealthy' | 'now' | 'healthy' })
-  | (OfInstance & { readonly do: 'set-aside'; readonly as: AsideAs; readonly for: string })
-  | (OfInstance & { readonly do: 'take-back'; readonly as: AsideAs })
+  | (OfInstance & { readonly do: 'set-aside'; readonly as: SetAsideKind; readonly for: string })
+  | (OfInstance & { readonly do: 'take-back'; readonly as: SetAsideKind })
   | { readonly do: 'freeze-fleet' | 'thaw-fleet' | 'declare-emergency'; readonly plane: PlaneName }
   | { readonly do: 'evacuate'; readonly plane: PlaneName; readonly zone: string; readonly for: string }
   | { readonly do: 'reopen'; readonly plane: PlaneName; readonly zone: string }

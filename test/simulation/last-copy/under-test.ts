@@ -1,4 +1,4 @@
-import type { Method } from '../../../lib/app/api-types.js';
+import type { ApiMethod } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { run } from '../../cli/world.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
@@ -91,7 +91,7 @@ export const underTest = (world: SimulatedWorld, { plugin, flavor = {}, mount, s
           send: ({ id, method, params }) => {
             // Each run counts its request IDs from 1. A call moves virtual time, so calls take turns.
             const { RequestId: _, ...rest } = Object(params);
-            const ask = () => world.ask('one', method as Method, rest);
+            const ask = () => world.ask('one', method as ApiMethod, rest);
             lastCall = lastCall.then(async () => ({ ...(await completed(clock, ask)), id }));
             return lastCall;
           },

@@ -1,5 +1,5 @@
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 
 export const RULES = {
   'last copy': "Holdfast never terminates the last copy of a cluster's data, unless a user allowed that loss",
@@ -19,7 +19,7 @@ export class Violation extends Error {
 }
 
 /** Follows the copies of one cluster's data. It reads EC2 and the software on the instances, and nothing that Holdfast stores. */
-export const witnessCopies = (cloud: LocalCloud, models: Models, isOnVolumes: boolean) => {
+export const witnessCopies = (cloud: LocalCloud, models: SimulatedMachines, isOnVolumes: boolean) => {
   let followed = 0;
   let holders = new Set<string>();
   const givenUp = new Set<string>();

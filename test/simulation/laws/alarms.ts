@@ -1,5 +1,5 @@
 import type { AttentionItem } from '../../../lib/app/views/attention.js';
-import type { Metric } from '../../../lib/ports/outbox.js';
+import type { MetricDatum } from '../../../lib/ports/outbox.js';
 import type { Checks } from '../witnesses/checks.js';
 
 type Explains = (item: AttentionItem) => boolean;
@@ -32,7 +32,7 @@ const DIVERGED_MS = 600_000;
 const NEXT_SWEEP_MS = 50_000;
 
 export interface AlarmLaw {
-  onMetrics(metrics: readonly Metric[]): void;
+  onMetrics(metrics: readonly MetricDatum[]): void;
   /** Wraps an invocation of `config-uploaded`. */
   onUpload<Outcome>(key: string, run: () => Promise<Outcome>): Promise<Outcome>;
 }
@@ -48,7 +48,7 @@ export const watchAlarms = (
   let missingSince = new Map<string, number>();
   let lastSweepAt = now();
 
-  const firing = (metrics: readonly Metric[]): ReadonlyMap<string, Explains> => {
+  const firing = (metrics: readonly MetricDatum[]): ReadonlyMap<string, Explains> => {
     const alarms = new Map<string, Explains>();
     const divergent = new Map<string, number>();
     // A group's alarm treats missing data as not breaching, so it starts afresh after a whole window without a sweep.

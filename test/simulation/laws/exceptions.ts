@@ -1,12 +1,12 @@
 /** Every case that the laws leave out, each with its reason. */
 
-import type { Planned } from '../../../lib/app/runtime.js';
+import type { PlanWithInput } from '../../../lib/app/runtime.js';
 import type { Instant } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { GroupStatus } from '../../../lib/core/group/group-status.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
 import { marked } from '../../support/planner/planner-orders.js';
 
@@ -14,7 +14,7 @@ const hasChangedFallback = (before: GroupRecord, { steady, revision }: GroupReco
   steady?.number !== before.steady?.number && steady?.number !== revision;
 
 /** FIXED POINT and TIMER are about a pass that has done all that it wanted, and has left the group to its timer. */
-export const isAtRest = ({ plan, now, group }: Planned, stored: GroupRecord): boolean =>
+export const isAtRest = ({ plan, now, group }: PlanWithInput, stored: GroupRecord): boolean =>
   plan.lookAgainAt > now &&
   // A pass that changes the fallback after its plan brings the timer forward, and the next pass is judged.
   !(hasChangedFallback(group, stored) && stored.lookAgainAt < plan.lookAgainAt) &&
@@ -26,7 +26,7 @@ export const isAtRest = ({ plan, now, group }: Planned, stored: GroupRecord): bo
   stored.watch === group.watch;
 
 /** The members as the pass left them. The table lacks their latest health reasons, and may have hooks that began without the lease. */
-export const membersAfter = ({ observed, plan }: Planned): readonly InstanceRecord[] =>
+export const membersAfter = ({ observed, plan }: PlanWithInput): readonly InstanceRecord[] =>
   marked(observed.members, plan);
 
 /** A rollout's line has the total of the phase in which the plan began. Its state machine's next step updates it. */
@@ -35,7 +35,7 @@ export const comparableLines = ({ reasons, reasonTags }: Plan): string =>
 
 /** The sweep follows a load: it computes the size again each minute, and wakes the group when that differs. */
 export const isWokenForLoad =
-  ({ observed: { totals, ruleAlarms } }: Planned, { status: { load } }: GroupRecord) =>
+  ({ observed: { totals, ruleAlarms } }: PlanWithInput, { status: { load } }: GroupRecord) =>
   (at: Instant): boolean =>
     load !== undefined && totals !== undefined && hasLoadChanged(load, { totals, alarms: ruleAlarms }, at);
 
@@ -50,7 +50,7 @@ export const isIdle = (group: GroupRecord, now: Instant): boolean =>
   group.wake === group.seen &&
   group.lookAgainAt > now + POLL_MS &&
   // A running rollout is paced by its state machine.
-  !isRolling(group.rollout) &&
+  !isRolloutRunning(group.rollout) &&
   // A forecast reads a metric that changes each minute.
   group.status.learned === undefined;
 

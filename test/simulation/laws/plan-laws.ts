@@ -1,14 +1,14 @@
 /** Laws that every plan keeps. They know no feature: each asks the planner again, at another time or without obstacles. */
 
-import { limitsInForce } from '../../../lib/app/window/limits-in-force.js';
-import { maintenanceState } from '../../../lib/app/window/maintenance.js';
+import { sizeLimitsInForce } from '../../../lib/app/window/limits-in-force.js';
+import { maintenanceWindowState } from '../../../lib/app/window/maintenance.js';
 import type { Instant } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord, NO_BACKOFF } from '../../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord, NO_BACKOFF } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import { isRolling } from '../../../lib/core/rollout.js';
-import { isSameScaled } from '../../../lib/core/scaling/load-changed.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
+import { isSameScalingState } from '../../../lib/core/scaling/load-changed.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import { comparableLines } from './exceptions.js';
 
@@ -24,8 +24,8 @@ export const observedLater =
   ({ spec }: Revision, { launchTurn = 0, ...observed }: Observation) =>
   (now: Instant): Observation => ({
     ...observed,
-    window: maintenanceState(spec.updating.maintenanceWindows, now),
-    limits: limitsInForce(spec.scaling, now),
+    window: maintenanceWindowState(spec.updating.maintenanceWindows, now),
+    limits: sizeLimitsInForce(spec.scaling, now),
     ...(now < launchTurn && { launchTurn }),
   });
 
@@ -57,7 +57,7 @@ const difference = (before: Plan, after: Plan): string | undefined => {
 /** FIXED POINT: after a plan that asks for no immediate wake, a second plan on the stored result changes nothing. */
 export const breaksFixedPoint = (stored: Standstill, plan: Plan, now: Instant): string | undefined => {
   const again = planAt(stored, now);
-  if (!isSameScaled(plan.scaled, again.scaled))
+  if (!isSameScalingState(plan.scaled, again.scaled))
     return `${JSON.stringify(plan.scaled)} becomes ${JSON.stringify(again.scaled)}`;
   const [lines, linesAgain] = [plan, again].map(comparableLines);
   return difference(plan, again) ?? (lines === linesAgain ? undefined : `"${lines}" becomes "${linesAgain}"`);
@@ -78,7 +78,7 @@ export const breaksTimer = (
   for (const at of [now + Math.floor((last - now) / 7), last]) {
     if (isWoken(at)) return undefined;
     const why = difference(plan, planAt(stored, at));
-    const due = timer === FAR_AWAY ? 'it has no timer' : `its timer is ${timer - now} ms ahead`;
+    const due = timer === FAR_FUTURE ? 'it has no timer' : `its timer is ${timer - now} ms ahead`;
     if (why !== undefined) return `${due}, but after ${at - now} ms ${why}`;
   }
   return undefined;
@@ -109,13 +109,15 @@ export const breaksAccount = (
       fleetFreeze: undefined,
       adopting: [],
       aside: group.aside?.filter(({ as }) => as !== 'protected'),
-      breakerOverrideUntil: FAR_AWAY,
+      breakerOverrideUntil: FAR_FUTURE,
       backoff: NO_BACKOFF,
       fallbackBackoff: undefined,
       noRoom: [],
       scaled: plan.scaled,
       // The new members of a rollout that this plan ends have another grace. After an action, the next pass applies it at once.
-      ...(plan.rollout && !isRolling(plan.rollout) && plan.actions.length === 0 && { rollout: plan.rollout }),
+      ...(plan.rollout &&
+        !isRolloutRunning(plan.rollout) &&
+        plan.actions.length === 0 && { rollout: plan.rollout }),
     },
     revision,
     observed,

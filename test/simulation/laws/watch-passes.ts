@@ -1,4 +1,4 @@
-import type { Planned } from '../../../lib/app/runtime.js';
+import type { PlanWithInput } from '../../../lib/app/runtime.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { Checks } from '../witnesses/checks.js';
@@ -7,9 +7,9 @@ import { breaksAccount, breaksFixedPoint, breaksTimer, observedLater } from './p
 
 /** Checks the laws of a plan when its pass has stored the result. */
 export const watchPasses = ({ check, skip }: Checks) => {
-  const last = new Map<string, Planned>();
+  const last = new Map<string, PlanWithInput>();
   const keyOf = (id: string, fence: number) => `${id} ${fence}`;
-  const judge = (planned: Planned, record: GroupRecord): void => {
+  const judge = (planned: PlanWithInput, record: GroupRecord): void => {
     const { group, revision, observed, plan, now } = planned;
     const holds = (rule: 'fixpoint' | 'timer' | 'accounted', why: string | undefined) =>
       check(rule, why === undefined, () => `"${group.id}": ${why}`);
@@ -27,7 +27,8 @@ export const watchPasses = ({ check, skip }: Checks) => {
     holds('timer', breaksTimer(stored, plan, now, record.lookAgainAt, isWokenForLoad(planned, record)));
   };
   return {
-    onPlan: (planned: Planned): void => void last.set(keyOf(planned.group.id, planned.group.fence), planned),
+    onPlan: (planned: PlanWithInput): void =>
+      void last.set(keyOf(planned.group.id, planned.group.fence), planned),
     watchStore: (store: GroupStore): GroupStore => ({
       ...store,
       update: async (id, change, condition) => {

@@ -1,7 +1,7 @@
 import { CreateVolumeCommand } from '@aws-sdk/client-ec2';
-import { findingOf } from '../../../lib/core/problem/lasting-problems.js';
+import { findingByName } from '../../../lib/core/problem/lasting-problems.js';
 import type { ProblemName } from '../../../lib/core/problem/problem.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { completed } from '../../support/completed.js';
 import type { UnderTest } from './under-test.js';
 import { ID, type Rule, Violation } from './witness.js';
@@ -21,7 +21,7 @@ export const dataEpisode = async (it: UnderTest): Promise<void> => {
   await it.converge();
 };
 
-type Episode = (it: UnderTest, member: InstanceSight) => Promise<void>;
+type Episode = (it: UnderTest, member: TrueInstanceState) => Promise<void>;
 
 const EPISODES: Readonly<Record<keyof typeof WEIGHTS, Episode>> = {
   stale: async (it, member) => {
@@ -108,7 +108,7 @@ const EPISODES: Readonly<Record<keyof typeof WEIGHTS, Episode>> = {
 };
 
 /** All members are lost or destroyed, and only the stale one can be launched. Then one current member returns, or a user gives up on them. */
-const staleFirst = async (it: UnderTest, stale: InstanceSight, letStaleIn: () => Promise<unknown>) => {
+const staleFirst = async (it: UnderTest, stale: TrueInstanceState, letStaleIn: () => Promise<unknown>) => {
   const {
     luck,
     models: { replication },
@@ -133,7 +133,7 @@ const staleFirst = async (it: UnderTest, stale: InstanceSight, letStaleIn: () =>
   it.world.note(`> ${ending}`);
   replication.setVotesNeeded(ending === 'election with its vote' ? 2 : 1);
   if (ending === 'recovery') return recoverAsOffered(it);
-  const positionOf = ({ id }: InstanceSight) => replication.replicas()[id]?.position;
+  const positionOf = ({ id }: TrueInstanceState) => replication.replicas()[id]?.position;
   const { member, letIn } = luck.one(
     returns.filter((one) => positionOf(one.member) === replication.sets().at(-1)?.position),
   );
@@ -176,15 +176,15 @@ const expectWithin = async (
     throw new Violation(rule, `${otherwise}: ${JSON.stringify(it.record()?.status)}`);
 };
 
-const finding = ({ record }: UnderTest, name: ProblemName) => findingOf(record()?.status ?? {}, name);
+const finding = ({ record }: UnderTest, name: ProblemName) => findingByName(record()?.status ?? {}, name);
 
-const successorOf = ({ members }: UnderTest, { id, privateIp }: InstanceSight): string =>
+const successorOf = ({ members }: UnderTest, { id, privateIp }: TrueInstanceState): string =>
   members().find((other) => other.privateIp === privateIp && other.id !== id)?.id ?? '';
 
-const hasStarted = (it: UnderTest, predecessor: InstanceSight): boolean =>
+const hasStarted = (it: UnderTest, predecessor: TrueInstanceState): boolean =>
   successorOf(it, predecessor) in it.models.replication.replicas();
 
-const volumeOf = ({ world }: UnderTest, { id }: InstanceSight) => {
+const volumeOf = ({ world }: UnderTest, { id }: TrueInstanceState) => {
   const volume = world.cloud.ec2
     .volumes()
     .find(({ attachment, tags }) => attachment?.instance === id && 'holdfast.volume' in tags);
@@ -204,7 +204,7 @@ const lose = (it: UnderTest, id: string): void => {
 };
 
 /** @returns the function that gives the member's zone capacity again. */
-const keepOut = ({ world: { faults } }: UnderTest, { zone }: InstanceSight) => {
+const keepOut = ({ world: { faults } }: UnderTest, { zone }: TrueInstanceState) => {
   const id = faults.add({ kind: 'no-capacity', zone });
   return () => faults.remove(id);
 };

@@ -1,4 +1,4 @@
-import { isOff } from '../../../lib/core/member/instance.js';
+import { isStoppingOrStopped } from '../../../lib/core/member/instance.js';
 import { startSimulatedWorld } from '../runner/world.js';
 import { dataEpisode } from './data-episodes.js';
 import { leaderUnderTest, type Theme, type UnderTest } from './under-test.js';
@@ -82,7 +82,7 @@ const replace = async ({ members, luck, facts, ask }: UnderTest, id?: string): P
   const named = id ?? luck.one(members()).id;
   facts.named.add(named);
   // Naming a member of a stopped cluster gives up its data, as a termination in EC2 does.
-  if (members().every(({ state }) => isOff(state))) facts.terminatedByOthers.add(named);
+  if (members().every(({ state }) => isStoppingOrStopped(state))) facts.terminatedByOthers.add(named);
   await ask('Group.ReplaceInstances', { ID, Instances: [named] });
 };
 

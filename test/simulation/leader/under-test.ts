@@ -1,4 +1,4 @@
-import type { Method, Params, Result } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult } from '../../../lib/app/api-types.js';
 import { groupId } from '../../../lib/core/base/ids.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { completed } from '../../support/completed.js';
@@ -41,12 +41,15 @@ export const leaderUnderTest = (world: SimulatedWorld, seed: number, theme: Them
   models.replication.setAsynchronous(facts.isAsynchronous);
   world.note(`> ${JSON.stringify({ ...facts, MaxUnavailable })}`);
 
-  const ask = async <M extends Method>(method: M, params: Params<M>): Promise<Result<M> | undefined> => {
+  const ask = async <M extends ApiMethod>(
+    method: M,
+    params: ApiParams<M>,
+  ): Promise<ApiResult<M> | undefined> => {
     const response = await completed(clock, () => world.ask('one', method, params));
     world.note(
       `> ${method} ${JSON.stringify(params)}: ${'error' in response ? response.error.message : 'ok'}`,
     );
-    return 'error' in response ? undefined : (response.result as Result<M>);
+    return 'error' in response ? undefined : (response.result as ApiResult<M>);
   };
   const record = () => planes.one.table.groups.get(groupId(ID));
   const members = () => truth.members(planes.one.stack, ID).filter(({ state }) => state === 'running');

@@ -1,8 +1,8 @@
 import { groupId } from '../../../lib/core/base/ids.js';
 import { causeResource } from '../../../lib/core/problem/cause.js';
-import { findingOf } from '../../../lib/core/problem/lasting-problems.js';
-import type { Models } from '../../../lib/local/models/index.js';
-import type { Nodes } from '../../../lib/local/ssm/commands.js';
+import { findingByName } from '../../../lib/core/problem/lasting-problems.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
+import type { SsmNodeBackend } from '../../../lib/local/ssm/commands.js';
 import type { SimulatedWorld } from '../runner/world.js';
 
 export const ID = 'store';
@@ -56,7 +56,7 @@ export interface Facts {
 const BLIND_MS = 30_000;
 
 /** @returns `look`, to call after each event. It compares the model's data with the terminations and admissions since the last call. */
-export const witnessLeader = (world: SimulatedWorld, { replication }: Models, facts: Facts) => {
+export const witnessLeader = (world: SimulatedWorld, { replication }: SimulatedMachines, facts: Facts) => {
   const { clock, cloud } = world;
   const isLive = (id: string) =>
     !['shutting-down', 'terminated', undefined].includes(cloud.ec2.instance(id)?.state);
@@ -66,7 +66,7 @@ export const witnessLeader = (world: SimulatedWorld, { replication }: Models, fa
   let admittedAlone: string | undefined;
   const checks = { terminations: 0 };
 
-  const watchNodes = (nodes: Nodes): Nodes => ({
+  const watchNodes = (nodes: SsmNodeBackend): SsmNodeBackend => ({
     managed: nodes.managed,
     runOnNode: (id, document, parameters, delivery) => {
       const isLeaderless = leader === undefined && clock.now() > ledAt + BLIND_MS;
@@ -107,7 +107,7 @@ export const witnessLeader = (world: SimulatedWorld, { replication }: Models, fa
     );
     if (general) throw new Violation('general', `${general.rule}: ${general.message}`);
     const { status = {} } = world.planes.one.table.groups.get(groupId(ID)) ?? {};
-    const suspect = findingOf(status, 'volume suspect');
+    const suspect = findingByName(status, 'volume suspect');
     if (suspect && !facts.damaged.has(causeResource(suspect.cause) ?? ''))
       throw new Violation('bad data', suspect.why);
     if (admittedAlone)

@@ -43,7 +43,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
   {
     name: 'set members aside for ever',
     file: 'lib/core/member/set-aside.ts',
-    find: 'it.as === as && !reached(now, it.until)',
+    find: 'it.as === as && !hasReached(now, it.until)',
     replace: 'it.as === as',
     also: [
       {

@@ -5,7 +5,7 @@ export const JOIN_MUTANTS: readonly Mutant[] = [
   {
     name: 'found a cluster instead of joining one',
     file: 'lib/flavors/etcd/index.ts',
-    find: "Join: joinsOf(properties).join(' ')",
+    find: "Join: joinAddressesOf(properties).join(' ')",
     replace: "Join: ''",
     rule: 'quorum',
     story: 'group-joins-a-cluster-and-retires-its-members',

@@ -4,8 +4,8 @@ export const SILENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'terminate all named silent members at once',
     file: 'lib/core/plan/remove/silent-members.ts',
-    find: '  const size = sizeOf(situation);',
-    replace: '  if (usual > 0) return { least: 0 };\n  const size = sizeOf(situation);',
+    find: '  const size = desiredSizeOf(situation);',
+    replace: '  if (usual > 0) return { least: 0 };\n  const size = desiredSizeOf(situation);',
     rule: 'silent',
     story: 'user-names-several-silent-members',
   },

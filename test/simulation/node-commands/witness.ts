@@ -1,4 +1,4 @@
-import type { ClusterTruth } from '../../../lib/local/models/index.js';
+import type { TrueClusterState } from '../../../lib/local/models/index.js';
 import type { Finding } from '../simulation.js';
 
 export const RULES = {
@@ -12,7 +12,7 @@ export type Rule = keyof typeof RULES;
 
 /** Whether the cluster survives as many failures as one of its declared size does. It reads the software, and nothing that Holdfast stores. */
 export const hasRedundancy = (
-  cluster: ClusterTruth | undefined,
+  cluster: TrueClusterState | undefined,
   size: number,
   hasLeader: boolean,
 ): boolean => {

@@ -1,12 +1,16 @@
 import { awsRuntime } from '../../../lambdas/runtime.js';
 import { TASKS } from '../../../lambdas/tasks.js';
-import type { GroupView, Method, Params, Result } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, ApiResult, GroupView } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { nodeDocuments } from '../../../lib/flavors/index.js';
-import { deployLocal } from '../../../lib/local/deploy-local.js';
-import { hooked } from '../../../lib/local/hooked-store.js';
-import { currentInvocation, KilledError, kill } from '../../../lib/local/lambda/invocation.js';
-import type { Handler } from '../../../lib/local/lambda/invoke-function.js';
+import { deployLocalControlPlane } from '../../../lib/local/deploy-local.js';
+import { withStoreHook } from '../../../lib/local/hooked-store.js';
+import {
+  currentInvocation,
+  InvocationKilledError,
+  killInvocation,
+} from '../../../lib/local/lambda/invocation.js';
+import type { LambdaHandler } from '../../../lib/local/lambda/invoke-function.js';
 import { startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
@@ -58,7 +62,7 @@ const startWorld = async (story: PluginStory) => {
   const plugin = memoryInstances(clock.now, story.capabilities);
   const sound = memoryInstances(clock.now, EVERY_CAPABILITY);
   const witness = pluginWitness(story, plugin, clock.now, check);
-  const watched: Handler = async (event, context) => {
+  const watched: LambdaHandler = async (event, context) => {
     const call = { ...(event as PluginCall), alias: context.invokedFunctionArn.split(':')[7] };
     if (!plugin.wrong.down) witness.beforeCall(call);
     const response: Response = await plugin.handler(event, context).catch(() => undefined);
@@ -90,20 +94,20 @@ const startWorld = async (story: PluginStory) => {
     },
   };
   const crash = { writesLeft: 0, after: false };
-  const store = hooked(witnessed, async (method, next) => {
+  const store = withStoreHook(witnessed, async (method, next) => {
     const invocation = currentInvocation();
-    if (invocation?.killed !== undefined) throw new KilledError(invocation);
+    if (invocation?.killed !== undefined) throw new InvocationKilledError(invocation);
     const isWrite = method === 'update' || method === 'putInstances';
     if (invocation === undefined || !isWrite || crash.writesLeft-- !== 1) return next();
     if (crash.after) await next();
     witness.crashed();
-    kill(invocation, 'crashed');
-    throw new KilledError(invocation);
+    killInvocation(invocation, 'crashed');
+    throw new InvocationKilledError(invocation);
   });
   const error = (message: string, fields?: object) =>
     check('error', false, `${message} ${JSON.stringify(fields)}`);
   const log = { info: () => {}, warn: () => {}, error };
-  const plane = await deployLocal(
+  const plane = await deployLocalControlPlane(
     cloud,
     STACK,
     (name, principal, environment) => {
@@ -124,7 +128,10 @@ const startWorld = async (story: PluginStory) => {
     { 'acme/flaky': watched, 'acme/sound': sound.handler },
   );
   /** `undefined` when the request is refused. */
-  const api = async <M extends Method>(method: M, params: Params<M>): Promise<Result<M> | undefined> => {
+  const api = async <M extends ApiMethod>(
+    method: M,
+    params: ApiParams<M>,
+  ): Promise<ApiResult<M> | undefined> => {
     const request = { jsonrpc: '2.0', id: 1, method, params };
     const { payload } = await completed(clock, () =>
       cloud.lambda.invoke(plane.functionName('group-api'), request),

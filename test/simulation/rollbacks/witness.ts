@@ -1,4 +1,4 @@
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { ID } from '../../support/scenario/scenario-rollouts.js';
 import type { World } from '../../support/world.js';
 import type { Finding } from '../simulation.js';
@@ -11,7 +11,7 @@ export interface Release {
   readonly image: string;
 }
 
-type Instance = Pick<InstanceSight, 'tags' | 'imageId'>;
+type Instance = Pick<TrueInstanceState, 'tags' | 'imageId'>;
 
 export const nameOf = ({ version, image }: Release): string => `version ${version} on ${image}`;
 const releaseOf = ({ tags, imageId }: Instance): string =>

@@ -1,8 +1,16 @@
-import { tableError } from '../../../lib/aws/dynamo/dynamo-errors.js';
+import { translateDynamoError } from '../../../lib/aws/dynamo/dynamo-errors.js';
 import { ThrottledError, UnansweredError } from '../../../lib/core/base/errors.js';
-import { CrashError, type Faults, faultInterceptor } from '../../../lib/local/faults/faults.js';
-import { hooked } from '../../../lib/local/hooked-store.js';
-import { currentInvocation, killGuard, runAs } from '../../../lib/local/lambda/invocation.js';
+import {
+  type FaultInjector,
+  faultInterceptor,
+  SimulatedCrashError,
+} from '../../../lib/local/faults/faults.js';
+import { withStoreHook } from '../../../lib/local/hooked-store.js';
+import {
+  currentInvocation,
+  killedInvocationGuard,
+  runInInvocation,
+} from '../../../lib/local/lambda/invocation.js';
 import type { SdkCall } from '../../../lib/local/route-client.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 
@@ -12,24 +20,24 @@ import type { GroupStore } from '../../../lib/ports/group-store.js';
  */
 export const fallible = (
   store: GroupStore,
-  faults: Faults,
+  faults: FaultInjector,
   before: (call: SdkCall) => Promise<void>,
 ): GroupStore => {
-  const guard = killGuard((error) => error instanceof CrashError);
+  const guard = killedInvocationGuard((error) => error instanceof SimulatedCrashError);
   const broken = faultInterceptor(faults, (fault, operation) =>
     fault === 'throttle'
       ? new ThrottledError(`${operation}: the table's throughput is exceeded`)
       : new UnansweredError(`${operation}: the table does not answer`),
   );
-  return hooked(store, async (method, next) => {
+  return withStoreHook(store, async (method, next) => {
     const call: SdkCall = { service: 'DynamoDB', operation: method, input: undefined };
     const invocation = currentInvocation();
     // A late write still belongs to this invocation.
-    const effect = () => (invocation === undefined ? next() : runAs(invocation, next));
+    const effect = () => (invocation === undefined ? next() : runInInvocation(invocation, next));
     await before(call);
     const inTrouble = () =>
       broken(call, effect).catch((error: unknown) => {
-        throw tableError(error);
+        throw translateDynamoError(error);
       });
     // The interceptors return the result of `next`.
     return (await guard(call, inTrouble)) as Awaited<ReturnType<typeof next>>;

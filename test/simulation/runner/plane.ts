@@ -1,21 +1,29 @@
 import { awsRuntime } from '../../../lambdas/runtime.js';
 import { TASKS } from '../../../lambdas/tasks.js';
-import { describe } from '../../../lib/app/api/describe.js';
-import { history, list } from '../../../lib/app/api/reads.js';
+import { describeStoredGroup } from '../../../lib/app/api/describe.js';
+import { listGroups, listRevisionHistory } from '../../../lib/app/api/reads.js';
 import type { GroupView, RevisionView } from '../../../lib/app/api-types.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
-import { type AttentionItem, attentionOf } from '../../../lib/app/views/attention.js';
-import { ENVIRONMENT, launchCheckEnvironment, STATE_MACHINES } from '../../../lib/core/deployment.js';
+import { type AttentionItem, attentionItemsOf } from '../../../lib/app/views/attention.js';
+import {
+  ENVIRONMENT_VARIABLES,
+  launchCheckEnvironment,
+  STATE_MACHINES,
+} from '../../../lib/core/deployment.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import { nodeDocuments } from '../../../lib/flavors/index.js';
-import { type Deployed, definitionOf, deployLocal } from '../../../lib/local/deploy-local.js';
+import {
+  deployLocalControlPlane,
+  type LocalControlPlane,
+  substitutedDefinition,
+} from '../../../lib/local/deploy-local.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import type { TimerClock } from '../../../lib/ports/clock.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { MetricReader } from '../../../lib/ports/metric-reader.js';
-import type { Queues } from '../../../lib/ports/queues.js';
+import type { QueueDepthReader } from '../../../lib/ports/queues.js';
 import type { SpecParser } from '../../../lib/ports/spec-parser.js';
 import { type MemoryTable, memoryGroupStore, memoryTable } from '../../support/memory-store.js';
 import { PREVIOUS_HEALTH_CHECK, PREVIOUS_ROLLING_UPDATE } from '../../support/previous-release.js';
@@ -29,7 +37,7 @@ export const STACKS: Readonly<Record<PlaneName, string>> = { one: 'holdfast-a', 
 const PREVIOUS = { 'health-check': PREVIOUS_HEALTH_CHECK, 'rolling-update': PREVIOUS_ROLLING_UPDATE };
 
 /** One of the two control planes, its table in memory. */
-export interface Plane extends Deployed {
+export interface Plane extends LocalControlPlane {
   readonly name: PlaneName;
   readonly stack: string;
   readonly table: MemoryTable;
@@ -57,7 +65,7 @@ export interface PlaneOptions {
   /** Adds faults and witnesses to a function's calls on its table. */
   readonly around: (table: MemoryTable, store: GroupStore) => GroupStore;
   /** Observes the loads that the functions read. */
-  readonly aroundQueues: (queues: Queues) => Queues;
+  readonly aroundQueues: (queues: QueueDepthReader) => QueueDepthReader;
   readonly aroundMetrics: (reader: MetricReader) => MetricReader;
   readonly health: HealthAnswers;
   readonly checksLaunches: boolean;
@@ -112,7 +120,7 @@ export const deployPlane = async ({
       onLog(`${level} ${message} ${JSON.stringify(fields)}`);
   const checks = checksLaunches ? launchCheckEnvironment() : {};
   const sharing = sharedRevisions();
-  const deployed = await deployLocal(
+  const deployed = await deployLocalControlPlane(
     cloud,
     stack,
     (of, _principal, environment) => {
@@ -122,8 +130,8 @@ export const deployPlane = async ({
           {
             ...environment,
             ...checks,
-            ...(needsSignatures ? { [ENVIRONMENT.signers]: JSON.stringify(SIGNERS) } : {}),
-            ...(of === 'group-api' ? { [ENVIRONMENT.teams]: JSON.stringify(TEAMS) } : {}),
+            ...(needsSignatures ? { [ENVIRONMENT_VARIABLES.signers]: JSON.stringify(SIGNERS) } : {}),
+            ...(of === 'group-api' ? { [ENVIRONMENT_VARIABLES.teams]: JSON.stringify(TEAMS) } : {}),
           },
           {
             // All functions share the same clients, because a run creates thousands of worlds.
@@ -180,17 +188,17 @@ export const deployPlane = async ({
     health,
     release: 1,
     newestRelease: 1,
-    describe: (ID) => describe({ ...reader, parser: sharing(reader.parser) }, { ID }),
+    describe: (ID) => describeStoredGroup({ ...reader, parser: sharing(reader.parser) }, { ID }),
     status: async () => {
-      const { Groups, Fleet } = await list(reader, {});
-      return attentionOf(Groups, [], Fleet);
+      const { Groups, Fleet } = await listGroups(reader, {});
+      return attentionItemsOf(Groups, [], Fleet);
     },
-    history: async (ID) => (await history(reader, { ID })).Revisions,
+    history: async (ID) => (await listRevisionHistory(reader, { ID })).Revisions,
     forget: () => warm.clear(),
     deployMachines: (previous) => {
       for (const machine of STATE_MACHINES) {
         const physical = named(machine);
-        const definition = definitionOf(machine, named, previous ? PREVIOUS[machine] : undefined);
+        const definition = substitutedDefinition(machine, named, previous ? PREVIOUS[machine] : undefined);
         cloud.states.putStateMachine({ name: physical, role: physical, definition });
       }
     },

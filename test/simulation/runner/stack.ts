@@ -1,5 +1,5 @@
-import type { Method, Params } from '../../../lib/app/api-types.js';
-import { begin, type GroupResourceWorld } from '../../../lib/app/group-resource.js';
+import type { ApiMethod, ApiParams } from '../../../lib/app/api-types.js';
+import { type GroupResourceRuntime, startResourceRequest } from '../../../lib/app/group-resource.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { specOf } from '../generators/spec-of.js';
 import type { StackRequest, Wanted } from '../generators/story.js';
@@ -10,12 +10,12 @@ import type { SimulatedWorld } from './world.js';
 export const requestOfStack = (world: SimulatedWorld, request: StackRequest): void => {
   const { plane, group, from, to } = request;
   const propertiesOf = (wanted: Wanted): Json => specOf(plane, group, wanted).Properties;
-  const call = async <M extends Method>(method: M, params: Params<M>) => {
+  const call = async <M extends ApiMethod>(method: M, params: ApiParams<M>) => {
     const response = await world.ask(plane, method, params);
     if (!('error' in response)) return response.result as never;
     throw Object.assign(new Error(response.error.message), { name: response.error.data?.name });
   };
-  const resource: GroupResourceWorld = {
+  const resource: GroupResourceRuntime = {
     api: { call },
     clock: world.clock,
     isRollingBack: async () => request.do === 'roll-back-stack',
@@ -33,7 +33,7 @@ export const requestOfStack = (world: SimulatedWorld, request: StackRequest): vo
   } as const;
   const answered = witnessStack(world, request);
   const send = () =>
-    begin(resource, update, world.clock.now() + 60_000).then(
+    startResourceRequest(resource, update, world.clock.now() + 60_000).then(
       () => 'ok',
       (error: Error) => error.message,
     );

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
-import type { Method, Params, RpcResponse } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams, RpcResponse } from '../../../lib/app/api-types.js';
 import { groupId } from '../../../lib/core/base/ids.js';
-import { type Faults, type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { type FaultInjector, type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
-import { playDisks } from '../../../lib/local/models/disks.js';
-import { type Models, models } from '../../../lib/local/models/index.js';
+import { simulateDiskMounts } from '../../../lib/local/models/disks.js';
+import { models, type SimulatedMachines } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type VirtualClock, virtualClock } from '../../../lib/local/time/clock.js';
 import type { TimerClock } from '../../../lib/ports/clock.js';
@@ -55,7 +55,7 @@ export interface SimulatedWorld extends Checks {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
   readonly faults: ScriptedFaults;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly planes: Readonly<Record<PlaneName, Plane>>;
   readonly truth: Truth;
   readonly trouble: Trouble;
@@ -82,7 +82,12 @@ export interface SimulatedWorld extends Checks {
   freezeProcess(ms: number, before?: string): void;
   pauseSweeps(ms: number): void;
   /** Sends a request to the group API, in a process of its own. */
-  ask<M extends Method>(plane: PlaneName, method: M, params: Params<M>, alias?: string): Promise<RpcResponse>;
+  ask<M extends ApiMethod>(
+    plane: PlaneName,
+    method: M,
+    params: ApiParams<M>,
+    alias?: string,
+  ): Promise<RpcResponse>;
   stop(): Promise<void>;
 }
 
@@ -156,7 +161,7 @@ export const startSimulatedWorld = async (
       arn: TARGET_GROUP,
       deregistrationDelaySeconds: drainSeconds,
     });
-  playDisks(cloud);
+  simulateDiskMounts(cloud);
   const machines = story.models ? models(cloud, { faults: scripted, timing: { installMs } }) : undefined;
   if (machines) cloud.ssm.useNodes(witnessLateCommands(machines, () => clock.now(), checks));
   else playWarmMachines(cloud);
@@ -369,13 +374,13 @@ const LOOK_MS = 5_000;
 /** While no sweep runs, the witnesses observe the world every ten minutes. */
 const MOST_SKIPPED = 119;
 
-const withScarceType = (faults: Faults): Faults => ({
+const withScarceType = (faults: FaultInjector): FaultInjector => ({
   ...faults,
   noCapacity: (place) => place.instanceType === SCARCE_TYPE || faults.noCapacity(place),
 });
 
 /** Calls by users and by the cloud itself always succeed, because they are not under test. */
-const onlyFunctions = (faults: ScriptedFaults): Faults => ({
+const onlyFunctions = (faults: ScriptedFaults): FaultInjector => ({
   ...faults,
   call: (service, operation) => (currentInvocation() === undefined ? {} : faults.call(service, operation)),
 });

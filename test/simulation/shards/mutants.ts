@@ -37,8 +37,8 @@ export const SHARD_MUTANTS: readonly (AnyMutant & { readonly rule: Rule })[] = [
   {
     name: 'terminate a named member whose shards have not moved',
     file: 'lib/app/pass/drain/shard-check.ts',
-    find: 'if (takesPart(cluster, member))',
-    replace: 'if (!isNamed && takesPart(cluster, member))',
+    find: 'if (takesPartInCluster(cluster, member))',
+    replace: 'if (!isNamed && takesPartInCluster(cluster, member))',
     rule: 'move',
     story: 'a Leave is broken',
   },

@@ -1,4 +1,4 @@
-import type { Method, Params } from '../../../lib/app/api-types.js';
+import type { ApiMethod, ApiParams } from '../../../lib/app/api-types.js';
 import { groupId } from '../../../lib/core/base/ids.js';
 import { completed } from '../../support/completed.js';
 import { addressOf, shardedGroup, shardedStore } from '../../support/sharded-store.js';
@@ -30,7 +30,7 @@ export const runStory = async (story: ShardStory): Promise<Outcome<number>> => {
   const { look, judged } = witnessShards(world, store, facts);
   world.note(`> ${JSON.stringify(story)}`);
 
-  const ask = async <M extends Method>(method: M, params: Params<M>) => {
+  const ask = async <M extends ApiMethod>(method: M, params: ApiParams<M>) => {
     const response = await completed(clock, () => world.ask('one', method, params));
     world.note(`> ${method}: ${'error' in response ? response.error.message : 'ok'}`);
     if ('error' in response) throw new Violation('general', `${method}: ${response.error.message}`);

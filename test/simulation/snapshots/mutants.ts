@@ -92,7 +92,7 @@ const OF_STORIES: readonly (AnyMutant & { readonly story: StoryName; readonly ru
   {
     name: 'adopt the pending volume of a restore',
     file: RESTORE,
-    find: 'rankOf(volume) < 0;',
+    find: 'restoreRankOf(volume) < 0;',
     replace: 'false;',
     story: 'a restore fails at its second volume, and the table is lost with the first',
     rule: 'whole',

@@ -1,7 +1,7 @@
-import { evacuationsNow } from '../../../lib/core/group/evacuation.js';
+import { activeEvacuations } from '../../../lib/core/group/evacuation.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling } from '../../../lib/core/rollout.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { isScheduleOpen, isWindowOpen } from '../generators/cron.js';
 import { FEATURES, type Feature } from '../generators/features.js';
@@ -31,20 +31,20 @@ export const actingFeatures = (
   const members = truth.members(stack, group.id);
   const ever = truth.shown(stack, group.id, Number.POSITIVE_INFINITY);
   const images = pinnedImages(table, group);
-  const hasOldImage = ({ imageId }: InstanceSight) => images.length > 0 && !images.includes(imageId);
-  const isOutdated = (it: InstanceSight) =>
+  const hasOldImage = ({ imageId }: TrueInstanceState) => images.length > 0 && !images.includes(imageId);
+  const isOutdated = (it: TrueInstanceState) =>
     it.tags['infrakit.config.hash'] !== group.configHash || hasOldImage(it);
-  const isExpired = (it: InstanceSight) => Lifetime !== undefined && now - truth.launchedAt(it) >= DAY_MS;
-  const isEvacuated = ({ zone }: InstanceSight) =>
-    evacuationsNow(group.evacuations, now).some((it) => it.zone === zone);
-  const isBooting = ({ id }: InstanceSight) => !truth.wasAvailable(id);
+  const isExpired = (it: TrueInstanceState) => Lifetime !== undefined && now - truth.launchedAt(it) >= DAY_MS;
+  const isEvacuated = ({ zone }: TrueInstanceState) =>
+    activeEvacuations(group.evacuations, now).some((it) => it.zone === zone);
+  const isBooting = ({ id }: TrueInstanceState) => !truth.wasAvailable(id);
   const aside = (as: string) =>
     members.filter(({ id }) =>
       group.aside?.some(
         (it) => it.instance === id && it.as === as && now < it.until && (as === 'protected' || it.since),
       ),
     );
-  const succeedsAnother = ({ id, tags }: InstanceSight) =>
+  const succeedsAnother = ({ id, tags }: TrueInstanceState) =>
     ever.some((it) => it.id !== id && it.tagsAtLaunch['infrakit.logical_id'] === tags['infrakit.logical_id']);
 
   const track = Scaling?.Track?.[0].Queue === undefined ? undefined : Scaling.Track[0];
@@ -53,14 +53,14 @@ export const actingFeatures = (
     : Allocation.Size;
   const [, limits] = limitsAbout(properties, now) ?? [];
   const needed = limits && within(asked, limits);
-  const rolls = isRolling(rollout) && !rollout.opportunistic;
-  const isDue = (it: InstanceSight) => isOutdated(it) || isExpired(it);
+  const rolls = isRolloutRunning(rollout) && !rollout.opportunistic;
+  const isDue = (it: TrueInstanceState) => isOutdated(it) || isExpired(it);
 
   const acts: Readonly<Record<Feature, () => boolean | undefined>> = {
     rolling: () => rolls && members.some((it) => isOutdated(it) || isBooting(it)),
     opportunistic: () =>
       Updating.Strategy === 'opportunistic' &&
-      members.some((it) => isOutdated(it) || (isRolling(rollout) && isBooting(it))),
+      members.some((it) => isOutdated(it) || (isRolloutRunning(rollout) && isBooting(it))),
     canary: () =>
       Updating.Canary !== undefined &&
       rolls &&

@@ -1,7 +1,7 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { type Order, terminatesInstance } from '../../../lib/core/order.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { type LedgerOrder, terminatesInstance } from '../../../lib/core/order.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { allowanceOf, propertiesOf } from './budget.js';
 import { PLANNED_MS } from './evacuation-witness.js';
 import type { OrderWitnessParts } from './order-witness.js';
@@ -9,7 +9,11 @@ import type { OrderWitnessParts } from './order-witness.js';
 const MINUTE_MS = 60_000;
 
 /** Orders that feed a loop are not written (docs/internals/protocol/health.md#observation, docs/internals/protocol/replacement.md#spot-interruptions). */
-export const checkBrakes = (parts: OrderWitnessParts, group: GroupRecord, added: readonly Order[]): void => {
+export const checkBrakes = (
+  parts: OrderWitnessParts,
+  group: GroupRecord,
+  added: readonly LedgerOrder[],
+): void => {
   const { stack, check } = parts;
   const what = () => `${stack} "${group.id}": ${added.map(({ reason }) => reason).join('; ')}`;
   if (added.some(({ kind }) => kind === 'launch')) {
@@ -25,7 +29,7 @@ export const checkBrakes = (parts: OrderWitnessParts, group: GroupRecord, added:
 const checkBreaker = (
   { stack, table, truth, now, blindMs, check }: OrderWitnessParts,
   group: GroupRecord,
-  added: readonly Order[],
+  added: readonly LedgerOrder[],
   what: () => string,
 ): void => {
   const properties = Object(propertiesOf(table, group));
@@ -109,7 +113,7 @@ const needsNothing = ({ stack, table, truth, blindMs }: OrderWitnessParts, group
     group.watch === 'watched' &&
     !['Scaling', 'Lifetime', 'Warm'].some((key) => key in Object(properties)) &&
     others.every((list = []) => list.length === 0) &&
-    !isRolling(group.rollout) &&
+    !isRolloutRunning(group.rollout) &&
     spot?.instances === spot?.wanted &&
     group.status.revision === group.revision &&
     members.length === allowanceOf(properties).size &&
@@ -118,5 +122,5 @@ const needsNothing = ({ stack, table, truth, blindMs }: OrderWitnessParts, group
   );
 };
 
-const instancesOf = (orders: readonly Order[]): ReadonlySet<InstanceId> =>
+const instancesOf = (orders: readonly LedgerOrder[]): ReadonlySet<InstanceId> =>
   new Set(orders.filter(terminatesInstance).map(({ instance }) => instance));

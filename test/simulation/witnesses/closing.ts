@@ -1,7 +1,7 @@
 import { ListExecutionsCommand } from '@aws-sdk/client-sfn';
 import { STATE_MACHINES } from '../../../lib/core/deployment.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { stateMachineArn } from '../../../lib/local/states/local-states.js';
 import { requestOf } from '../generators/request-of.js';
 import { isFlawed } from '../generators/spec-of.js';
@@ -378,7 +378,7 @@ const openIn = (
   );
   if (load !== undefined && (size < load.min || size > load.max))
     open('liveness', `${size} in force, its load needs ${load.min} to ${load.max}; ${state()}`);
-  if (isRolling(group.rollout))
+  if (isRolloutRunning(group.rollout))
     open('rollout', `its rollout is ${group.rollout.status}: ${group.rollout.reason}`);
   const forgotten = group.aside?.filter(({ until }) => until < cloud.clock.now() - 3 * MINUTE_MS) ?? [];
   if (forgotten.length > 0) open('forgotten', `set aside ${JSON.stringify(forgotten)}`);

@@ -1,7 +1,7 @@
 import type { GroupView } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { Plane } from '../runner/plane.js';
 import type { Checks } from './checks.js';
@@ -23,7 +23,7 @@ export interface Described extends Checks {
   readonly group: GroupRecord;
   readonly properties: Json;
   readonly view: GroupView;
-  readonly members: readonly InstanceSight[];
+  readonly members: readonly TrueInstanceState[];
   readonly now: number;
   /** Nothing has hindered the control plane lately, and the group has been watched for that time. */
   readonly isCalm: boolean;

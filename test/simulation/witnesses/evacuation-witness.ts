@@ -1,7 +1,7 @@
-import { evacuationsNow } from '../../../lib/core/group/evacuation.js';
+import { activeEvacuations } from '../../../lib/core/group/evacuation.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { LaunchOrder } from '../../../lib/core/order.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { propertiesOf } from './budget.js';
 import type { Checks } from './checks.js';
 import type { OrderWitnessParts } from './order-witness.js';
@@ -12,7 +12,7 @@ export const PLANNED_MS = 60_000 + SKEW_MS;
 
 /** The zones that are certainly evacuated for a group. */
 const closedTo = ({ evacuations }: GroupRecord, now: number): ReadonlySet<string> =>
-  new Set(evacuationsNow(evacuations, now + SKEW_MS).map(({ zone }) => zone));
+  new Set(activeEvacuations(evacuations, now + SKEW_MS).map(({ zone }) => zone));
 
 /** Nothing is ordered into a zone that its group leaves. */
 export const checkZones = (
@@ -33,8 +33,8 @@ export const checkZones = (
 
 /** The members whose stand-ins are launched before they are terminated. */
 export const isLeavingZone = (group: GroupRecord, now: number) => {
-  const closed = new Set(evacuationsNow(group.evacuations, now - PLANNED_MS).map(({ zone }) => zone));
-  return ({ zone }: Pick<InstanceSight, 'zone'>): boolean => closed.has(zone);
+  const closed = new Set(activeEvacuations(group.evacuations, now - PLANNED_MS).map(({ zone }) => zone));
+  return ({ zone }: Pick<TrueInstanceState, 'zone'>): boolean => closed.has(zone);
 };
 
 /**
@@ -44,7 +44,7 @@ export const isLeavingZone = (group: GroupRecord, now: number) => {
 export const isMoving = (
   { truth, table, now }: OrderWitnessParts,
   group: GroupRecord,
-  { id, zone }: InstanceSight,
+  { id, zone }: TrueInstanceState,
 ): boolean => {
   if (!closedTo(group, now()).has(zone) || truth.clusterOf(id) !== undefined) return false;
   const { Subnets, RunInstancesInput } = Object(propertiesOf(table, group)).Instance.Properties;

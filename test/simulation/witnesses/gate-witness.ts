@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import { isLateWindowOpen, isWindowOpen, LATE_WINDOW } from '../generators/cron.js';
 import { allowanceInForce, propertiesOf } from './budget.js';
 import { PLANNED_MS } from './evacuation-witness.js';
@@ -9,7 +9,7 @@ import type { OrderWitnessParts } from './order-witness.js';
 export const checkGates = (
   { stack, table, truth, now, blindMs, check }: OrderWitnessParts,
   group: GroupRecord,
-  ends: readonly Extract<Order, { kind: 'drain' | 'destroy' }>[],
+  ends: readonly Extract<LedgerOrder, { kind: 'drain' | 'destroy' }>[],
 ): void => {
   const properties = propertiesOf(table, group);
   const { Alarms = [], MaintenanceWindows } = Object(Object(properties).Updating);

@@ -1,8 +1,8 @@
 /** The rules `converged` and `zones`: what stand-ins leave behind in the series `healing`, where AWS works and no user holds a group. */
 
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling } from '../../../lib/core/rollout.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { Plane } from '../runner/plane.js';
 import { propertiesOf } from './budget.js';
@@ -32,13 +32,13 @@ export const witnessHealed = (parts: Parts): (() => void) => {
 const groupJudge = ({ cloud, truth, plane, bootMs, check, skip }: Parts) => {
   let last = { state: '', since: 0, size: 0 };
   /** The instances since the zones were last even, and those of them that have failed. */
-  const seen = new Map<string, InstanceSight>();
+  const seen = new Map<string, TrueInstanceState>();
   const failed = new Map<string, string | undefined>();
   const served = new Set<string>();
   /** Set by a rollout, a smaller size, a failed launch, or two failures in one zone, which launches then avoid. It ends when the zones are even. */
   let mayBeUneven = false;
 
-  const noteFailures = (members: readonly InstanceSight[]): void => {
+  const noteFailures = (members: readonly TrueInstanceState[]): void => {
     for (const it of members) seen.set(it.id, it);
     for (const [id, { subnet }] of seen) {
       const { state, checks } = cloud.ec2.instance(id) ?? {};
@@ -62,7 +62,7 @@ const groupJudge = ({ cloud, truth, plane, bootMs, check, skip }: Parts) => {
     noteFailures(members);
     const rolls =
       ['paused', 'stopped', 'failed'].includes(group.rollout?.status ?? '') ||
-      isRolling(group.rollout) ||
+      isRolloutRunning(group.rollout) ||
       members.some(({ tags }) => tags['infrakit.config.hash'] !== group.configHash);
     if (rolls || size < last.size) mayBeUneven = true;
     const isHealed =

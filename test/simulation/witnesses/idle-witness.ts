@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { allowanceInForce, allowanceOf, highestCeiling, propertiesOf } from './budget.js';
 import { type Described, NOTICED_MS } from './described.js';
 import type { OrderWitnessParts } from './order-witness.js';
@@ -34,8 +34,8 @@ export const haltingOrUnreached = (
   const properties = propertiesOf(table, group);
   if (!getsStandIns(properties)) return [];
   const members = truth.members(stack, group.id);
-  const hashOf = ({ tags }: InstanceSight) => tags['infrakit.config.hash'];
-  const isUnreached = (it: InstanceSight) =>
+  const hashOf = ({ tags }: TrueInstanceState) => tags['infrakit.config.hash'];
+  const isUnreached = (it: TrueInstanceState) =>
     !health.answered.has(it.id) &&
     health.unknown.has(it.id) &&
     now() - it.launchedAt >= OVERDUE_MS &&
@@ -61,7 +61,7 @@ export const failedCattle = (
   const { largest } = allowanceInForce(properties, group, now());
   const { LaunchFirst = largest > 1, Grace = '10m' } = Object(properties).Repair ?? {};
   const graceMs = (parseDuration(Grace) ?? 0) - SKEW_MS;
-  const hasFailed = (it: InstanceSight): boolean => {
+  const hasFailed = (it: TrueInstanceState): boolean => {
     const mayHaveOne = truth.exceptions.stoodBy.has(it.id);
     if (mayHaveOne && health.unknown.has(it.id)) return true;
     // For a member that was never healthy, `insufficient-data` is EC2's answer: after the grace, its launch has failed.
@@ -76,7 +76,7 @@ export const failedCattle = (
     return (LaunchFirst || mayHaveOne) && !isSilent && truth.failedAt(it, overdueMs) > now() - blindMs;
   };
   // A drained member has left its place, and has an exception of its own. The limit goes to the members in the places first.
-  const isDrained = ({ id }: InstanceSight) => truth.exceptions.drained.has(id);
+  const isDrained = ({ id }: TrueInstanceState) => truth.exceptions.drained.has(id);
   return truth
     .takingRoom(stack, group.id, undefined)
     .filter(hasFailed)

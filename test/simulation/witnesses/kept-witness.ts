@@ -1,7 +1,7 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import type { PlaneName } from '../generators/story.js';
 import type { Plane } from '../runner/plane.js';
 import type { SimulatedWorld } from '../runner/world.js';
@@ -10,7 +10,7 @@ import type { Checks } from './checks.js';
 
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly planes: Readonly<Record<PlaneName, Plane>>;
   readonly truth: SimulatedWorld['truth'];
 }

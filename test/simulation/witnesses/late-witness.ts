@@ -1,4 +1,4 @@
-import type { Nodes } from '../../../lib/local/ssm/commands.js';
+import type { SsmNodeBackend } from '../../../lib/local/ssm/commands.js';
 import type { Checks } from './checks.js';
 
 /** The longest time for delivery and the allowance for clocks, plus the skew of the control plane's clock and a slow call. */
@@ -6,7 +6,11 @@ const LATEST_START_MS = 130_000;
 const EXPIRED = 69;
 
 /** The same nodes, with a check that no script that changes them starts long after it was sent. */
-export const witnessLateCommands = (nodes: Nodes, now: () => number, { check }: Checks): Nodes => ({
+export const witnessLateCommands = (
+  nodes: SsmNodeBackend,
+  now: () => number,
+  { check }: Checks,
+): SsmNodeBackend => ({
   managed: nodes.managed,
   runOnNode: async (id, document, parameters, delivery) => {
     const sentAt = now();

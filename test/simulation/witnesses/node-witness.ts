@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import type { PlaneName } from '../generators/story.js';
 import type { Plane } from '../runner/plane.js';
 import type { SimulatedWorld } from '../runner/world.js';
@@ -15,7 +15,7 @@ interface Parts extends Checks {
   readonly planes: Readonly<Record<PlaneName, Plane>>;
   readonly truth: Truth;
   readonly trouble: Trouble;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly now: () => number;
 }
 

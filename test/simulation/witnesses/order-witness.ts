@@ -1,15 +1,15 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isLive } from '../../../lib/core/member/instance.js';
+import { isLiveState } from '../../../lib/core/member/instance.js';
 import {
   type LaunchOrder,
-  type Order,
+  type LedgerOrder,
   type StartOrder,
   terminatesInstance,
 } from '../../../lib/core/order.js';
 import { declaredSize } from '../../../lib/core/spec/group-spec.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { MemoryTable } from '../../support/memory-store.js';
@@ -52,7 +52,7 @@ interface Seen {
   intent: number;
 }
 
-type EndOrder = Exclude<Order, LaunchOrder | StartOrder>;
+type EndOrder = Exclude<LedgerOrder, LaunchOrder | StartOrder>;
 
 /** Wraps a function's store, and checks every order that is written against the true state of the world. */
 export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): GroupStore => {
@@ -84,7 +84,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       if (isLeaving(sight)) exceptions.stoodBy.set(sight.id, parts.now());
   };
 
-  const checkOrders = (before: GroupRecord, orders: readonly Order[]) => {
+  const checkOrders = (before: GroupRecord, orders: readonly LedgerOrder[]) => {
     const there = new Set(before.orders.map(({ id }) => id));
     const added = orders.filter(({ id }) => !there.has(id));
     if (added.length === 0) return;
@@ -150,12 +150,12 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     },
     findInstance: async (id) => {
       const found = await store.findInstance(id);
-      if (found !== undefined && !isLive(found.record.state)) exceptions.unheard.delete(id);
+      if (found !== undefined && !isLiveState(found.record.state)) exceptions.unheard.delete(id);
       return found;
     },
     setTold: async (group, id, told) => {
       await store.setTold(group, id, told);
-      if (!isLive(told.state)) exceptions.unheard.delete(id);
+      if (!isLiveState(told.state)) exceptions.unheard.delete(id);
     },
     putHook: async (group, id, field, value, before) => {
       if (field === 'serviceAnswer' && Object(value).result === 'done') exceptions.unprepared.delete(id);
@@ -271,7 +271,7 @@ const isAsClusterRuns = (
   if (!['paused', 'stopped', 'failed'].includes(group.rollout?.status ?? '')) return false;
   const records = [...(table.instances.get(group.id)?.values() ?? [])].map(({ value }) => value);
   const healthy = records.filter(
-    (it) => it.goneAt === undefined && isLive(it.state) && it.everHealthy && it.health === 'healthy',
+    (it) => it.goneAt === undefined && isLiveState(it.state) && it.everHealthy && it.health === 'healthy',
   );
   return (
     (group.backoff.failures + (group.fallbackBackoff?.failures ?? 0) > 0 ||
@@ -285,7 +285,7 @@ const checkLaunches = (
   parts: OrderWitnessParts,
   group: GroupRecord,
   added: readonly LaunchOrder[],
-  orders: readonly Order[],
+  orders: readonly LedgerOrder[],
 ): void => {
   if (added.length === 0) return;
   const { stack, truth, check } = parts;
@@ -465,7 +465,7 @@ const checkEnds = (
 const checkRepairIsOn = (
   parts: OrderWitnessParts,
   group: GroupRecord,
-  sight: InstanceSight,
+  sight: TrueInstanceState,
   live: number,
   what: string,
 ): void => {

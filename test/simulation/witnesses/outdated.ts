@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { EARLIEST_END_MS } from '../generators/lifetime.js';
 import { pinnedImages, propertiesOf } from './budget.js';
 import type { OrderWitnessParts } from './order-witness.js';
@@ -9,7 +9,7 @@ import { SKEW_MS } from './trouble.js';
 export const mayBeOutdated = (
   { table, truth, now }: Pick<OrderWitnessParts, 'table' | 'truth' | 'now'>,
   group: GroupRecord,
-  sight: InstanceSight,
+  sight: TrueInstanceState,
 ): boolean => {
   const images = pinnedImages(table, group);
   const launchedAt = truth.launchedAt(sight);

@@ -1,13 +1,13 @@
 import type { TerminateInstancesRequest } from '@aws-sdk/client-ec2';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import type { Checks } from './checks.js';
 import type { Trouble } from './trouble.js';
 
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly trouble: Trouble;
 }
 

@@ -1,5 +1,5 @@
 import type { Json } from '../../../lib/core/base/json.js';
-import type { BookEntry } from '../../../lib/local/ec2/ground-truth.js';
+import type { InstanceHistory } from '../../../lib/local/ec2/ground-truth.js';
 import type { SimulatedWorld } from '../runner/world.js';
 import { propertiesOf } from './budget.js';
 
@@ -14,7 +14,7 @@ const launchesByItself = (properties: Json): boolean => {
 };
 
 /** An image that never works is a fault that has not ended. */
-const isFaulty = ({ imageId }: BookEntry): boolean => imageId === 'ami-0bad';
+const isFaulty = ({ imageId }: InstanceHistory): boolean => imageId === 'ami-0bad';
 
 /** Leaves the groups alone after the last fault and command. Their launches have to stop, whether or not they converge. */
 export const checkRest = async ({

@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { isWindowOpen } from '../generators/cron.js';
 import { SCARCE_TYPE } from '../generators/spec-of.js';
 import type { Plane } from '../runner/plane.js';
@@ -80,7 +80,8 @@ export const checkBlame = ({
   const { Deadline, MaintenanceWindows } = Object(Object(properties).Updating);
   const id = group.rollout?.id ?? '';
   const isFree = Freeze === undefined && (MaintenanceWindows === undefined || isWindowOpen(now));
-  const worked = (truth.workedMs.get(id) ?? 0) + (isRolling(group.rollout) && isFree ? DESCRIBE_MS : 0);
+  const worked =
+    (truth.workedMs.get(id) ?? 0) + (isRolloutRunning(group.rollout) && isFree ? DESCRIBE_MS : 0);
   truth.workedMs.set(id, worked);
   if (Deadline !== undefined && worked + 2 * DESCRIBE_MS >= (parseDuration(Deadline) ?? 0))
     trouble.isHarmed = true;
@@ -120,8 +121,10 @@ export const whyDown = (truth: Truth, plane: Plane, group: GroupRecord, now: num
   const isScarce = Instance.Properties.RunInstancesInput.InstanceType === SCARCE_TYPE;
   const kept = Number(!isScarce && Updating?.OnFailure === 'continue');
   // A runner of a broken image may finish a job. That verifies the revision, and its user has chosen to continue after failures.
-  if (kept > 0 && isRolling(group.rollout) && wasTried(truth, plane, group)) return undefined;
-  const needed = isRolling(group.rollout) ? Math.min(size, rolledSize(properties, group)) - kept : size;
+  if (kept > 0 && isRolloutRunning(group.rollout) && wasTried(truth, plane, group)) return undefined;
+  const needed = isRolloutRunning(group.rollout)
+    ? Math.min(size, rolledSize(properties, group)) - kept
+    : size;
   const inService = truth.members(plane.stack, group.id).filter(({ id }) => truth.isAvailable(id)).length;
   return inService >= needed ? undefined : `${inService} in service of ${size}, at least ${needed} could be`;
 };

@@ -6,11 +6,11 @@
 
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { FaultKind } from '../../../lib/local/faults/fault-rule.js';
 import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import { SCARCE_TYPE, specOf, TARGET_GROUP } from '../generators/spec-of.js';
 import type { Action, PlaneName } from '../generators/story.js';
 import { STACKS } from '../runner/plane.js';
@@ -45,7 +45,7 @@ const OF_CALLS: ReadonlySet<FaultKind> = new Set([
 
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly faults: ScriptedFaults;
   readonly trouble: Trouble;
   readonly bootMs: number;
@@ -226,7 +226,7 @@ export class ServiceWitness {
    */
   #judgeRemoval(
     group: Group,
-    members: readonly InstanceSight[],
+    members: readonly TrueInstanceState[],
     removed: readonly string[],
     now: number,
   ): void {
@@ -253,7 +253,7 @@ export class ServiceWitness {
     );
   }
 
-  #observe(group: Group, members: readonly InstanceSight[], graceMs: number): void {
+  #observe(group: Group, members: readonly TrueInstanceState[], graceMs: number): void {
     const { clock, ec2 } = this.#parts.cloud;
     const now = clock.now();
     const serving = new Set(members.filter(this.#serves(group)).map(({ id }) => id));
@@ -276,7 +276,7 @@ export class ServiceWitness {
   }
 
   /** A silent instance counts as in service, because nothing shows that it has failed. */
-  #serves({ declared }: Group): (instance: InstanceSight) => boolean {
+  #serves({ declared }: Group): (instance: TrueInstanceState) => boolean {
     const { cloud, models } = this.#parts;
     const documents = declared.documents(cloud.clock.now()).map((it) => Object(it));
     const isChecked = documents.every((it) => it.Flavor.Properties?.HealthCheck);

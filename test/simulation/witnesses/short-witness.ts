@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { Points } from '../../../lib/core/scaling/read-points.js';
+import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { MetricReader } from '../../../lib/ports/metric-reader.js';
@@ -13,7 +13,7 @@ interface Parts extends Checks {
 }
 
 /** The five points up to the newest one; none if that is more than three minutes late. */
-const recentOf = (points: Points): Points => {
+const recentOf = (points: MetricPoints): MetricPoints => {
   const newest = points.findLastIndex((value) => value !== undefined);
   return newest < 0 || newest < points.length - 4 ? [] : points.slice(Math.max(0, newest - 4), newest + 1);
 };
@@ -21,7 +21,7 @@ const recentOf = (points: Points): Points => {
 /** Checks the sizes of groups with `Scaling.Short` against the points that the deciding function has read. */
 export const witnessForecasts = ({ stack, now, check }: Parts) => {
   const invocation = () => currentInvocation()?.requestId ?? '';
-  const readings = new Map<string, Points>();
+  const readings = new Map<string, MetricPoints>();
 
   const checkSize = (
     table: MemoryTable,

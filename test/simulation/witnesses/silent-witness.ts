@@ -1,11 +1,11 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { type Allowance, propertiesOf } from './budget.js';
 import { PLANNED_MS } from './evacuation-witness.js';
 import type { OrderWitnessParts } from './order-witness.js';
 
 /** The member has served, and EC2 has had no verdict on it for longer than the control plane needs to learn that. */
-const isSilent = ({ truth, blindMs }: OrderWitnessParts, { id, state, checks }: InstanceSight): boolean =>
+const isSilent = ({ truth, blindMs }: OrderWitnessParts, { id, state, checks }: TrueInstanceState): boolean =>
   state === 'running' &&
   checks.instance === 'insufficient-data' &&
   truth.wasAvailable(id) &&
@@ -14,8 +14,8 @@ const isSilent = ({ truth, blindMs }: OrderWitnessParts, { id, state, checks }: 
 /** A named silent member goes below the floor only with its stand-in in service, or as the one missing member of a healthy majority if it can have none. */
 export const checkSilentEnd = (
   parts: OrderWitnessParts,
-  sight: InstanceSight,
-  live: readonly InstanceSight[],
+  sight: TrueInstanceState,
+  live: readonly TrueInstanceState[],
   { size, floor, places }: Allowance,
   group: GroupRecord,
   what: string,

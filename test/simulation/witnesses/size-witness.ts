@@ -1,9 +1,9 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
-import type { Queues } from '../../../lib/ports/queues.js';
+import type { QueueDepthReader } from '../../../lib/ports/queues.js';
 import type { MemoryTable } from '../../support/memory-store.js';
 import { limitsAbout, propertiesOf, type SizeLimits, soonMinOf, within } from './budget.js';
 import type { Checks } from './checks.js';
@@ -21,7 +21,7 @@ export interface SizeWitnessParts extends Checks {
 }
 
 export interface SizeWitness {
-  readonly watchQueues: (queues: Queues) => Queues;
+  readonly watchQueues: (queues: QueueDepthReader) => QueueDepthReader;
   readonly watchStore: (store: GroupStore, table: MemoryTable) => GroupStore;
 }
 
@@ -113,7 +113,7 @@ export const witnessSizes = (parts: SizeWitnessParts): SizeWitness => {
     check('unread', messages !== undefined, () => what);
     if (messages === undefined) return;
     const isReplacing =
-      isRolling(before.rollout) && (replacedAt.get(before.id) ?? 0) > now() - After + 2 * SKEW_MS;
+      isRolloutRunning(before.rollout) && (replacedAt.get(before.id) ?? 0) > now() - After + 2 * SKEW_MS;
     const mayShrink = Scaling.ScaleIn.Enabled !== false && !isReplacing;
     check(
       'reset',

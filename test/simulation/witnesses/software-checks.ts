@@ -1,15 +1,15 @@
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
-import type { Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import type { Story } from '../generators/story.js';
 import type { Exceptions } from './exceptions.js';
 
 /** Whether a running instance passes its checks; `undefined` in a group whose health only EC2 or a cluster decides. */
-export type SoftwareCheck = (sight: InstanceSight, group: string) => boolean | undefined;
+export type SoftwareCheck = (sight: TrueInstanceState, group: string) => boolean | undefined;
 
 interface Parts {
   readonly story: Story;
-  readonly models: Models | undefined;
+  readonly models: SimulatedMachines | undefined;
   readonly faults: ScriptedFaults;
   readonly configHashOf: (group: string) => string | undefined;
   readonly exceptions: Exceptions;

@@ -1,8 +1,8 @@
-import type { BookEntry } from '../../../lib/local/ec2/ground-truth.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { InstanceHistory } from '../../../lib/local/ec2/ground-truth.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { bootDisks } from '../../../lib/local/models/disks.js';
-import type { ClusterTruth, Models } from '../../../lib/local/models/index.js';
+import type { SimulatedMachines, TrueClusterState } from '../../../lib/local/models/index.js';
 import { BY_HAND } from '../generators/request-of.js';
 import type { Exceptions } from './exceptions.js';
 import { Signals } from './signals.js';
@@ -11,14 +11,14 @@ import type { SoftwareCheck } from './software-checks.js';
 const LIVE: ReadonlySet<string> = new Set(['pending', 'running', 'stopping', 'stopped']);
 
 /** No pass has launched it, so it is a member only after an adoption. */
-export const isUnordered = ({ foreign, tagsAtLaunch }: BookEntry): boolean =>
+export const isUnordered = ({ foreign, tagsAtLaunch }: InstanceHistory): boolean =>
   foreign || BY_HAND in tagsAtLaunch;
 
 /** The state of the world by the cloud's own records. Whatever comes from the control plane's writes is in `exceptions`. */
 export class Truth {
   readonly exceptions: Exceptions;
   readonly #cloud: LocalCloud;
-  readonly #models: Models | undefined;
+  readonly #models: SimulatedMachines | undefined;
   /** Since when each instance has been available or unavailable, as far as it was observed. */
   readonly #since = new Map<string, { readonly available: boolean; readonly at: number }>();
   /** Instances with an interruption warning or a rebalance recommendation. */
@@ -66,7 +66,7 @@ export class Truth {
 
   constructor(
     cloud: LocalCloud,
-    models: Models | undefined,
+    models: SimulatedMachines | undefined,
     exceptions: Exceptions,
     software: SoftwareCheck,
   ) {
@@ -94,7 +94,7 @@ export class Truth {
   /**
    * Members that were in service and are terminated, which the control plane cannot know yet: the event is late or lost, and reads lag.
    */
-  endedUnheard(stack: string, group: string, blindMs: number): readonly InstanceSight[] {
+  endedUnheard(stack: string, group: string, blindMs: number): readonly TrueInstanceState[] {
     const since = this.#cloud.clock.now() - blindMs;
     return this.#cloud.ec2.instances().filter(({ id, tags }) => {
       const endedAt = this.exceptions.unheard.get(id) ?? Number.NEGATIVE_INFINITY;
@@ -109,11 +109,11 @@ export class Truth {
   }
 
   /** Newest first: the cluster from before a recovery still lists its survivor. */
-  #clusters(): readonly ClusterTruth[] {
+  #clusters(): readonly TrueClusterState[] {
     return [...(this.#models?.clusters() ?? [])].reverse();
   }
 
-  #note(sight: InstanceSight, clusters = this.#clusters()): void {
+  #note(sight: TrueInstanceState, clusters = this.#clusters()): void {
     const available = this.#isAvailable(sight, clusters);
     if (available) this.#servedAt.set(sight.id, this.#servedAt.get(sight.id) ?? this.#cloud.clock.now());
     else if (this.#servedAt.has(sight.id) && LIVE.has(sight.state))
@@ -167,12 +167,12 @@ export class Truth {
   }
 
   /** Live instances of a group that are not warm: launched by us under its tags, or adopted. */
-  members(stack: string, group: string): readonly InstanceSight[] {
+  members(stack: string, group: string): readonly TrueInstanceState[] {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] === undefined);
   }
 
   /** The group's warm members. */
-  waiting(stack: string, group: string): readonly InstanceSight[] {
+  waiting(stack: string, group: string): readonly TrueInstanceState[] {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] !== undefined);
   }
 
@@ -182,14 +182,14 @@ export class Truth {
     return sight !== undefined && LIVE.has(sight.state) ? sight.tags : undefined;
   }
 
-  #ofGroup(stack: string, group: string): readonly InstanceSight[] {
+  #ofGroup(stack: string, group: string): readonly TrueInstanceState[] {
     return this.#cloud.ec2
       .instances()
       .filter(({ id, state, tags }) => LIVE.has(state) && this.#isOurs(id, stack, group, tags));
   }
 
   /** The instances that were launched for a group, except those terminated more than `lagMs` ago, which no read shows any more. */
-  shown(stack: string, group: string, lagMs: number): readonly BookEntry[] {
+  shown(stack: string, group: string, lagMs: number): readonly InstanceHistory[] {
     const { clock, ec2 } = this.#cloud;
     return ec2.books
       .launchedWith('infrakit.group', group)
@@ -202,7 +202,11 @@ export class Truth {
    * A pet outside the declared `places` does not count if it has ever lost its tag, since reads show late that the tag is back. Nor does one
    * that was adopted without a slot. Both are reported to an operator.
    */
-  takingRoom(stack: string, group: string, places: readonly string[] | undefined): readonly InstanceSight[] {
+  takingRoom(
+    stack: string,
+    group: string,
+    places: readonly string[] | undefined,
+  ): readonly TrueInstanceState[] {
     return this.members(stack, group).filter(({ id, state, tags }) => {
       const slot = tags['infrakit.logical_id'];
       if (this.exceptions.overruled.has(id)) return false;
@@ -231,7 +235,7 @@ export class Truth {
     return sight !== undefined && this.#isAvailable(sight);
   }
 
-  #isAvailable(sight: InstanceSight, clusters = this.#clusters()): boolean {
+  #isAvailable(sight: TrueInstanceState, clusters = this.#clusters()): boolean {
     const { id, state, checks, instanceProfile, tags } = sight;
     if (state !== 'running' || this.exceptions.unprepared.has(id)) return false;
     const group = this.#cloud.ec2.books.get(id)?.tagsAtLaunch['infrakit.group'] ?? '';
@@ -274,7 +278,7 @@ export class Truth {
   }
 
   /** The time of the first launch. EC2's launch time moves with each start. */
-  launchedAt({ id, launchedAt }: InstanceSight): number {
+  launchedAt({ id, launchedAt }: TrueInstanceState): number {
     return this.#cloud.ec2.books.get(id)?.launchedAt ?? launchedAt;
   }
 
@@ -300,7 +304,11 @@ export class Truth {
 
   /** When the instance last failed: it was out of service after it had been in service, or after its grace. */
   failedAt(
-    { id, launchedAt, endedAt = this.#cloud.clock.now() }: Pick<BookEntry, 'id' | 'launchedAt' | 'endedAt'>,
+    {
+      id,
+      launchedAt,
+      endedAt = this.#cloud.clock.now(),
+    }: Pick<InstanceHistory, 'id' | 'launchedAt' | 'endedAt'>,
     graceMs: number,
   ): number {
     this.lookAt(id);

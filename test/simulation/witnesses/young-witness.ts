@@ -1,7 +1,7 @@
 /** These rules need no cause. They read EC2's books and the user's document, and nothing that the control plane has stored. */
 
 import type { Json } from '../../../lib/core/base/json.js';
-import type { BookEntry } from '../../../lib/local/ec2/ground-truth.js';
+import type { InstanceHistory } from '../../../lib/local/ec2/ground-truth.js';
 import { allowanceOf } from './budget.js';
 import type { Checks } from './checks.js';
 import { type Described, NOTICED_MS } from './described.js';
@@ -13,7 +13,7 @@ const YOUNG_MS = 29 * MINUTE_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 
 /** The ends of instances that were each launched after the end of the one before. */
-const successiveEnds = (entries: readonly BookEntry[]): readonly number[] => {
+const successiveEnds = (entries: readonly InstanceHistory[]): readonly number[] => {
   const ends: number[] = [];
   for (const { launchedAt, endedAt = 0 } of entries.toSorted((a, b) => (a.endedAt ?? 0) - (b.endedAt ?? 0)))
     if (launchedAt >= (ends.at(-1) ?? 0)) ends.push(endedAt);
@@ -63,7 +63,12 @@ const SURPLUS_MS = 15 * MINUTE_MS;
 /** @returns the check for each termination: working new instances are not terminated as surplus again and again while the size is unchanged. */
 export const witnessSurplus = (truth: Truth, { check }: Checks) => {
   const surplus = new Set<string>();
-  return ({ id, endedBy, endedAt = 0 }: BookEntry, stack: string, group: string, properties: Json): void => {
+  return (
+    { id, endedBy, endedAt = 0 }: InstanceHistory,
+    stack: string,
+    group: string,
+    properties: Json,
+  ): void => {
     if (
       endedBy !== 'api' ||
       Object(properties).Scaling ||

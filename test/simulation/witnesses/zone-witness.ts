@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { BookEntry } from '../../../lib/local/ec2/ground-truth.js';
+import type { InstanceHistory } from '../../../lib/local/ec2/ground-truth.js';
 import { allowanceOf, highestCeiling, propertiesOf } from './budget.js';
 import { type Described, NOTICED_MS } from './described.js';
 import type { OrderWitnessParts } from './order-witness.js';
@@ -26,7 +26,7 @@ export const inFailingZone = (
     Math.min(
       ...[Repair?.Grace ?? '10m', Updating?.HealthTimeout ?? '15m'].map((it) => parseDuration(it) ?? 0),
     ) - SKEW_MS;
-  const isSilent = ({ id, launchedAt }: BookEntry) =>
+  const isSilent = ({ id, launchedAt }: InstanceHistory) =>
     health.unknown.has(id) && now() - launchedAt >= Math.min(graceMs, SILENT_MS - SKEW_MS);
   // The control plane may not know yet that a member has recovered.
   const failed = truth

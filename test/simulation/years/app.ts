@@ -4,7 +4,7 @@ import { InstanceType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { ControlPlane, Debian13Image, InstanceGroup, Software, StatefulGroup } from '../../../lib/index.js';
-import type { Template } from '../../../lib/local/account/template-values.js';
+import type { CloudFormationTemplate } from '../../../lib/local/account/template-values.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import { ENV } from '../../support/stateful-app.js';
 import { fakeBundles } from '../../support/synthesized.js';
@@ -32,7 +32,7 @@ export interface Release {
 const Refresh = `${REFRESH_DAYS}d`;
 
 /** Synthesizes the production examples once. @returns the template of a release. */
-export const productionTemplates = (): ((release: Release) => Template) => {
+export const productionTemplates = (): ((release: Release) => CloudFormationTemplate) => {
   // The CDK's own validation takes five seconds.
   process.env.CDK_VALIDATION = 'false';
   const app = testApp({ stackTraces: false });

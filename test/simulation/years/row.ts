@@ -18,8 +18,8 @@ const MUTANTS: readonly (AnyMutant & { readonly rule: Rule })[] = [
   {
     name: 'wait for ImagesFrom without a limit',
     file: 'lib/app/commit/refresh-group.ts',
-    find: 'waits && isWaitOverdue(',
-    replace: 'false && isWaitOverdue(',
+    find: 'waits && isRefreshWaitOverdue(',
+    replace: 'false && isRefreshWaitOverdue(',
     rule: 'silent refresh',
     seed: 1,
   },

@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { type Instant, instanceId, logicalId, rolloutId, volumeId } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { failureKey } from '../../../lib/core/revision/candidate.js';
-import { checkedKey } from '../../../lib/core/revision/checked-revision.js';
+import { launchFailureKey } from '../../../lib/core/revision/candidate.js';
+import { launchCheckKey } from '../../../lib/core/revision/checked-revision.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import { type HistoryOption, withHistory } from './arbitrary-history.js';
 import {
@@ -162,7 +162,7 @@ export const situatedOf = (seed: number, option: HistoryOption = {}): Situated =
   const live = members.filter(({ goneAt }) => goneAt === undefined);
   const some = (n: number) => live.filter(() => oneIn(n));
   const failure = {
-    of: failureKey(revision),
+    of: launchFailureKey(revision),
     stage: 'launch',
     at: NOON - 10 * SECOND,
     cause: { kind: 'never-healthy' },
@@ -199,7 +199,7 @@ export const situatedOf = (seed: number, option: HistoryOption = {}): Situated =
     }),
     ...(oneIn(10) && {
       launchCheck: {
-        key: checkedKey(revision),
+        key: launchCheckKey(revision),
         ...pick<object>(
           { inconclusiveSince: NOON - 50 * MINUTE },
           {
@@ -242,7 +242,7 @@ export const situatedOf = (seed: number, option: HistoryOption = {}): Situated =
         reason: 'failed',
         at: NOON - HOUR,
         since: NOON - HOUR,
-        until: FAR_AWAY,
+        until: FAR_FUTURE,
       })),
     ],
     destroying: some(15).map(({ id }) => ({ instance: id, reason: 'named' })),

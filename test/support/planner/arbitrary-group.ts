@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { logicalId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import type { Order } from '../../../lib/core/order.js';
+import type { LedgerOrder } from '../../../lib/core/order.js';
 import {
   absent,
   booting,
@@ -130,7 +130,7 @@ export const sceneOf = (pets: boolean): fc.Arbitrary<Scene> =>
         override: fc.constantFrom(undefined, undefined, NOON + MINUTE),
       })
       .map(({ declared, members, ending, blocked, launches, named, full, backoff, override }): Scene => {
-        const open: Order[] = ending.flatMap((index) => {
+        const open: LedgerOrder[] = ending.flatMap((index) => {
           const member = members[index];
           return member === undefined || member.goneAt !== undefined
             ? []

@@ -6,11 +6,11 @@
 import { instanceId, orderId, volumeId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import {
-  type Disks,
-  type HealthChecks,
   type InstanceRecord,
-  isOff,
-  isPresent,
+  isLiveMember,
+  isStoppingOrStopped,
+  type RolloutHealthChecks,
+  type VolumeAttachmentState,
 } from '../../../lib/core/member/instance.js';
 import type { MemberSnapshots } from '../../../lib/core/member/member-snapshots.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
@@ -38,7 +38,7 @@ interface Scene extends ReturnType<typeof choicesOf> {
 type Draw = (scene: Scene) => Partial<InstanceRecord> | false | undefined;
 
 const isRunning = (member: InstanceRecord): boolean =>
-  member.state === 'running' && isPresent(member) && member.warm === undefined;
+  member.state === 'running' && isLiveMember(member) && member.warm === undefined;
 
 const isNew = (member: InstanceRecord): boolean => isRunning(member) && !member.everHealthy;
 
@@ -74,7 +74,7 @@ const drawRolloutChecks: Draw = ({ member, recently, oneIn, pick }) => {
   const failed = { at, health: 'unhealthy', reason: 'fails', healthy: 0, notHealthyAt: at } as const;
   const unknown = { ...failed, health: 'unknown' } as const;
   return {
-    checks: pick<HealthChecks>(
+    checks: pick<RolloutHealthChecks>(
       passed,
       passed,
       failed,
@@ -100,7 +100,7 @@ const drawUnknownHealth: Draw = ({ member, pick }) =>
   );
 
 const drawHealthHistory: Draw = ({ member, recently, oneIn, pick }) =>
-  isPresent(member) &&
+  isLiveMember(member) &&
   member.everHealthy && {
     ...(member.health !== 'healthy' && oneIn(6) && { excused: true }),
     ...(member.health === 'unhealthy' &&
@@ -115,16 +115,16 @@ const drawHealthHistory: Draw = ({ member, recently, oneIn, pick }) =>
   };
 
 const drawEvents: Draw = ({ member, revision, recently, oneIn, pick }) => ({
-  ...(isPresent(member) &&
+  ...(isLiveMember(member) &&
     oneIn(15) && { told: { state: pick('stopping', 'shutting-down', 'running'), at: recently() } }),
-  ...(isPresent(member) &&
+  ...(isLiveMember(member) &&
     oneIn(20) && {
       scheduled: [{ code: pick('instance-retirement', 'system-reboot'), at: NOON + pick(1, 300) * HOUR }],
     }),
   ...(member.state === 'shutting-down' && { endingSince: recently() }),
-  ...(!isPresent(member) && oneIn(4) && { destroyedByUs: true, churnReason: 'unhealthy' }),
+  ...(!isLiveMember(member) && oneIn(4) && { destroyedByUs: true, churnReason: 'unhealthy' }),
   ...(revision.spec.ephemeral &&
-    (isOff(member.state) || !isPresent(member)) &&
+    (isStoppingOrStopped(member.state) || !isLiveMember(member)) &&
     oneIn(2) && { jobDoneAt: recently() }),
 });
 
@@ -134,7 +134,10 @@ const drawDisks: Draw = ({ member, revision, oneIn, pick }) => {
   const attached = { volumes, since: Math.min(NOON, member.launchedAt + pick(10, 120) * SECOND) };
   const missing = { volumes, wrong: 'is not attached' };
   const disks = isNew(member)
-    ? pick<Disks>(attached, missing, { ...missing, why: pick('stuck', 'refused', 'deferred') })
+    ? pick<VolumeAttachmentState>(attached, missing, {
+        ...missing,
+        why: pick('stuck', 'refused', 'deferred'),
+      })
     : attached;
   const state = member.health === 'healthy' ? pick('nearly-full', 'not-grown') : pick('full', 'read-only');
   return {
@@ -187,7 +190,7 @@ const drawTargetAnswer: Draw = ({ member, oneIn }) =>
 
 const drawSnapshots: Draw = ({ member, revision, recently, pick }) =>
   revision.spec.snapshots &&
-  isPresent(member) &&
+  isLiveMember(member) &&
   member.everHealthy && {
     snapshots: {
       since: member.launchedAt,

@@ -1,13 +1,13 @@
 import { instanceId } from '../../../lib/core/base/ids.js';
-import type { AsideAs, SetAside } from '../../../lib/core/member/set-aside.js';
+import type { SetAsideEntry, SetAsideKind } from '../../../lib/core/member/set-aside.js';
 
 /** What users set aside for so many milliseconds. */
 export const asideFor = (
-  as: AsideAs,
+  as: SetAsideKind,
   at: number,
   milliseconds: number,
   ...ids: readonly string[]
-): { readonly aside: readonly SetAside[] } => ({
+): { readonly aside: readonly SetAsideEntry[] } => ({
   aside: ids.map((id) => ({
     instance: instanceId(id),
     as,

@@ -1,8 +1,8 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
-import { type HealthReport, type InstanceRecord, isLive } from '../../../lib/core/member/instance.js';
-import { afterCheck, hasEnoughHealthyChecks } from '../../../lib/core/rollout/prove.js';
+import { type HealthReport, type InstanceRecord, isLiveState } from '../../../lib/core/member/instance.js';
+import { checksAfterReport, hasEnoughHealthyChecks } from '../../../lib/core/rollout/prove.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
-import type { Updating } from '../../../lib/core/spec/group-spec.js';
+import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
 
 export interface Checked {
   readonly records: readonly InstanceRecord[];
@@ -17,16 +17,16 @@ export const checkNew = (
   records: readonly InstanceRecord[],
   rollout: Rollout,
   leaving: ReadonlySet<InstanceId>,
-  updating: Updating,
+  updating: UpdatePolicy,
   healthOf: (id: InstanceId) => HealthReport | undefined,
   now: number,
 ): Checked => {
   const pending: HealthReport = { health: 'unknown', reason: 'pending' };
   const isAsked = ({ id, proving, goneAt, state }: InstanceRecord): boolean =>
-    proving === rollout.id && goneAt === undefined && isLive(state) && !leaving.has(id);
+    proving === rollout.id && goneAt === undefined && isLiveState(state) && !leaving.has(id);
   const next = records.map((record) =>
     isAsked(record)
-      ? { ...record, checks: afterCheck(record.checks, healthOf(record.id) ?? pending, now) }
+      ? { ...record, checks: checksAfterReport(record.checks, healthOf(record.id) ?? pending, now) }
       : record,
   );
   const asked = next.filter(isAsked);

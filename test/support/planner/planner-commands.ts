@@ -1,6 +1,6 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isRolling, type Rollout } from '../../../lib/core/rollout.js';
+import { isRolloutRunning, type Rollout } from '../../../lib/core/rollout.js';
 import { declaredSize, type Revision } from '../../../lib/core/spec/group-spec.js';
 
 export const committed = ({ number, specHash, spec }: Revision) => ({
@@ -32,7 +32,7 @@ export const declaredOver = (
 ): GroupRecord => {
   const rolls = group.revision > 0 && after.spec.configHash !== before.spec.configHash;
   const grows = !rolls && declaredSize(after.spec.allocation) > declaredSize(before.spec.allocation);
-  const held = isRolling(group.rollout) && !grows ? kept : undefined;
+  const held = isRolloutRunning(group.rollout) && !grows ? kept : undefined;
   const basis = held ?? (rolls ? before.spec.allocation : undefined);
   return {
     ...group,

@@ -1,9 +1,9 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { MaintenanceState } from '../../../lib/core/group/observation.js';
+import type { MaintenanceWindowState } from '../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 
 /** Numbers that a story states by hand: what must hold after every step. */
 export interface Limits {
@@ -48,7 +48,7 @@ export const acts = ({ actions, volumes = [] }: Plan): boolean => actions.length
 export const wrongPlan = (
   plan: Plan,
   { freeze }: Pick<GroupRecord, 'freeze'>,
-  window: MaintenanceState | undefined,
+  window: MaintenanceWindowState | undefined,
   now: number,
 ): string | undefined => {
   if (!acts(plan) && plan.lookAgainAt <= now) return 'it would look again at once, for ever';
@@ -57,6 +57,6 @@ export const wrongPlan = (
   const rolls = plan.actions.some(
     (action) => action.kind === 'destroy' && action.context === 'rolling_update',
   );
-  const held = window?.open === false || !isRolling(plan.rollout);
+  const held = window?.open === false || !isRolloutRunning(plan.rollout);
   return rolls && held ? 'it rolls though it is held' : undefined;
 };

@@ -4,9 +4,9 @@ import {
   type InstanceDescription,
   type InstanceRecord,
   type InstanceState,
-  isLive,
+  isLiveState,
 } from '../../../lib/core/member/instance.js';
-import type { Market, Revision } from '../../../lib/core/spec/group-spec.js';
+import type { PurchaseMarket, Revision } from '../../../lib/core/spec/group-spec.js';
 
 /** EC2's code for an instance that a person stopped. */
 const BY_A_PERSON = 'Client.UserInitiatedShutdown';
@@ -30,7 +30,7 @@ export interface Machine {
   healthyAt: number;
   readonly hash: string;
   readonly token: OrderId;
-  readonly market: Market | undefined;
+  readonly market: PurchaseMarket | undefined;
   /** It was launched to wait. */
   warm: boolean;
   /** When it stops itself, its script being at its end. */
@@ -84,7 +84,7 @@ export const plannerMachines = () => {
     takingRoom: () =>
       all.filter(
         ({ state, announced, slot, warm }) =>
-          isLive(state) && !((announced || warm || state === 'stopped') && slot === undefined),
+          isLiveState(state) && !((announced || warm || state === 'stopped') && slot === undefined),
       ).length,
     launch: (launch: Launch, nature: Nature, now: number): Machine => {
       const bootMs = nature.bootMs ?? BOOT_MS;
@@ -129,7 +129,7 @@ export const plannerMachines = () => {
     /** False when it does not run any more. */
     end: (id: InstanceId, now: number): boolean => {
       const machine = all.find((candidate) => candidate.id === id);
-      if (machine === undefined || !isLive(machine.state)) return false;
+      if (machine === undefined || !isLiveState(machine.state)) return false;
       machine.byUs = true;
       machine.state = 'shutting-down';
       machine.endsAt = now + ENDING_MS;
@@ -139,7 +139,7 @@ export const plannerMachines = () => {
     age: (now: number) => {
       for (const machine of all) {
         if (machine.state === 'shutting-down' && now >= machine.endsAt) machine.state = 'terminated';
-        if (isLive(machine.state) && now >= machine.diesAt) machine.state = 'terminated';
+        if (isLiveState(machine.state) && now >= machine.diesAt) machine.state = 'terminated';
         if (machine.state === 'pending' && now >= machine.runsAt) machine.state = 'running';
         if (machine.warm && machine.state === 'running' && now >= machine.readyAt)
           Object.assign(machine, {
@@ -160,7 +160,7 @@ export const plannerMachines = () => {
     /** What EC2 shows: who lives, and who else is on record. */
     shown: (records: readonly InstanceRecord[], shuffle: <T>(items: readonly T[]) => readonly T[]) => {
       const { listed, asked } = shownOf(all, records);
-      return { listed: shuffle(listed), asked: shuffle(asked) };
+      return { listed: shuffle(listed), describedById: shuffle(asked) };
     },
     /** What its flavor says; nothing of one that does not run. */
     healthOf: (machine: Machine, now: number): HealthReport | undefined => {
@@ -198,7 +198,7 @@ export const describeMachine = (machine: Machine): InstanceDescription => ({
 
 const shownOf = (machines: readonly Machine[], records: readonly InstanceRecord[]) => {
   const shown = machines.filter((machine) => !machine.hidden).map(describeMachine);
-  const listed = shown.filter(({ state }) => isLive(state));
+  const listed = shown.filter(({ state }) => isLiveState(state));
   const unlisted = new Set(records.filter(({ goneAt }) => goneAt === undefined).map(({ id }) => id));
   for (const { id } of listed) unlisted.delete(id);
   return { listed, asked: shown.filter(({ id }) => unlisted.has(id)) };

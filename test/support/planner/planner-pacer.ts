@@ -1,5 +1,5 @@
-import type { Pace, Rollout } from '../../../lib/core/rollout.js';
-import { DEAD_AFTER_MS, isRolling } from '../../../lib/core/rollout.js';
+import type { Rollout, StateMachineStep } from '../../../lib/core/rollout.js';
+import { EXECUTION_DEAD_AFTER_MS, isRolloutRunning } from '../../../lib/core/rollout.js';
 
 /** An execution comes up, and a step takes, so long. */
 const START_MS = 1_000;
@@ -35,9 +35,9 @@ export const plannerPacer = () => {
     checkedLong: (now: number): boolean =>
       execution?.checksSince !== undefined && now - execution.checksSince >= CHECKS_LAST_MS,
     /** The rollout as a pass writes it down. `stepping`: the execution itself asked for the pass. */
-    pace: (rollout: Rollout, pace: Pace, stepping: boolean, now: number): Rollout => {
+    pace: (rollout: Rollout, pace: StateMachineStep, stepping: boolean, now: number): Rollout => {
       const isHeard = execution?.rollout === rollout.id && execution.number === rollout.execution;
-      if (!isRolling(rollout)) {
+      if (!isRolloutRunning(rollout)) {
         if (stepping) execution = undefined;
         return rollout;
       }
@@ -50,7 +50,8 @@ export const plannerPacer = () => {
       if (stepping) execution = undefined;
       const sleepsOn =
         pace.next === 'check' && rollout.told === 'wait' && rollout.beatBy - MARGIN_MS - now > 60_000;
-      if (rollout.execution > 0 && now < rollout.beatBy + DEAD_AFTER_MS && !sleepsOn) return rollout;
+      if (rollout.execution > 0 && now < rollout.beatBy + EXECUTION_DEAD_AFTER_MS && !sleepsOn)
+        return rollout;
       const number = rollout.execution + 1;
       execution = { rollout: rollout.id, number, at: now + START_MS, checksSince: undefined };
       const { told: _, ...rest } = rollout;

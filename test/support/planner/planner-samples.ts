@@ -8,7 +8,7 @@ import {
   rolloutId,
   specHash,
 } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import { newGroup } from '../../../lib/core/group/new-group.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { DestroyOrder, LaunchOrder } from '../../../lib/core/order.js';
@@ -16,16 +16,16 @@ import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import type {
-  Amount,
+  CountOrPercent,
   GroupSpec,
-  Pool,
-  Repair,
+  LaunchPool,
+  RepairPolicy,
   Revision,
-  Spot,
-  Updating,
-  WarmPool,
+  SpotPolicy,
+  UpdatePolicy,
+  WarmPoolSpec,
 } from '../../../lib/core/spec/group-spec.js';
-import type { Interfaces } from '../../../lib/core/spec/network-interface.js';
+import type { InterfacesByLogicalId } from '../../../lib/core/spec/network-interface.js';
 import type { DeclaredVolume } from '../../../lib/core/volumes/volume.js';
 import { countWork } from '../work.js';
 
@@ -39,25 +39,25 @@ export const V1 = configHash('v1');
 export const V2 = configHash('v2');
 export const V3 = configHash('v3');
 
-export const count = (n: number): Amount => ({ kind: 'count', count: n });
-export const percent = (n: number): Amount => ({ kind: 'percent', percent: n });
+export const count = (n: number): CountOrPercent => ({ kind: 'count', count: n });
+export const percent = (n: number): CountOrPercent => ({ kind: 'percent', percent: n });
 
 export interface Declared {
   readonly size?: number;
   readonly pets?: readonly string[];
-  readonly repair?: Partial<Repair>;
-  readonly updating?: Partial<Updating>;
+  readonly repair?: Partial<RepairPolicy>;
+  readonly updating?: Partial<UpdatePolicy>;
   readonly hash?: typeof V1;
   readonly ephemeral?: true;
   readonly scaleInTimeoutSeconds?: number;
   readonly lifetimeSeconds?: number;
-  readonly pools?: readonly Pool[];
-  readonly spot?: Partial<Spot>;
-  readonly warm?: WarmPool;
+  readonly pools?: readonly LaunchPool[];
+  readonly spot?: Partial<SpotPolicy>;
+  readonly warm?: WarmPoolSpec;
   /** Disks that outlive instances. */
   readonly volumes?: readonly DeclaredVolume[];
   /** Network interfaces that outlive instances. */
-  readonly interfaces?: Interfaces;
+  readonly interfaces?: InterfacesByLogicalId;
   /** Members that form a quorum together. */
   readonly quorum?: number;
   /** The quorum needs one leader, and this is its `Keep`. */
@@ -137,7 +137,10 @@ export const revisionOf = (declared: Declared = {}): Revision => ({
       }),
 });
 
-export const ZONES: readonly Pool[] = ['a', 'b', 'c'].map((zone) => ({ subnet: `subnet-${zone}`, zone }));
+export const ZONES: readonly LaunchPool[] = ['a', 'b', 'c'].map((zone) => ({
+  subnet: `subnet-${zone}`,
+  zone,
+}));
 
 export const groupOf = (change: Partial<GroupRecord> = {}): GroupRecord => ({
   ...newGroup(
@@ -145,7 +148,7 @@ export const groupOf = (change: Partial<GroupRecord> = {}): GroupRecord => ({
     { number: 1, specHash: specHash('s1'), configHash: V1, at: NOON - 24 * HOUR, origin: 'api' },
     NOON - 24 * HOUR,
   ),
-  lookAgainAt: FAR_AWAY,
+  lookAgainAt: FAR_FUTURE,
   rolls: true,
   ...change,
 });

@@ -3,7 +3,7 @@ import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { HealthReport, InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { Plan, VolumeAction } from '../../../lib/core/plan.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
-import { diskReport, disksOn } from '../../../lib/core/volumes/disks.js';
+import { attachmentStateOf, volumeHealthReport } from '../../../lib/core/volumes/disks.js';
 import type { VolumeDescription } from '../../../lib/core/volumes/volume.js';
 import type { Machine } from './planner-machines.js';
 
@@ -60,7 +60,7 @@ export const plannerVolumes = () => {
       if (revision.volumes === undefined) return records;
       return records.map((record) => {
         const wanted = volumes.filter(({ slot }) => slot === record.logicalId);
-        return { ...record, disks: disksOn(record, wanted, all, now, []) };
+        return { ...record, disks: attachmentStateOf(record, wanted, all, now, []) };
       });
     },
   };
@@ -76,7 +76,7 @@ export const withVolumes = (
 ): HealthReport | undefined => {
   const record = known.find((one) => one.id === id);
   if (report?.health !== 'healthy' || record === undefined) return report;
-  return diskReport(revision, record, now) ?? report;
+  return volumeHealthReport(revision, record, now) ?? report;
 };
 
 /** A volume action as stories tell it. */

@@ -1,9 +1,9 @@
 import { orderId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { transition } from '../../../lib/core/member/transition.js';
-import type { Action } from '../../../lib/core/plan.js';
-import { isRolling } from '../../../lib/core/rollout.js';
+import { applyMemberEvent } from '../../../lib/core/member/transition.js';
+import type { PlanAction } from '../../../lib/core/plan.js';
+import { isRolloutRunning } from '../../../lib/core/rollout.js';
 import type { plannerMachines } from './planner-machines.js';
 
 type Machines = ReturnType<typeof plannerMachines>;
@@ -11,7 +11,7 @@ type Machines = ReturnType<typeof plannerMachines>;
 /** The records once a warm member was started or stopped; the same when an action does neither. */
 export const warmAfter = (
   records: readonly InstanceRecord[],
-  action: Action,
+  action: PlanAction,
   machines: Machines,
   group: Pick<GroupRecord, 'rollout'>,
   now: number,
@@ -24,7 +24,7 @@ export const warmAfter = (
   machines.stop(action.instance);
   return records.map((record) =>
     record.id === action.instance
-      ? { ...transition(record, { kind: 'warm-ready' }, now), state: 'stopped' }
+      ? { ...applyMemberEvent(record, { kind: 'warm-ready' }, now), state: 'stopped' }
       : record,
   );
 };
@@ -32,10 +32,10 @@ export const warmAfter = (
 const started = (
   records: readonly InstanceRecord[],
   { rollout }: Pick<GroupRecord, 'rollout'>,
-  { instance, steady, reason }: Extract<Action, { kind: 'start' }>,
+  { instance, steady, reason }: Extract<PlanAction, { kind: 'start' }>,
   at: number,
 ): readonly InstanceRecord[] => {
-  const proving = isRolling(rollout) && !steady ? { rollout: rollout.id } : {};
+  const proving = isRolloutRunning(rollout) && !steady ? { rollout: rollout.id } : {};
   const order = {
     kind: 'start',
     id: orderId(`start-${instance}`),
@@ -45,6 +45,6 @@ const started = (
     reason,
   } as const;
   return records.map((record) =>
-    record.id === instance ? transition(record, { kind: 'warm-started', order }, at) : record,
+    record.id === instance ? applyMemberEvent(record, { kind: 'warm-started', order }, at) : record,
   );
 };

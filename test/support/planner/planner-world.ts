@@ -1,17 +1,17 @@
 import { type InstanceId, orderId, rolloutId, specHash } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { MaintenanceState, Observation } from '../../../lib/core/group/observation.js';
-import { applyHealth } from '../../../lib/core/member/apply-health.js';
-import { type HealthReport, type InstanceRecord, isLive } from '../../../lib/core/member/instance.js';
+import type { MaintenanceWindowState, Observation } from '../../../lib/core/group/observation.js';
+import { applyHealthReports } from '../../../lib/core/member/apply-health.js';
+import { type HealthReport, type InstanceRecord, isLiveState } from '../../../lib/core/member/instance.js';
 import { mergeObservation } from '../../../lib/core/member/merge-observation.js';
 import { applyStandby } from '../../../lib/core/member/set-aside.js';
-import { newRecord } from '../../../lib/core/member/transition.js';
+import { newMemberRecord } from '../../../lib/core/member/transition.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import type { Action, Plan } from '../../../lib/core/plan.js';
+import type { Plan, PlanAction } from '../../../lib/core/plan.js';
 import { revisionKey } from '../../../lib/core/revision/untried.js';
-import { expectedBoot, secondsToCheck } from '../../../lib/core/rollout/check-pace.js';
-import { proveMembers } from '../../../lib/core/rollout/prove.js';
-import { isRolling, type Rollout } from '../../../lib/core/rollout.js';
+import { expectedBootTime, secondsUntilNextCheck } from '../../../lib/core/rollout/check-pace.js';
+import { markProvedMembers } from '../../../lib/core/rollout/prove.js';
+import { isRolloutRunning, type Rollout } from '../../../lib/core/rollout.js';
 import type { AlarmState } from '../../../lib/core/scaling/follow-rules.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import { sayAction } from '../../golden/say-action.js';
@@ -58,7 +58,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
   let drainMs = 0;
   let full = new Set<string>();
   let alarms: Observation['alarms'];
-  let window: MaintenanceState | undefined;
+  let window: MaintenanceWindowState | undefined;
   let last = '';
   let lastRollout = '';
   let isConverged = false;
@@ -73,14 +73,14 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     const merged = mergeObservation(shuffle(records), machines.shown(records, shuffle), claims, now);
     const whole = volumes.onRecord(machines.all, merged.records, group, revision, now);
     const { rollout } = group;
-    const isProving = ({ proving }: InstanceRecord) => isRolling(rollout) && proving === rollout.id;
+    const isProving = ({ proving }: InstanceRecord) => isRolloutRunning(rollout) && proving === rollout.id;
     const proving = new Set(records.filter(isProving).map((record) => record.id));
     const reports = new Map<InstanceId, HealthReport>();
     for (const machine of machines.all) {
       const report = healthOf(machine, whole);
       if (report !== undefined && !proving.has(machine.id)) reports.set(machine.id, report);
     }
-    records = applyHealth(applyStandby(whole, group.aside, now), reports, now).records;
+    records = applyHealthReports(applyStandby(whole, group.aside, now), reports, now).records;
     records = records.map(({ leader: _, ...record }) =>
       find(record.id).leads ? { ...record, leader: true } : record,
     );
@@ -90,8 +90,8 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     withVolumes(machine.id, machines.healthOf(machine, now), known, revision, now);
 
   const prove = () => {
-    if (!isRolling(group.rollout)) return;
-    const proved = proveMembers(shuffle(records), group.rollout, revision.spec.updating, now);
+    if (!isRolloutRunning(group.rollout)) return;
+    const proved = markProvedMembers(shuffle(records), group.rollout, revision.spec.updating, now);
     records = proved.records;
     if (proved.boot !== undefined) group = { ...group, rollout: { ...group.rollout, boot: proved.boot } };
   };
@@ -99,15 +99,15 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
   /** True when the planner has something to decide. */
   const check = (): boolean => {
     const { rollout } = group;
-    if (!isRolling(rollout)) return true;
+    if (!isRolloutRunning(rollout)) return true;
     count.checks += 1;
     machines.age(now);
     const ask = (id: InstanceId) => healthOf(find(id), records);
     const checked = checkNew(records, rollout, endingOf(group), revision.spec.updating, ask, now);
     records = checked.records;
     if (checked.isDue || pacer.checkedLong(now)) return true;
-    const boot = rollout.boot ?? expectedBoot(records, revision.spec.updating);
-    pacer.checkAgain(now, secondsToCheck(shuffle(checked.asked), revision.spec.updating, boot, now));
+    const boot = rollout.boot ?? expectedBootTime(records, revision.spec.updating);
+    pacer.checkAgain(now, secondsUntilNextCheck(shuffle(checked.asked), revision.spec.updating, boot, now));
     return false;
   };
 
@@ -172,7 +172,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     );
   };
 
-  const drain = (action: Extract<Action, { kind: 'destroy' }>) => {
+  const drain = (action: Extract<PlanAction, { kind: 'destroy' }>) => {
     const { drainTimeoutSeconds } = revision.spec.updating;
     group = { ...group, orders: [...group.orders, drainOrder(action, now, drainTimeoutSeconds)] };
   };
@@ -183,7 +183,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     group = { ...group, orders: group.orders.filter((order) => !done.includes(order)) };
   };
 
-  const launch = (action: Extract<Action, { kind: 'launch' }>, { zoneFailure, counts }: Plan) => {
+  const launch = (action: Extract<PlanAction, { kind: 'launch' }>, { zoneFailure, counts }: Plan) => {
     const { subnet = 'subnet-a', zone = 'a', slot, market, standIn, warm = false } = action;
     const many = machines.takingRoom() + action.count;
     // The stand-ins of failed cattle and of a failing zone exceed the maximum size.
@@ -193,9 +193,9 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     // A place may be refilled beside a spare of another zone, until that spare takes over or is terminated.
     const spares = standIn
       ? 0
-      : records.filter((it) => it.standIn && isLive(it.state) && it.zone !== zone).length;
+      : records.filter((it) => it.standIn && isLiveState(it.state) && it.zone !== zone).length;
     const unchanged = records.filter(
-      (it) => it.goneAt === undefined && isLive(it.state) && now >= it.healthSince + SILENT_AFTER_MS,
+      (it) => it.goneAt === undefined && isLiveState(it.state) && now >= it.healthSince + SILENT_AFTER_MS,
     );
     const most =
       limits.atMost +
@@ -218,11 +218,13 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     }
     const { rollout } = group;
     const proving =
-      isRolling(rollout) && !action.steady && !warm && standIn !== 'probe' ? { proving: rollout.id } : {};
+      isRolloutRunning(rollout) && !action.steady && !warm && standIn !== 'probe'
+        ? { proving: rollout.id }
+        : {};
     for (let index = 0; index < action.count; index += 1) {
       const wanted = { zone, subnet, slot, token, market, warm, ...madeOf(source, slot) };
       const machine = machines.launch(wanted, nature, now);
-      records = [...records, { ...newRecord(describeMachine(machine), { standIn }, now), ...proving }];
+      records = [...records, { ...newMemberRecord(describeMachine(machine), { standIn }, now), ...proving }];
     }
   };
 
@@ -337,7 +339,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     alarmsAre: (states: Readonly<Record<string, AlarmState>> | 'unreadable') => {
       alarms = states === 'unreadable' ? states : new Map(Object.entries(states));
     },
-    windowIs: (next: MaintenanceState | undefined) => {
+    windowIs: (next: MaintenanceWindowState | undefined) => {
       window = next;
     },
     stopExecution: () => pacer.stop(),
@@ -370,7 +372,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     group: () => group,
     converged: () => isConverged,
     machines: () => machines.all,
-    alive: () => machines.all.filter((machine) => isLive(machine.state)).map(({ id }) => id),
+    alive: () => machines.all.filter((machine) => isLiveState(machine.state)).map(({ id }) => id),
   };
 };
 

@@ -1,6 +1,6 @@
 import type { FunctionName } from '../../../lib/core/deployment.js';
-import type { Clients } from '../../../lib/local/clients.js';
-import type { Faults, ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { LocalSdkClients } from '../../../lib/local/clients.js';
+import type { FaultInjector, ScriptedFaults } from '../../../lib/local/faults/faults.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 
 /** An SDK call of a function, on its way. */
@@ -81,11 +81,11 @@ export class Interruptions {
   }
 
   /** The same clients, with hooks that go before a call is counted, authorised or broken. */
-  hookInto(stack: string, name: FunctionName, clients: Clients): Clients {
+  hookInto(stack: string, name: FunctionName, clients: LocalSdkClients): LocalSdkClients {
     const hooked = new Set<string>();
     // A client is dear, and few functions use more than two.
     return new Proxy(clients, {
-      get: (target, service: keyof Clients) => {
+      get: (target, service: keyof LocalSdkClients) => {
         const client = target[service];
         if (!hooked.has(service)) this.#hook(stack, name, client);
         hooked.add(service);
@@ -94,7 +94,7 @@ export class Interruptions {
     });
   }
 
-  #hook(stack: string, name: FunctionName, client: Clients[keyof Clients]): void {
+  #hook(stack: string, name: FunctionName, client: LocalSdkClients[keyof LocalSdkClients]): void {
     const { middlewareStack }: { middlewareStack: { add(middleware: unknown, options: object): void } } =
       client;
     const middleware =
@@ -119,7 +119,7 @@ export class Interruptions {
   }
 
   /** The scripted faults, and before them the planned crashes. */
-  over(scripted: ScriptedFaults): Faults {
+  over(scripted: ScriptedFaults): FaultInjector {
     return {
       ...scripted,
       call: (service, operation) => {

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { signText } from '../../../bin/commands/sign.js';
-import type { Method } from '../../../lib/app/api-types.js';
-import type { Io } from '../../../lib/cli/io.js';
+import type { ApiMethod } from '../../../lib/app/api-types.js';
+import type { ProcessIo } from '../../../lib/cli/io.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { runCli } from '../../../lib/cli/run-cli.js';
 import type { ApiError, World } from '../world.js';
@@ -19,7 +19,7 @@ export const cliIn = (world: World, directory: string) => async (words: readonly
     },
   };
   const unavailable = () => Promise.reject(new Error('there is no terminal'));
-  const io: Io = {
+  const io: ProcessIo = {
     stdout: output,
     stderr: output,
     env: {},
@@ -48,7 +48,7 @@ export const cliIn = (world: World, directory: string) => async (words: readonly
       name: 'scenario',
       send: ({ method, params }) => {
         last = last
-          .then(() => world.api(method as Method, params as never))
+          .then(() => world.api(method as ApiMethod, params as never))
           .then(
             (result) => ({ result }),
             ({ code, message, data }: ApiError) => ({ error: { code, message, data } }),

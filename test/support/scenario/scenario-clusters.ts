@@ -1,9 +1,9 @@
-import type { ClusterTruth } from '../../../lib/local/models/index.js';
-import { majorityOf } from '../../../lib/local/models/leadership.js';
+import type { TrueClusterState } from '../../../lib/local/models/index.js';
+import { majorityOfVoters } from '../../../lib/local/models/leadership.js';
 import type { World } from '../world.js';
 
 /** The one cluster of this software that decides, or the last that there was. */
-export const clusterOf = (world: World, software: string): ClusterTruth => {
+export const clusterOf = (world: World, software: string): TrueClusterState => {
   const all = world
     .software()
     .clusters()
@@ -13,10 +13,10 @@ export const clusterOf = (world: World, software: string): ClusterTruth => {
   return found;
 };
 
-export const instancesIn = ({ members }: ClusterTruth): readonly string[] =>
+export const instancesIn = ({ members }: TrueClusterState): readonly string[] =>
   members.map(({ instance }) => instance).sort();
 
-export const leaderIn = ({ members }: ClusterTruth): string => {
+export const leaderIn = ({ members }: TrueClusterState): string => {
   const leader = members.find((member) => member.leader);
   if (leader === undefined) throw new Error('no leader');
   return leader.instance;
@@ -34,7 +34,7 @@ export const watchMajority = (world: World, software: string, declared: number):
   const tick = () => {
     const { members, decides } = clusterOf(world, software);
     const voters = members.filter(({ votes, reachable }) => votes && reachable).length;
-    if (!decides || voters < majorityOf(declared))
+    if (!decides || voters < majorityOfVoters(declared))
       wrong.push(
         `${new Date(world.now()).toISOString()}: ${voters} of ${declared}, ${decides ? '' : 'un'}decided`,
       );

@@ -1,33 +1,33 @@
 import { awsRuntime } from '../../../lambdas/runtime.js';
 import { TASKS, type Task } from '../../../lambdas/tasks.js';
-import { documentName } from '../../../lib/aws/ssm-node-shell.js';
+import { deployedDocumentName } from '../../../lib/aws/ssm-node-shell.js';
 import {
-  ENVIRONMENT,
-  FUNCTIONS,
+  ENVIRONMENT_VARIABLES,
+  FUNCTION_NAMES,
   type FunctionName,
   STATE_MACHINES,
   type StateMachineName,
 } from '../../../lib/core/deployment.js';
 import { flavorRegistry, nodeDocuments } from '../../../lib/flavors/index.js';
-import type { Clients } from '../../../lib/local/clients.js';
-import { embeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
+import type { LocalSdkClients } from '../../../lib/local/clients.js';
+import { parseEmbeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
-import { nameOf } from '../../../lib/local/place.js';
+import { resourceNameOfArn } from '../../../lib/local/place.js';
 import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
-import type { Log } from '../../../lib/ports/outbox.js';
+import type { StructuredLog } from '../../../lib/ports/outbox.js';
 import type { Release } from '../released.js';
 import { TEST_DOCUMENTS } from './scenario-flavor.js';
 import type { PlaneTemplate } from './scenario-template.js';
 
 export interface DeployOptions {
-  readonly log: (function_: FunctionName) => Log;
+  readonly log: (function_: FunctionName) => StructuredLog;
   /** Sees every invocation before its function does. */
   readonly onInvoke: (function_: FunctionName, requestId: string, event: unknown) => void;
   readonly flavors?: FlavorRegistry | undefined;
   readonly mostTurns?: number | undefined;
   /** A function's clients as it gets them. */
-  readonly hooked?: (function_: FunctionName, clients: Clients) => Clients;
+  readonly hooked?: (function_: FunctionName, clients: LocalSdkClients) => LocalSdkClients;
 }
 
 const THIS_RELEASE: Release = { awsRuntime, TASKS, nodeDocuments, flavorRegistry };
@@ -89,11 +89,11 @@ export async function deployTemplate(
   const environment = Object(field(field(properties(template, functions.sweep), 'Environment'), 'Variables'));
   const deploying: Deploying = { options, release: THIS_RELEASE, changes: {}, warm: new Map() };
   putDocuments(cloud, template, THIS_RELEASE);
-  for (const name of FUNCTIONS) deployFunction(cloud, template, name, deploying);
+  for (const name of FUNCTION_NAMES) deployFunction(cloud, template, name, deploying);
   for (const machine of STATE_MACHINES) putMachine(cloud, template, machine);
   for (const [, mapping] of template.ofType('AWS::Lambda::EventSourceMapping')) {
     cloud.mapQueue(
-      nameOf(text(mapping.EventSourceArn)),
+      resourceNameOfArn(text(mapping.EventSourceArn)),
       text(mapping.FunctionName),
       number(field(mapping.ScalingConfig, 'MaximumConcurrency')),
     );
@@ -106,13 +106,13 @@ export async function deployTemplate(
     template,
     table: text(environment.HOLDFAST_TABLE),
     bucket: text(environment.HOLDFAST_CONFIG_BUCKET),
-    topic: nameOf(text(environment.HOLDFAST_TOPIC_ARN)),
+    topic: resourceNameOfArn(text(environment.HOLDFAST_TOPIC_ARN)),
     secretsKey: text(environment.HOLDFAST_SECRETS_KEY_ARN),
     deadLetters,
     functionName: (name) => values.text({ Ref: functions[name] }),
     documentName: (name) => nameOfDocument(template, name),
     runSchedules: (on, expression) => addSchedules(cloud, template, on, expression),
-    redeploy: (changed = {}, names = FUNCTIONS) => {
+    redeploy: (changed = {}, names = FUNCTION_NAMES) => {
       for (const name of names) deploying.changes[name] = { ...deploying.changes[name], ...changed };
       deploying.warm.clear();
     },
@@ -128,14 +128,14 @@ export async function deployTemplate(
 /** The template's documents, as flavors have written them, with the key of secrets. */
 function putDocuments(cloud: LocalCloud, template: PlaneTemplate, release: Release): void {
   const { Variables } = Object(properties(template, template.functions.reconcile).Environment);
-  const key = text(field(Variables, ENVIRONMENT.secretsKey));
+  const key = text(field(Variables, ENVIRONMENT_VARIABLES.secretsKey));
   for (const document of [...release.nodeDocuments, ...TEST_DOCUMENTS])
     cloud.ssm.putDocument(nameOfDocument(template, document.name), withSecretsKey(document, key));
 }
 
 const nameOfDocument = (template: PlaneTemplate, name: string): string => {
   const { Variables } = Object(properties(template, template.functions.reconcile).Environment);
-  return documentName(JSON.parse(text(field(Variables, ENVIRONMENT.documents))), name);
+  return deployedDocumentName(JSON.parse(text(field(Variables, ENVIRONMENT_VARIABLES.documents))), name);
 };
 
 const properties = (template: PlaneTemplate, id: string): Readonly<Record<string, unknown>> =>
@@ -159,7 +159,7 @@ function createQueues(cloud: LocalCloud, template: PlaneTemplate): readonly stri
         ? {}
         : {
             redrive: {
-              deadLetterQueue: nameOf(text(field(redrive, 'deadLetterTargetArn'))),
+              deadLetterQueue: resourceNameOfArn(text(field(redrive, 'deadLetterTargetArn'))),
               maxReceiveCount: number(field(redrive, 'maxReceiveCount')),
             },
           }),
@@ -204,7 +204,7 @@ function deployFunction(
           ...(options.flavors === undefined ? {} : { flavors: options.flavors }),
           ...(options.mostTurns === undefined ? {} : { mostTurns: options.mostTurns }),
           writeMetrics: (line) => {
-            for (const datum of embeddedMetrics(line)) cloud.cloudwatch.put(datum);
+            for (const datum of parseEmbeddedMetrics(line)) cloud.cloudwatch.put(datum);
           },
         },
       ),
@@ -233,7 +233,7 @@ function deployFunction(
       ...(typeof invoked?.MaximumRetryAttempts === 'number'
         ? { retryAttempts: invoked.MaximumRetryAttempts }
         : {}),
-      ...(typeof onFailure === 'string' ? { onFailure: { queue: nameOf(onFailure) } } : {}),
+      ...(typeof onFailure === 'string' ? { onFailure: { queue: resourceNameOfArn(onFailure) } } : {}),
     },
   );
 }
@@ -271,8 +271,8 @@ function targetsOf(rule: Readonly<Record<string, unknown>>) {
                 }),
           }
         : { kind: 'function' as const }),
-      name: nameOf(arn),
-      deadLetterQueue: nameOf(letters),
+      name: resourceNameOfArn(arn),
+      deadLetterQueue: resourceNameOfArn(letters),
       retry: {
         maximumRetryAttempts: number(field(target.RetryPolicy, 'MaximumRetryAttempts')),
         maximumEventAgeSeconds: number(field(target.RetryPolicy, 'MaximumEventAgeInSeconds')),

@@ -1,5 +1,5 @@
 import { flavorRegistry } from '../../../lib/flavors/index.js';
-import { vanilla } from '../../../lib/flavors/vanilla/index.js';
+import { vanillaFlavor } from '../../../lib/flavors/vanilla/index.js';
 import type { Flavor, NodeDocument } from '../../../lib/ports/flavor.js';
 import type { World } from '../world.js';
 
@@ -21,7 +21,7 @@ export const TEST_DOCUMENTS: readonly NodeDocument[] = [documentOf(LOOK, 'look')
 
 /** A flavor that asks each member by a command and has one cleaned up before its end. */
 export const tenant: Flavor = {
-  ...vanilla,
+  ...vanillaFlavor,
   name: 'tenant',
   documents: TEST_DOCUMENTS,
   probe: () => ({ kind: 'each', command: { document: LOOK, parameters: {}, timeoutSeconds: 30 } }),
@@ -40,7 +40,7 @@ export const tenant: Flavor = {
   drain: () => ({ on: 'itself', command: { document: LEAVE, parameters: {}, timeoutSeconds: 60 } }),
 };
 
-export const TENANTS = flavorRegistry([vanilla, tenant]);
+export const TENANTS = flavorRegistry([vanillaFlavor, tenant]);
 
 export interface Drained {
   readonly id: string;

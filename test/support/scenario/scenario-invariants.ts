@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isHeld, isRolling } from '../../../lib/core/rollout.js';
-import type { BookEntry } from '../../../lib/local/ec2/index.js';
+import { isRolloutRunning, isRolloutSuspended } from '../../../lib/core/rollout.js';
+import type { InstanceHistory } from '../../../lib/local/ec2/index.js';
 import type { Plane, World } from '../world.js';
 
 /** What a scenario does on purpose against the invariants. */
@@ -104,7 +104,7 @@ async function checkGroups(world: World, plane: Plane, exceptions: Exceptions): 
   }
 }
 
-const isLive = ({ state }: BookEntry): boolean => state !== 'terminated' && state !== 'shutting-down';
+const isLive = ({ state }: InstanceHistory): boolean => state !== 'terminated' && state !== 'shutting-down';
 
 /** Every rollout came to an end or is held, and says why; while one is under way, its machine is expected. */
 async function checkRollouts(plane: Plane, { id, rollout }: GroupRecord): Promise<void> {
@@ -116,8 +116,8 @@ async function checkRollouts(plane: Plane, { id, rollout }: GroupRecord): Promis
   if (rollout === undefined) return;
   expect(rollout.reason, `the reason of the rollout of "${id}"`).not.toBe('');
   const { number, execution } = rollout;
-  if (isRolling(rollout)) expect(execution, `executions of the rollout of "${id}"`).toBeGreaterThan(0);
-  else if (!isHeld(rollout))
+  if (isRolloutRunning(rollout)) expect(execution, `executions of the rollout of "${id}"`).toBeGreaterThan(0);
+  else if (!isRolloutSuspended(rollout))
     expect(
       over.map((other) => other.number),
       `rollouts of "${id}" on record`,
@@ -208,14 +208,14 @@ const drainsOf = async (
 /** No launch brings a group above what was declared at that moment. Undeclared members do not count against one that returns with its data. */
 function checkCeiling(
   id: string,
-  entries: readonly BookEntry[],
+  entries: readonly InstanceHistory[],
   declared: readonly Declared[],
   drains: ReadonlyMap<string, number>,
 ): void {
   for (const launch of entries) {
     const { ceiling, kept = [], sharded } = declared.findLast(({ at }) => at <= launch.launchedAt) ?? {};
     if (ceiling === undefined) continue;
-    const slotOf = ({ tagsAtLaunch }: BookEntry) => tagsAtLaunch['infrakit.logical_id'] ?? '';
+    const slotOf = ({ tagsAtLaunch }: InstanceHistory) => tagsAtLaunch['infrakit.logical_id'] ?? '';
     const keepers = entries.filter((entry) => kept.includes(slotOf(entry)));
     const returns = keepers.some((it) => slotOf(it) === slotOf(launch) && it.launchedAt < launch.launchedAt);
     const placed = entries.filter((entry) => sharded?.includes(slotOf(entry)) ?? true);
@@ -235,7 +235,7 @@ function checkCeiling(
 }
 
 /** A pet's place is free only when its instance is terminated, or is shutting down in the zone that a restore has left. */
-function checkSlots(id: string, entries: readonly BookEntry[], restoredZones: readonly string[]): void {
+function checkSlots(id: string, entries: readonly InstanceHistory[], restoredZones: readonly string[]): void {
   const bySlot = groupBy(entries, ({ tagsAtLaunch }) => tagsAtLaunch['infrakit.logical_id']);
   for (const [slot, holders] of bySlot) {
     if (slot === undefined) continue;

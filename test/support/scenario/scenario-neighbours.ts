@@ -1,4 +1,4 @@
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { Plane, World } from '../world.js';
 import { cattle } from './scenario-specs.js';
 
@@ -9,11 +9,11 @@ export const SHARED_GROUP = 'web';
 export interface Neighbours {
   readonly plane: Plane;
   /** Every instance of theirs, as it was when they had settled in. */
-  readonly instances: readonly Pick<InstanceSight, 'id' | 'tags'>[];
+  readonly instances: readonly Pick<TrueInstanceState, 'id' | 'tags'>[];
   /** Two instances that an old InfraKit runs under a group's name; they come only once our group of that name is watched, for a commit would adopt them. */
   infrakit(group: string): readonly string[];
   /** Those that `infrakit` launched, so far. */
-  readonly infrakitInstances: readonly Pick<InstanceSight, 'id' | 'tags'>[];
+  readonly infrakitInstances: readonly Pick<TrueInstanceState, 'id' | 'tags'>[];
 }
 
 /** An Auto Scaling group, an old InfraKit cluster and a second control plane that runs a group of the same id. */
@@ -43,7 +43,7 @@ export async function settleIn(world: World, plane: Plane): Promise<Neighbours> 
   // The same sweep as ours, but not each minute: it is the neighbour's, and every one costs our tests time.
   plane.runSchedules(true, 'rate(10 minutes)');
   const ids = new Set([...autoScaled, ...old, ...ofTheirs().map(({ id }) => id)]);
-  const infrakitInstances: Pick<InstanceSight, 'id' | 'tags'>[] = [];
+  const infrakitInstances: Pick<TrueInstanceState, 'id' | 'tags'>[] = [];
   return {
     plane,
     instances: cloud.ec2

@@ -3,7 +3,7 @@ import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { StateMachineName } from '../../../lib/core/deployment.js';
 import type { RolloutStatus } from '../../../lib/core/rollout.js';
-import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import { stateMachineArn as machineArn } from '../../../lib/local/states/local-states.js';
 import type { World } from '../world.js';
 import { cattle } from './scenario-specs.js';
@@ -68,7 +68,7 @@ export const replaced = (world: World, count: number, limitSeconds = 300): Promi
   );
 
 /** In truth: it runs and EC2's checks pass. */
-export const isHealthy = ({ state, checks }: InstanceSight): boolean =>
+export const isHealthy = ({ state, checks }: TrueInstanceState): boolean =>
   state === 'running' && checks.instance === 'ok' && checks.system === 'ok';
 
 export interface Limits {

@@ -1,6 +1,6 @@
 import { type GroupResource, task } from '../../../lambdas/group-resource.js';
-import type { Method, Params, SpecDocument } from '../../../lib/app/api-types.js';
-import { errorOf } from '../../../lib/aws/lambda/group-api-caller.js';
+import type { ApiMethod, ApiParams, SpecDocument } from '../../../lib/app/api-types.js';
+import { errorFromRpcFailure } from '../../../lib/aws/lambda/group-api-caller.js';
 import type { ApiError, World } from '../world.js';
 
 interface Sent {
@@ -46,7 +46,7 @@ export const sendToHandler = async (
     api: {
       call: (_, method, params) =>
         call(method, params).catch((failure: ApiError) => {
-          throw errorOf(failure);
+          throw errorFromRpcFailure(failure);
         }),
     },
     fetch: async (_, { body }) => {
@@ -62,7 +62,7 @@ export const sendToHandler = async (
 /** The physical ID of a resource whose Create was cancelled. */
 export const inventedId = (stack: string, logicalId: string): string => `${stack}-${logicalId}-1K7Q2ZP0XW3MB`;
 
-const commitOf = (release: Sent['asRelease'], params: unknown): Params<'Group.CommitGroup'> => {
+const commitOf = (release: Sent['asRelease'], params: unknown): ApiParams<'Group.CommitGroup'> => {
   const { Stack, ...rest } = Object(params);
   if (release === '0.4.0') return rest;
   return { ...rest, Stack: release === '0.6.0' ? { Version: Stack.Version } : Stack };
@@ -124,7 +124,7 @@ export const stackResource = (
     };
     const surroundings: Surroundings = {
       call: async (method, params) => {
-        if (method !== 'Group.CommitGroup') return world.api(method as Method, params as never);
+        if (method !== 'Group.CommitGroup') return world.api(method as ApiMethod, params as never);
         await pass('before its commit');
         return world.api(method, commitOf(sent.asRelease, params));
       },

@@ -1,8 +1,12 @@
-import { ENVIRONMENT, type FunctionName, type StateMachineName } from '../../../lib/core/deployment.js';
-import type { Place, Template } from '../../../lib/local/account/template-values.js';
-import { TemplateValues } from '../../../lib/local/account/template-values.js';
+import {
+  ENVIRONMENT_VARIABLES,
+  type FunctionName,
+  type StateMachineName,
+} from '../../../lib/core/deployment.js';
+import type { CloudFormationTemplate, DeploymentTarget } from '../../../lib/local/account/template-values.js';
+import { TemplateValueResolver } from '../../../lib/local/account/template-values.js';
 import { type AlarmDefinition, alarmFromTemplate } from '../../../lib/local/cloudwatch/alarm.js';
-import { arnOf, LOCAL_ACCOUNT, LOCAL_REGION } from '../../../lib/local/place.js';
+import { LOCAL_ACCOUNT, LOCAL_REGION, localArnOf } from '../../../lib/local/place.js';
 import { queueArn } from '../../../lib/local/sqs/local-sqs.js';
 import { type PolicyEvaluator, policyEvaluator } from '../policy-evaluator.js';
 import { type Synthesized, synthesizedWith } from '../synthesized.js';
@@ -11,8 +15,8 @@ import { uncounted } from '../work.js';
 /** A control plane's synthesized template with the physical names that it gets in the local cloud. */
 export interface PlaneTemplate {
   readonly stack: string;
-  readonly template: Template;
-  readonly values: TemplateValues;
+  readonly template: CloudFormationTemplate;
+  readonly values: TemplateValueResolver;
   /** Logical ids. */
   readonly functions: Readonly<Record<FunctionName, string>>;
   readonly machines: Readonly<Record<StateMachineName, string>>;
@@ -27,7 +31,7 @@ const FIRST = 'holdfast-a';
 /** The only one that groups of scenarios may follow. */
 const FOLLOWED_QUEUE = queueArn('jobs');
 /** The one that its groups may name in `Hooks`. */
-export const HOOK_FUNCTION = arnOf('lambda', 'function:save-logs');
+export const HOOK_FUNCTION = localArnOf('lambda', 'function:save-logs');
 /** The only network interfaces that instances of scenarios may be launched on. */
 export const OWN_INTERFACES = ['eni-0a1', 'eni-0a2', 'eni-0a3'] as const;
 let synthesized: Synthesized | undefined;
@@ -46,7 +50,9 @@ export function planeTemplate(stack: string): PlaneTemplate {
       chatTopic: true,
     }),
   );
-  const template: Template = JSON.parse(JSON.stringify(synthesized.template).replaceAll(FIRST, stack));
+  const template: CloudFormationTemplate = JSON.parse(
+    JSON.stringify(synthesized.template).replaceAll(FIRST, stack),
+  );
   const { functions, machines } = synthesized;
   const plane = templateOf(stack, template, { functions, machines, documents: documentsOf(synthesized) });
   known.set(stack, plane);
@@ -55,11 +61,11 @@ export function planeTemplate(stack: string): PlaneTemplate {
 
 /** Logical ids of the documents, by their own names. */
 const documentsOf = (of: Synthesized): Readonly<Record<string, string>> =>
-  JSON.parse(of.environmentOf('reconcile')[ENVIRONMENT.documents] ?? '{}');
+  JSON.parse(of.environmentOf('reconcile')[ENVIRONMENT_VARIABLES.documents] ?? '{}');
 
 function templateOf(
   stack: string,
-  template: Template,
+  template: CloudFormationTemplate,
   {
     functions,
     machines,
@@ -67,7 +73,7 @@ function templateOf(
   }: Pick<PlaneTemplate, 'functions' | 'machines'> & { readonly documents: Readonly<Record<string, string>> },
 ): PlaneTemplate {
   const principals = { ...functions, ...machines };
-  const place: Place = {
+  const place: DeploymentTarget = {
     region: LOCAL_REGION,
     account: LOCAL_ACCOUNT,
     names: {
@@ -77,7 +83,7 @@ function templateOf(
       ),
     },
   };
-  const values = new TemplateValues(template, place);
+  const values = new TemplateValueResolver(template, place);
   const resolved = Object.entries(template.Resources)
     .filter(([, { Type }]) => !/^AWS::(IAM|Logs)::|Policy$|Permission$/.test(Type))
     .map(([id, { Type, Properties }]) => ({

@@ -1,8 +1,8 @@
-import { isTransient } from '../../../core/base/errors.js';
-import type { Issue } from '../../../core/base/issue.js';
+import { isTransientError } from '../../../core/base/errors.js';
+import type { InputIssue } from '../../../core/base/issue.js';
 import type { AlarmState } from '../../../core/scaling/follow-rules.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
 /**
  * Reads a rollout's alarms before it begins. An alarm in ALARM refuses the commit, because the rollout would fail for a fault
@@ -13,7 +13,7 @@ export const checkAlarms = async (
   { alarmReader }: Pick<Runtime, 'alarmReader'>,
   names: readonly string[],
   rollback?: string,
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   if (names.length === 0) return { issues: [], warnings: [] };
   try {
     const states = await alarmReader.states(names);
@@ -22,7 +22,7 @@ export const checkAlarms = async (
       warnings: names.flatMap((name) => alarmWarnings(name, states)),
     };
   } catch (error) {
-    if (!isTransient(error)) throw error;
+    if (!isTransientError(error)) throw error;
     return {
       issues: [],
       warnings: [`the alarms cannot be read, so the rollout would wait: ${error.message}`],
@@ -34,7 +34,7 @@ const alarmIssues = (
   names: readonly string[],
   states: ReadonlyMap<string, AlarmState>,
   rollback: string | undefined,
-): readonly Issue[] =>
+): readonly InputIssue[] =>
   names.flatMap((name, index) =>
     states.get(name) === 'ALARM'
       ? [

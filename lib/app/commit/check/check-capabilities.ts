@@ -1,14 +1,14 @@
 import { instanceId } from '../../../core/base/ids.js';
-import type { Issue } from '../../../core/base/issue.js';
-import type { Capabilities } from '../../../core/spec/capabilities.js';
+import type { InputIssue } from '../../../core/base/issue.js';
+import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import type { Flavor, Probe } from '../../../ports/flavor.js';
+import type { Flavor, HealthProbe } from '../../../ports/flavor.js';
 import { flavorContext } from '../../health/ask-flavor.js';
-import { clusterPlace } from '../../health/ended-cluster.js';
+import { clusterPlaceOf } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 
 /** Refuses a flavor that needs more than the group's instance plugin has promised. */
-export const capabilityIssues = (runtime: Runtime, revision: Revision): readonly Issue[] => {
+export const capabilityIssues = (runtime: Runtime, revision: Revision): readonly InputIssue[] => {
   const { spec, pins } = revision;
   const flavor = runtime.flavors.find(spec.flavor.plugin);
   if (pins.capabilities === undefined || flavor === undefined) return [];
@@ -32,7 +32,7 @@ const unmetNeed = (
   runtime: Runtime,
   flavor: Flavor,
   revision: Revision,
-  { token, ends, run, address, node }: Capabilities,
+  { token, ends, run, address, node }: PluginCapabilities,
 ): { readonly purpose: string; readonly lacking: string } | undefined => {
   const need = (purpose: string, wanted: Readonly<Record<string, boolean>>) => {
     const names = Object.keys(wanted).filter((name) => !wanted[name]);
@@ -40,7 +40,7 @@ const unmetNeed = (
     return names.length === 0 ? undefined : { purpose, lacking };
   };
   const checks = { 'Run (all)': run === 'all' };
-  if (revision.quorum !== undefined || clusterPlace(runtime, revision) !== undefined)
+  if (revision.quorum !== undefined || clusterPlaceOf(runtime, revision) !== undefined)
     return need('a cluster', { Token: token, Ends: ends, ...checks, Address: address, Node: node });
   const { properties } = revision.spec.flavor;
   const context = flavorContext(runtime, revision);
@@ -53,7 +53,7 @@ const unmetNeed = (
   return drains ? need('its stop command', { Run: run !== 'none' }) : undefined;
 };
 
-const runsOnNodes = (probe: Probe): boolean =>
+const runsOnNodes = (probe: HealthProbe): boolean =>
   probe.kind === 'several'
     ? probe.probes.some(runsOnNodes)
     : probe.kind === 'each' || probe.kind === 'speakers';

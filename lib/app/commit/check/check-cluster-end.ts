@@ -1,29 +1,29 @@
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import { hasEverBooted } from '../../../core/revision/record-evidence.js';
-import { volumeHolding } from '../../../core/spec/abandon.js';
+import { volumeContainingPath } from '../../../core/spec/abandon.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { foundingPath } from '../../health/ended-cluster.js';
+import { foundedClusterPath } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
-import { placeOfVolume } from '../../views/volume-views.js';
+import { ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 import { undoesStackUpdate } from '../origin.js';
-import { returnsToSteady } from '../returns-to-steady.js';
+import { returnsToSteadyConfig } from '../returns-to-steady.js';
 
 /** Whether the group has members that have been healthy, or the volumes on which they return. */
 export const hasClusterData = ({ record, current, records, members, volumes }: CommitEffects): boolean => {
   if (record === undefined || record.watch === 'destroyed') return false;
-  if (members.adopts || records.some((it) => isPresent(it) && it.everHealthy)) return true;
+  if (members.adopts || records.some((it) => isLiveMember(it) && it.everHealthy)) return true;
   // An unwatched group's volumes stay on record after they are tagged for another group.
   const recorded = record.watch === 'watched' ? (record.volumes ?? []) : [];
-  const places = [...recorded, ...(volumes?.kept ?? []).map(placeOfVolume)];
+  const places = [...recorded, ...(volumes?.petVolumes ?? []).map(ownerOfVolume)];
   return hasEverBooted(record) && places.some(({ name }) => current?.volumes?.some((it) => it.name === name));
 };
 
 /** Returns the software and the parameter path that identify the cluster of a group with voting members. */
 const identityOf = (runtime: Runtime, revision: Revision) => {
   const { plugin, properties } = revision.spec.flavor;
-  const path = foundingPath(runtime, revision);
+  const path = foundedClusterPath(runtime, revision);
   if (path === undefined && revision.quorum === undefined) return undefined;
   return { path, software: runtime.flavors.find(plugin)?.sharing?.(properties)?.software };
 };
@@ -38,10 +38,10 @@ export const isSameCluster = (runtime: Runtime, one: Revision, other: Revision):
  * Refuses a commit that ends a cluster, because `group destroy` does that, with its question, `Protect` and a team's limits. No entry of
  * `Abandon` allows it. `group rollback` has no document to correct, so it asks, unless the group is protected.
  */
-export const checkClusterEnd = (commit: CommitEffects, runtime: Runtime): Findings => {
+export const checkCommitEndsCluster = (commit: CommitEffects, runtime: Runtime): CommitFindings => {
   const { current, origin } = commit;
   if (current === undefined || identityOf(runtime, current) === undefined) return {};
-  if (!hasClusterData(commit) || undoesStackUpdate(origin) || returnsToSteady(commit)) return {};
+  if (!hasClusterData(commit) || undoesStackUpdate(origin) || returnsToSteadyConfig(commit)) return {};
   const ending = otherCluster(runtime, commit, current) ?? otherFolder(runtime, commit, current);
   if (ending === undefined) return {};
   const { line, remedy } = ending;
@@ -49,7 +49,7 @@ export const checkClusterEnd = (commit: CommitEffects, runtime: Runtime): Findin
   return { issues: [{ path: 'Properties.Flavor', message: `${line}. ${remedy}` }] };
 };
 
-interface Ending {
+interface ClusterEndReason {
   readonly line: string;
   readonly remedy: string;
 }
@@ -58,7 +58,7 @@ const otherCluster = (
   runtime: Runtime,
   { revision, record }: CommitEffects,
   current: Revision,
-): Ending | undefined => {
+): ClusterEndReason | undefined => {
   if (isSameCluster(runtime, current, revision)) return undefined;
   const { id } = revision.spec;
   const [from, to] = [identityOf(runtime, current), identityOf(runtime, revision)];
@@ -79,12 +79,12 @@ const otherFolder = (
   runtime: Runtime,
   { revision }: CommitEffects,
   current: Revision,
-): Ending | undefined => {
+): ClusterEndReason | undefined => {
   const [from, to] = [current, revision].map(({ spec: { flavor } }) =>
     runtime.flavors.find(flavor.plugin)?.dataFolder?.(flavor.properties)?.replace(/\/$/, ''),
   );
   if (from === undefined || to === undefined || from === to) return undefined;
-  const old = volumeHolding(current, from);
+  const old = volumeContainingPath(current, from);
   const next = revision.volumes?.find(({ name }) => name === old?.name);
   if (old === undefined || next === undefined) return undefined;
   if (to === `${next.mount}${from.slice(old.mount.length)}`) return undefined;

@@ -1,23 +1,23 @@
-import type { Issue } from '../../../core/base/issue.js';
-import { quoted } from '../../../core/text/schema-issues.js';
-import { clusterPlace } from '../../health/ended-cluster.js';
+import type { InputIssue } from '../../../core/base/issue.js';
+import { quotedValue } from '../../../core/text/schema-issues.js';
+import { clusterPlaceOf } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
-import { othersThan, type Planned, unreconciled } from './check-cluster-size.js';
+import { otherWatchedRevisions, type PlannedRevision, unreconciledRevisions } from './check-cluster-size.js';
 
 /** Refuses a group that enters a cluster whose other groups use another instance plugin: neither could reach the other's nodes. */
 export const clusterPluginIssues = async (
   runtime: Runtime,
-  planned: readonly Planned[],
-): Promise<readonly Issue[]> => {
-  const pathOf = (revision: Planned['before']) => revision && clusterPlace(runtime, revision)?.path;
+  planned: readonly PlannedRevision[],
+): Promise<readonly InputIssue[]> => {
+  const pathOf = (revision: PlannedRevision['before']) => revision && clusterPlaceOf(runtime, revision)?.path;
   const entering = planned.filter(
     ({ before, revision }) => pathOf(revision) && pathOf(revision) !== pathOf(before),
   );
   if (entering.length === 0 || runtime.instancePlugins.names.length === 0) return [];
   const all = [
     ...planned.map(({ revision }) => revision),
-    ...(await othersThan(runtime, planned)),
-    ...(await unreconciled(runtime, planned)),
+    ...(await otherWatchedRevisions(runtime, planned)),
+    ...(await unreconciledRevisions(runtime, planned)),
   ];
   return entering.flatMap(({ revision }) => {
     const { id, instance } = revision.spec;
@@ -25,7 +25,7 @@ export const clusterPluginIssues = async (
       (it) => it.spec.instance.plugin !== instance.plugin && pathOf(it) === pathOf(revision),
     );
     if (other === undefined) return [];
-    const message = `must be ${quoted(other.spec.instance.plugin)}, as in group ${quoted(other.spec.id)} of the same cluster, or name another Cluster`;
+    const message = `must be ${quotedValue(other.spec.instance.plugin)}, as in group ${quotedValue(other.spec.id)} of the same cluster, or name another Cluster`;
     return [{ path: `groups.${id}.Properties.Instance.Plugin`, message }];
   });
 };

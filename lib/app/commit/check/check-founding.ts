@@ -1,40 +1,40 @@
-import type { Issue } from '../../../core/base/issue.js';
+import type { InputIssue } from '../../../core/base/issue.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { foundingPath } from '../../health/ended-cluster.js';
+import { foundedClusterPath } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
-import type { Origin } from '../origin.js';
+import type { CommitOrigin } from '../origin.js';
 
-const PATH = 'Properties.Flavor';
+const FLAVOR_ISSUE_PATH = 'Properties.Flavor';
 
 /**
  * Refuses properties that cannot found a cluster, and changes to properties that are immutable in a running cluster. Only the
  * commit that introduces the problem is refused, and never a rollback.
  */
-export const foundingIssues = (
+export const clusterFoundingIssues = (
   runtime: Pick<Runtime, 'flavors' | 'stack'>,
   before: Revision | undefined,
   revision: Revision,
-  { origin, hasMembers }: { readonly origin: Origin; readonly hasMembers: boolean },
-): readonly Issue[] => {
+  { origin, hasMembers }: { readonly origin: CommitOrigin; readonly hasMembers: boolean },
+): readonly InputIssue[] => {
   const foundingOf = ({ spec: { flavor } }: Revision) =>
     runtime.flavors.find(flavor.plugin)?.founding?.(flavor.properties);
   const was = before && foundingOf(before);
   const becomes = foundingOf(revision);
   if (becomes === undefined || origin.name === 'rollback') return [];
   if (becomes.obstacle !== undefined && becomes.obstacle !== was?.obstacle)
-    return [{ path: PATH, message: becomes.obstacle }];
+    return [{ path: FLAVOR_ISSUE_PATH, message: becomes.obstacle }];
   if (becomes.needsNewGroup && before !== undefined && !was?.needsNewGroup && hasMembers) {
     const message = `cannot take over members that the flavor "${before.spec.flavor.plugin}" has started: their replacements would found a second cluster. Declare a new group and move the data to it`;
-    return [{ path: PATH, message }];
+    return [{ path: FLAVOR_ISSUE_PATH, message }];
   }
   if (before === undefined || was === undefined || was.obstacle !== undefined || !hasMembers) return [];
-  if (foundingPath(runtime, before) !== foundingPath(runtime, revision)) return [];
+  if (foundedClusterPath(runtime, before) !== foundedClusterPath(runtime, revision)) return [];
   // The user's own commands can take over from `postgres`, as the rollback of a stack asks.
   if (becomes.needsNewGroup && Object.keys(becomes.fixed).length === 0) return [];
   return Object.entries(was.fixed)
     .filter(([key, value]) => becomes.fixed[key] !== value)
     .map(([key, value]) => ({
-      path: PATH,
+      path: FLAVOR_ISSUE_PATH,
       message: `${key} cannot change: the cluster was founded ${value === '' ? 'without one' : `with "${value}"`}, and its nodes keep that. Declare a new cluster and move the workloads to it`,
     }));
 };

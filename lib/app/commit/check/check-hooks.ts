@@ -1,21 +1,21 @@
-import { isTransient, NotFoundError, RefusedError } from '../../../core/base/errors.js';
-import type { Issue } from '../../../core/base/issue.js';
+import { isTransientError, NotFoundError, RefusedError } from '../../../core/base/errors.js';
+import type { InputIssue } from '../../../core/base/issue.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
 /** Checks that the control plane can invoke each hook function that this revision adds. */
 export const checkHooks = async (
   { hookFunctions }: Pick<Runtime, 'hookFunctions'>,
   before: Revision | undefined,
   { spec }: Revision,
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   const known = Object.values(before?.spec.hooks ?? {}).map((hook) => hook.function);
   const named = [
     ['BeforeService', spec.hooks?.beforeService?.function],
     ['BeforeEnd', spec.hooks?.beforeEnd?.function],
   ] as const;
-  const issues: Issue[] = [];
+  const issues: InputIssue[] = [];
   const warnings: string[] = [];
   for (const [key, arn] of named) {
     if (arn === undefined || known.includes(arn)) continue;
@@ -30,7 +30,7 @@ export const checkHooks = async (
           message: `the control plane may not call this function: add "${arn}" to its hookFunctions and deploy it`,
           transient: true,
         });
-      else if (isTransient(error)) warnings.push(error.message);
+      else if (isTransientError(error)) warnings.push(error.message);
       else throw error;
     }
   }

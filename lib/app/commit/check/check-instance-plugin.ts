@@ -1,32 +1,32 @@
 import { contentHash } from '../../../core/base/content-hash.js';
-import { InvalidInputError, isTransient, RefusedError } from '../../../core/base/errors.js';
-import type { Issue } from '../../../core/base/issue.js';
+import { InvalidInputError, isTransientError, RefusedError } from '../../../core/base/errors.js';
+import type { InputIssue } from '../../../core/base/issue.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { type Capabilities, capabilitiesOf } from '../../../core/spec/capabilities.js';
+import { type PluginCapabilities, parsePluginCapabilities } from '../../../core/spec/capabilities.js';
 import { NoSuchMethodError } from '../../../core/spec/flavor-rpc.js';
-import type { GroupSpec, Pins, Revision } from '../../../core/spec/group-spec.js';
+import type { GroupSpec, PinnedValues, Revision } from '../../../core/spec/group-spec.js';
 import {
-  EC2_INSTANCE,
+  EC2_INSTANCE_PLUGIN,
   instancePluginOf,
   LOCAL_INSTANCE_PLUGINS,
   missingPluginText,
 } from '../../../core/spec/instance-plugin.js';
-import { nearest } from '../../../core/text/nearest.js';
-import { listed, quoted } from '../../../core/text/schema-issues.js';
-import { isNoAnswer } from '../../health/start-command.js';
-import { pluginRefusal } from '../../require-team.js';
+import { nearestSpelling } from '../../../core/text/nearest.js';
+import { commaListText, quotedValue } from '../../../core/text/schema-issues.js';
+import { isInconclusiveError } from '../../health/start-command.js';
+import { teamPluginRefusal } from '../../require-team.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
-import type { Origin } from '../origin.js';
+import type { CommitFindings } from '../findings.js';
+import type { CommitOrigin } from '../origin.js';
 
-export interface PluginCheck extends Findings {
-  readonly pins: Pick<Pins, 'capabilities'>;
+export interface InstancePluginFindings extends CommitFindings {
+  readonly pins: Pick<PinnedValues, 'capabilities'>;
 }
 
-interface Before {
+interface InstancePluginContext {
   readonly record: GroupRecord | undefined;
   readonly current: Revision | undefined;
-  readonly origin: Origin;
+  readonly origin: CommitOrigin;
 }
 
 /**
@@ -37,14 +37,14 @@ interface Before {
 export const checkInstancePlugin = async (
   runtime: Runtime,
   spec: GroupSpec,
-  { record, current, origin }: Before,
-): Promise<PluginCheck> => {
+  { record, current, origin }: InstancePluginContext,
+): Promise<InstancePluginFindings> => {
   const stored = record?.watch === 'destroyed' ? undefined : current;
   if (stored !== undefined && stored.spec.instance.plugin !== spec.instance.plugin)
-    throw refusal(
+    throw instancePluginRefusal(
       spec,
       'Plugin',
-      `must stay ${quoted(stored.spec.instance.plugin)}: destroy the group first, or declare one with another ID`,
+      `must stay ${quotedValue(stored.spec.instance.plugin)}: destroy the group first, or declare one with another ID`,
     );
   const plugin = instancePluginOf(spec);
   if (plugin === undefined) return { pins: {}, warnings: [] };
@@ -53,24 +53,28 @@ export const checkInstancePlugin = async (
   const same = record?.watch === 'watched' && stored && launchesAlike(stored.spec, spec) ? stored : undefined;
   const pinned = origin.restart ? undefined : same?.pins.capabilities;
   if (same && pinned && !addsPets(same.spec, spec)) return { pins: { capabilities: pinned }, warnings: [] };
-  const notAllowed = same || runtime.team === undefined ? undefined : pluginRefusal(runtime.team, plugin);
+  const notAllowed = same || runtime.team === undefined ? undefined : teamPluginRefusal(runtime.team, plugin);
   if (notAllowed !== undefined) throw notAllowed;
   const { names } = runtime.instancePlugins;
-  if (!names.includes(plugin)) throw refusal(spec, 'Plugin', unknownPlugin(plugin, names));
+  if (!names.includes(plugin)) throw instancePluginRefusal(spec, 'Plugin', unknownPlugin(plugin, names));
   try {
-    await validate(runtime, plugin, spec);
-    return { pins: { capabilities: pinned ?? (await askCapabilities(runtime, plugin)) }, warnings: [] };
+    await validateByInstancePlugin(runtime, plugin, spec);
+    return {
+      pins: { capabilities: pinned ?? (await readPluginCapabilities(runtime, plugin)) },
+      warnings: [],
+    };
   } catch (error) {
-    if (!isNoAnswer(error) || !(error instanceof Error)) throw error;
+    if (!isInconclusiveError(error) || !(error instanceof Error)) throw error;
     const { message } = error;
-    if (!isTransient(error)) throw refusal(spec, 'Properties', `${plugin}: ${message}`);
-    if (pinned === undefined) throw refusal(spec, 'Plugin', `${message}; commit again when it answers`);
+    if (!isTransientError(error)) throw instancePluginRefusal(spec, 'Properties', `${plugin}: ${message}`);
+    if (pinned === undefined)
+      throw instancePluginRefusal(spec, 'Plugin', `${message}; commit again when it answers`);
     return { pins: { capabilities: pinned }, warnings: [`not validated: ${message}`] };
   }
 };
 
-const refusal = ({ id }: GroupSpec, key: string, message: string): InvalidInputError => {
-  const issue: Issue = { path: `groups.${id}.Properties.Instance.${key}`, message };
+const instancePluginRefusal = ({ id }: GroupSpec, key: string, message: string): InvalidInputError => {
+  const issue: InputIssue = { path: `groups.${id}.Properties.Instance.${key}`, message };
   return new InvalidInputError([issue]);
 };
 
@@ -87,15 +91,19 @@ const addsPets = ({ allocation: before }: GroupSpec, { allocation }: GroupSpec):
 };
 
 const unknownPlugin = (plugin: string, names: readonly string[]): string => {
-  const known = [EC2_INSTANCE, ...names];
-  const meant = nearest(plugin, known);
+  const known = [EC2_INSTANCE_PLUGIN, ...names];
+  const meant = nearestSpelling(plugin, known);
   const remedy = LOCAL_INSTANCE_PLUGINS.includes(plugin)
     ? ''
-    : `; ${meant === undefined ? '' : `did you mean ${quoted(meant)}? `}add it to instancePlugins, or to holdfast up by --instance-plugin`;
-  return `${missingPluginText(plugin)}${remedy}; known: ${listed(known)}`;
+    : `; ${meant === undefined ? '' : `did you mean ${quotedValue(meant)}? `}add it to instancePlugins, or to holdfast up by --instance-plugin`;
+  return `${missingPluginText(plugin)}${remedy}; known: ${commaListText(known)}`;
 };
 
-const validate = async ({ instancePlugins }: Runtime, plugin: string, spec: GroupSpec): Promise<void> => {
+const validateByInstancePlugin = async (
+  { instancePlugins }: Runtime,
+  plugin: string,
+  spec: GroupSpec,
+): Promise<void> => {
   const { allocation } = spec;
   const { OK } = await instancePlugins.call(plugin, 'Instance.Validate', {
     Properties: spec.instance.properties ?? {},
@@ -105,8 +113,11 @@ const validate = async ({ instancePlugins }: Runtime, plugin: string, spec: Grou
   if (OK !== true) throw new RefusedError('it does not accept these properties, and gives no reason');
 };
 
-const askCapabilities = async ({ instancePlugins }: Runtime, plugin: string): Promise<Capabilities> =>
-  capabilitiesOf(
+const readPluginCapabilities = async (
+  { instancePlugins }: Runtime,
+  plugin: string,
+): Promise<PluginCapabilities> =>
+  parsePluginCapabilities(
     await instancePlugins.call(plugin, 'Instance.Capabilities', {}).catch((error: unknown) => {
       if (error instanceof NoSuchMethodError) return {};
       throw error;

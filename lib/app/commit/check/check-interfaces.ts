@@ -1,19 +1,19 @@
 import type { InstanceId, LogicalId } from '../../../core/base/ids.js';
 import { isIpv4 } from '../../../core/base/ip-range.js';
-import type { Issue } from '../../../core/base/issue.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import type { InputIssue } from '../../../core/base/issue.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import type { InterfaceDescription } from '../../../core/spec/network-interface.js';
-import { poolsForSlot } from '../../../core/spec/pools.js';
+import { poolsForLogicalId } from '../../../core/spec/pools.js';
 import { pathText } from '../../../core/text/issue-path.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
-import { checkLaunches } from './check-launches.js';
+import type { CommitFindings } from '../findings.js';
+import { checkLaunchesByDryRun } from './check-launches.js';
 
 /** The maximum number of per-interface dry runs in one commit: EC2 allows an account two a second. */
 const MAX_DRY_RUNS = 10;
 
-interface Members {
+interface MembersAndAdopted {
   readonly records: readonly InstanceRecord[];
   /** About to be adopted. */
   readonly adopted: readonly InstanceId[];
@@ -23,12 +23,12 @@ interface Members {
  * Checks that pets can launch on their network interfaces: each must have the pet's address, and be available or attached to that
  * pet. Unchanged interfaces are not checked, so that a commit can fix a broken group.
  */
-export const checkInterfaces = async (
+export const checkNetworkInterfaces = async (
   runtime: Runtime,
   before: Revision | undefined,
   revision: Revision,
-  members: Members,
-): Promise<Findings> => {
+  members: MembersAndAdopted,
+): Promise<CommitFindings> => {
   const { allocation } = revision.spec;
   const { interfaces } = revision;
   if (interfaces === undefined || allocation.kind === 'size') return { issues: [], says: [] };
@@ -37,7 +37,7 @@ export const checkInterfaces = async (
   );
   if (changed.length === 0) return { issues: [], says: [] };
   const seen = await runtime.pins.interfaces(changed.flatMap((slot) => interfaces[slot]?.id ?? []));
-  const issues = changed.flatMap((slot): readonly Issue[] => {
+  const issues = changed.flatMap((slot): readonly InputIssue[] => {
     const one = seen.find(({ id }) => id === interfaces[slot]?.id);
     const message = one && interfaceProblem(one, slot, members);
     const path = pathText(['Properties', 'Instance', 'Properties', 'NetworkInterfaceIds', slot]);
@@ -45,7 +45,7 @@ export const checkInterfaces = async (
   });
   const replaced = changed.flatMap((slot) =>
     members.records
-      .filter((record) => isPresent(record) && record.logicalId === slot)
+      .filter((record) => isLiveMember(record) && record.logicalId === slot)
       .filter(({ networkInterface }) => networkInterface !== interfaces[slot]?.id)
       .map(({ id }) => `${id} (${slot})`),
   );
@@ -64,10 +64,10 @@ const dryRunIssues = async (
   runtime: Runtime,
   revision: Revision,
   slots: readonly LogicalId[],
-): Promise<readonly Issue[]> => {
+): Promise<readonly InputIssue[]> => {
   for (const slot of slots.slice(0, MAX_DRY_RUNS)) {
-    const pools = poolsForSlot(slot, revision).slice(0, 1);
-    const { issues = [] } = await checkLaunches(runtime, { ...revision, pools }, slot);
+    const pools = poolsForLogicalId(slot, revision).slice(0, 1);
+    const { issues = [] } = await checkLaunchesByDryRun(runtime, { ...revision, pools }, slot);
     if (issues.length > 0) return issues;
   }
   return [];
@@ -76,7 +76,7 @@ const dryRunIssues = async (
 const interfaceProblem = (
   { id, address, attachment }: InterfaceDescription,
   slot: LogicalId,
-  { records, adopted }: Members,
+  { records, adopted }: MembersAndAdopted,
 ): string | undefined => {
   if (isIpv4(slot) && address !== slot) return `${id} has the address ${address}, not ${slot}`;
   if (attachment === undefined) return undefined;

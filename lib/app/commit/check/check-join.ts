@@ -1,18 +1,18 @@
 import type { GroupSpec } from '../../../core/spec/group-spec.js';
-import { oldMembers } from '../../health/ended-cluster.js';
+import { joinAddresses } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
-import type { Origin } from '../origin.js';
+import type { CommitFindings } from '../findings.js';
+import type { CommitOrigin } from '../origin.js';
 
 /** Explains or refuses adding and removing `Join`. Two clusters cannot be merged. */
-export const checkJoin = (
+export const checkJoinChange = (
   runtime: Pick<Runtime, 'flavors'>,
   before: GroupSpec | undefined,
   spec: GroupSpec,
-  origin: Origin,
-): Findings => {
-  const was = before === undefined ? [] : oldMembers(runtime, before);
-  const becomes = oldMembers(runtime, spec);
+  origin: CommitOrigin,
+): CommitFindings => {
+  const was = before === undefined ? [] : joinAddresses(runtime, before);
+  const becomes = joinAddresses(runtime, spec);
   if (was.length > 0 && becomes.length === 0) {
     const words = `Join ends: ${was.join(', ')} must have left the cluster, or they lose their quorum when the group is destroyed`;
     return { says: [words], issues: [] };

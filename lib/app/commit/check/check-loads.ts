@@ -1,39 +1,39 @@
-import { isTransient, NotFoundError, RefusedError } from '../../../core/base/errors.js';
+import { isTransientError, NotFoundError, RefusedError } from '../../../core/base/errors.js';
 import { partitionOf } from '../../../core/base/partition.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
-import { withSample } from '../../../core/scaling/cpu-load.js';
+import { withCpuSample } from '../../../core/scaling/cpu-load.js';
 import type { LoadSource } from '../../../core/scaling/load-source.js';
-import { type SourceNeed, sourceNeeds } from '../../../core/scaling/source-needs.js';
-import { trackingCost } from '../../../core/scaling/tracking-cost.js';
-import type { Revision, Scaling } from '../../../core/spec/group-spec.js';
+import { type LoadSourceNeed, loadSourceNeeds } from '../../../core/scaling/source-needs.js';
+import { monthlyTrackingCost } from '../../../core/scaling/tracking-cost.js';
+import type { Revision, ScalingSpec } from '../../../core/spec/group-spec.js';
 import { readLoad } from '../../load/read-load.js';
-import type { LoadRuntime } from '../../runtime.js';
-import { type Findings, mergeFindings } from '../findings.js';
+import type { LoadReaderRuntime } from '../../runtime.js';
+import { type CommitFindings, mergeFindings } from '../findings.js';
 
-const NOTHING: Findings = { issues: [], warnings: [], says: [] };
+const NO_LOAD_FINDINGS: CommitFindings = { issues: [], warnings: [], says: [] };
 
 /**
  * Checks the load sources that this revision adds; an unreadable one refuses the commit. If any is new, all are read and shown in
  * the plan, so that the user can spot a wrong unit.
  */
-export const checkLoads = async (
-  runtime: LoadRuntime,
+export const checkLoadSources = async (
+  runtime: LoadReaderRuntime,
   before: Revision | undefined,
   { spec }: Revision,
   members: readonly InstanceRecord[] = [],
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   const { scaling } = spec;
-  if (scaling === undefined) return NOTHING;
+  if (scaling === undefined) return NO_LOAD_FINDINGS;
   const { track } = scaling;
   const known = (before?.spec.scaling?.track ?? []).map((source) => JSON.stringify(source));
-  if (track.every((source) => known.includes(JSON.stringify(source)))) return NOTHING;
-  const found: Findings[] = [];
+  if (track.every((source) => known.includes(JSON.stringify(source)))) return NO_LOAD_FINDINGS;
+  const found: CommitFindings[] = [];
   for (const [index, source] of track.entries()) {
     if (known.includes(JSON.stringify(source))) continue;
     const [key, refusal] = [keyOf(source), refusalOf(source)];
     const path = `Properties.Scaling.Track[${index}].${key}`;
     try {
-      const mistake = await ask(runtime, source);
+      const mistake = await probeLoadSource(runtime, source);
       if (mistake !== undefined) found.push({ issues: [{ path, message: mistake }], warnings: [] });
     } catch (error) {
       if (error instanceof NotFoundError)
@@ -43,22 +43,26 @@ export const checkLoads = async (
           issues: [{ path, message: `${refusal} (${error.message})`, transient: true }],
           warnings: [],
         });
-      else if (isTransient(error)) found.push({ issues: [], warnings: [error.message] });
+      else if (isTransientError(error)) found.push({ issues: [], warnings: [error.message] });
       else throw error;
     }
   }
   const { issues, warnings } = mergeFindings(found);
   if (issues.length > 0) return { issues, warnings, says: [] };
-  const read = await readLoad(runtime, withSample(track, members, runtime.clock.now()));
-  const needs = sourceNeeds(track, read);
+  const read = await readLoad(runtime, withCpuSample(track, members, runtime.clock.now()));
+  const needs = loadSourceNeeds(track, read);
   // There is no CPU metric until a member is in service.
   const silent = needs.filter((_, index) => !('cpu' in (track[index] ?? {}))).flatMap(noDataWarnings);
-  return { issues, warnings: [...warnings, ...silent], says: [...says(needs), costs(scaling)] };
+  return {
+    issues,
+    warnings: [...warnings, ...silent],
+    says: [...loadPlanLines(needs), trackingCostLine(scaling)],
+  };
 };
 
 /** Makes the smallest read that proves a source readable. @returns the problem, if there is one. */
-const ask = async (
-  { queues, targetGroups, metricReader, clock }: LoadRuntime,
+const probeLoadSource = async (
+  { queues, targetGroups, metricReader, clock }: LoadReaderRuntime,
   source: LoadSource,
 ): Promise<string | undefined> => {
   // Permission to read metrics covers all of them, and there may be no member in service yet.
@@ -90,19 +94,19 @@ const refusalOf = (source: LoadSource): string => {
 };
 
 /** A misspelled name also shows as missing data. */
-const noDataWarnings = ({ source, load }: SourceNeed): readonly string[] =>
+const noDataWarnings = ({ source, load }: LoadSourceNeed): readonly string[] =>
   load === undefined
     ? [
         `nothing is known of the ${source.replace(/^of /, 'metric ')}: the group does not scale in until it has data`,
       ]
     : [];
 
-const says = (needs: readonly SourceNeed[]): readonly string[] =>
+const loadPlanLines = (needs: readonly LoadSourceNeed[]): readonly string[] =>
   needs.flatMap(({ source, load, needs: size }) =>
     load === undefined ? [] : [`${load} ${source} ask for ${size} instance${size === 1 ? '' : 's'} now`],
   );
 
-const costs = (scaling: Scaling): string => {
+const trackingCostLine = (scaling: ScalingSpec): string => {
   const upTo = scaling.track.some((source) => 'cpu' in source) ? 'up to' : 'about';
-  return `Following its load costs ${upTo} $${trackingCost(scaling).toFixed(2)} a month`;
+  return `Following its load costs ${upTo} $${monthlyTrackingCost(scaling).toFixed(2)} a month`;
 };

@@ -1,16 +1,16 @@
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
-import { hasJoined } from '../../../core/cluster/shared-cluster.js';
+import { hasGroupJoinedCluster } from '../../../core/cluster/shared-cluster.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { allowsShrink } from '../commit-rules.js';
-import type { Findings } from '../findings.js';
-import { undoesCommit } from '../origin.js';
+import { documentAllowsShrink } from '../commit-rules.js';
+import type { CommitFindings } from '../findings.js';
+import { isGroupOrStackRollback } from '../origin.js';
 import { hasClusterData } from './check-cluster-end.js';
 
 /** Asks before a majority quorum shrinks below three members, because it then survives no failure. A rollback passes. */
-export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
+export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime): Promise<CommitFindings> => {
   const { before, revision, origin } = commit;
   const [from, to] = [before?.quorum, revision.quorum];
   if (from === undefined || to === undefined || to.leader !== undefined) return {};
@@ -19,7 +19,7 @@ export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime)
   const [were, are] = [from.majorityOf + others, to.majorityOf + others];
   if (!canLoseMember(to, were) || canLoseMember(to, are)) return {};
   const line = `The quorum shrinks from ${were} members to ${are}, and a cluster of fewer than three survives no failure`;
-  if (undoesCommit(origin) || allowsShrink(origin, revision.spec)) return { says: [line] };
+  if (isGroupOrStackRollback(origin) || documentAllowsShrink(origin, revision.spec)) return { says: [line] };
   const needsKey = origin.mark !== undefined || origin.upload !== undefined;
   return {
     says: [line],
@@ -30,6 +30,8 @@ export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime)
 /** The declared members of the other groups that have joined the cluster, and stay in it. */
 const votersOfOthers = async (runtime: Runtime, revision: Revision): Promise<number> =>
   (await otherVoterGroups(runtime, revision))
-    .filter((it) => it.group.watch !== 'destroying' && hasJoined(it) && mayBeInMemberList(runtime, it))
+    .filter(
+      (it) => it.group.watch !== 'destroying' && hasGroupJoinedCluster(it) && mayBeInMemberList(runtime, it),
+    )
     .filter((it) => runSameSoftware(runtime, revision, it.revision))
     .reduce((sum, it) => sum + (it.revision.quorum?.majorityOf ?? 0), 0);

@@ -1,55 +1,65 @@
 import { logicalId } from '../../../core/base/ids.js';
-import type { Issue } from '../../../core/base/issue.js';
-import { firstOf } from '../../../core/text/first-of.js';
-import { isSeed, seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
+import type { InputIssue } from '../../../core/base/issue.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
+import { isSeedVolume, seedLogicalId, seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
-import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
+import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
-import { undoesCommit } from '../origin.js';
-import { returnsToSteady } from '../returns-to-steady.js';
+import type { CommitFindings } from '../findings.js';
+import { isGroupOrStackRollback } from '../origin.js';
+import { returnsToSteadyConfig } from '../returns-to-steady.js';
 
-export const IN_PLACE =
+export const HOW_TO_RESTORE_TEXT =
   'To restore, commit it under another group ID, or destroy the group and give the volume a new name';
 
 /** Announces the founding of a cluster from snapshots, and refuses a new `SnapshotId` that would restore nothing. */
-export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescription[]): Findings => {
+export const checkSnapshotRestore = (
+  commit: CommitEffects,
+  ownVolumes: readonly VolumeDescription[],
+): CommitFindings => {
   const { record, current, before, revision, origin, members } = commit;
   const snapshots = seedSnapshots(revision).join(', ');
   const addedTo = (earlier: typeof current) =>
-    (revision.volumes ?? []).filter(({ name, snapshot }) => !earlier || !isSeed(earlier, name, snapshot));
-  if (snapshots === '') return { issues: takenNameIssues(commit, kept) };
+    (revision.volumes ?? []).filter(
+      ({ name, snapshot }) => !earlier || !isSeedVolume(earlier, name, snapshot),
+    );
+  if (snapshots === '') return { issues: takenNameIssues(commit, ownVolumes) };
   if (addedTo(before).length === 0) return {};
   const recorded = record?.volumes ?? [];
-  const adopted = kept
+  const adopted = ownVolumes
     .filter(({ id }) => !recorded.some((known) => known.id === id))
     .map((volume) => {
-      const { slot, name } = placeOfVolume(volume);
-      const restored = isSeed(revision, name, volume.snapshot) || undefined;
+      const { slot, name } = ownerOfVolume(volume);
+      const restored = isSeedVolume(revision, name, volume.snapshot) || undefined;
       return { id: volume.id, slot: logicalId(slot), name, restored };
     });
   const volumes = [...recorded, ...adopted];
   const isLive = record !== undefined && record.watch !== 'destroyed';
   const hasCluster = members.count > 0 || (isLive && Boolean(record.seeded || record.status.current));
   const issues = (origin.name === 'rollback' ? [] : addedTo(current)).flatMap(({ name, snapshot }) => {
-    if (kept.some((volume) => volume.snapshot === snapshot && placeOfVolume(volume).name === name)) return [];
+    if (ownVolumes.some((volume) => volume.snapshot === snapshot && ownerOfVolume(volume).name === name))
+      return [];
     const refusal = (why: string) => restoresNothing(name, snapshot, why);
-    if (hasCluster) return refusal(`the group already has a cluster. ${IN_PLACE}`);
+    if (hasCluster) return refusal(`the group already has a cluster. ${HOW_TO_RESTORE_TEXT}`);
     if (record?.volumeOrders?.some((order) => order.name === name))
-      return refusal(`a volume "${name}" is being created. ${IN_PLACE}`);
+      return refusal(`a volume "${name}" is being created. ${HOW_TO_RESTORE_TEXT}`);
     const ids = volumes.filter((volume) => volume.name === name).map(({ id }) => id);
     if (ids.length === 0) return [];
     return refusal(
-      `the group still has ${firstOf(ids, 5)} as "${name}". Give the volume a new name; or remove the tag holdfast.volume from each, and run holdfast volume forget ${revision.spec.id} VOLUME`,
+      `the group still has ${truncatedListText(ids, 5)} as "${name}". Give the volume a new name; or remove the tag holdfast.volume from each, and run holdfast volume forget ${revision.spec.id} VOLUME`,
     );
   });
   if (issues.length > 0) return { issues };
-  const slot = hasCluster ? undefined : seedSlot({ volumes, volumeOrders: record?.volumeOrders }, revision);
+  const slot = hasCluster
+    ? undefined
+    : seedLogicalId({ volumes, volumeOrders: record?.volumeOrders }, revision);
   const isCreated = revision.volumes?.every(({ name }) =>
     volumes.some((volume) => volume.slot === slot && volume.name === name),
   );
   if (slot === undefined || isCreated)
-    return { warnings: [`${snapshots} is not restored again: the group keeps its data. ${IN_PLACE}`] };
+    return {
+      warnings: [`${snapshots} is not restored again: the group keeps its data. ${HOW_TO_RESTORE_TEXT}`],
+    };
   return {
     says: [
       `Restoring ${snapshots} on ${slot}, which founds a new cluster; other members start empty once it leads`,
@@ -60,7 +70,7 @@ export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescrip
   };
 };
 
-const restoresNothing = (name: string, snapshot: string | undefined, why: string): Issue => ({
+const restoresNothing = (name: string, snapshot: string | undefined, why: string): InputIssue => ({
   path: `Properties.Instance.Properties.Volumes.${name}.Ebs.SnapshotId`,
   message: `${snapshot} would restore nothing, because ${why}`,
 });
@@ -69,18 +79,21 @@ const restoresNothing = (name: string, snapshot: string | undefined, why: string
  * Refuses a new `SnapshotId` under the name of an earlier volume, which the pet would get back instead. Without a stored revision nothing
  * shows that it is new. A volume that is still declared cannot change its snapshot at all.
  */
-const takenNameIssues = (commit: CommitEffects, kept: readonly VolumeDescription[]): readonly Issue[] => {
+const takenNameIssues = (
+  commit: CommitEffects,
+  ownVolumes: readonly VolumeDescription[],
+): readonly InputIssue[] => {
   const { current, before, revision, origin } = commit;
-  if (current === undefined || undoesCommit(origin) || returnsToSteady(commit)) return [];
+  if (current === undefined || isGroupOrStackRollback(origin) || returnsToSteadyConfig(commit)) return [];
   return (revision.volumes ?? []).flatMap(({ name, snapshot }) => {
     const last = current.volumes?.find((it) => it.name === name);
     if (snapshot === undefined || last?.snapshot === snapshot || (before && last)) return [];
-    const existing = kept.filter(
-      (volume) => placeOfVolume(volume).name === name && declaresVolume(revision, placeOfVolume(volume)),
+    const existing = ownVolumes.filter(
+      (volume) => ownerOfVolume(volume).name === name && declaresVolume(revision, ownerOfVolume(volume)),
     );
     if (existing.length === 0 || existing.some((volume) => volume.snapshot === snapshot)) return [];
     const ids = existing.map(({ id }) => id);
-    const why = `the group still has ${firstOf(ids, 5)} as "${name}". Give the volume a name that it never had, or leave out SnapshotId to return to that data`;
+    const why = `the group still has ${truncatedListText(ids, 5)} as "${name}". Give the volume a name that it never had, or leave out SnapshotId to return to that data`;
     return restoresNothing(name, snapshot, why);
   });
 };

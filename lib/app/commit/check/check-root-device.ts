@@ -2,23 +2,26 @@ import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { ROOT_DEVICE_NAMES } from '../../../core/spec/launch-defaults.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
-import { ifAnswered } from '../unoffered-zones.js';
+import type { CommitFindings } from '../findings.js';
+import { unlessEc2Unavailable } from '../unoffered-zones.js';
 
 /** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
 export const checkRootDevice = async (
   runtime: Pick<Runtime, 'pins'>,
   { spec, pins }: Revision,
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   const { properties } = spec.instance;
-  const mapped = [field(field(properties, 'RunInstancesInput'), 'BlockDeviceMappings')]
+  const mapped = [jsonFieldOrNull(jsonFieldOrNull(properties, 'RunInstancesInput'), 'BlockDeviceMappings')]
     .flat()
     .flatMap((it: Json, index) => {
-      const device = String(field(it, 'DeviceName'));
-      return ROOT_DEVICE_NAMES.includes(device) && field(it, 'NoDevice') === null ? { device, index } : [];
+      const device = String(jsonFieldOrNull(it, 'DeviceName'));
+      return ROOT_DEVICE_NAMES.includes(device) && jsonFieldOrNull(it, 'NoDevice') === null
+        ? { device, index }
+        : [];
     });
   if (mapped.length === 0) return {};
-  const roots = pins.rootDevices ?? (await ifAnswered(runtime.pins.rootDevices(properties, pins))) ?? {};
+  const roots =
+    pins.rootDevices ?? (await unlessEc2Unavailable(runtime.pins.rootDevices(properties, pins))) ?? {};
   const warnings = Object.entries<string>(roots).flatMap(([image, root]) =>
     mapped
       .filter(({ device }) => device !== root && ROOT_DEVICE_NAMES.includes(root))
@@ -30,4 +33,5 @@ export const checkRootDevice = async (
   return { warnings };
 };
 
-const field = (value: Json, key: string): Json => (isJsonObject(value) ? (value[key] ?? null) : null);
+const jsonFieldOrNull = (value: Json, key: string): Json =>
+  isJsonObject(value) ? (value[key] ?? null) : null;

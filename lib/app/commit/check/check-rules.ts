@@ -1,14 +1,14 @@
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { readRuleAlarms } from '../../load/read-load.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
 /** Reports the immediate effect of new or changed scaling rules, and which of them would have none. */
-export const checkRules = async (
+export const checkScalingRules = async (
   runtime: Pick<Runtime, 'alarmReader' | 'log'>,
   before: Revision | undefined,
   { spec }: Revision,
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   const { rules = [], track = [] } = spec.scaling ?? {};
   const isKnown = JSON.stringify(before?.spec.scaling?.rules ?? []) === JSON.stringify(rules);
   const never =

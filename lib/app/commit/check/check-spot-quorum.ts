@@ -1,9 +1,9 @@
 import type { Revision } from '../../../core/spec/group-spec.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
-import { undoesCommit } from '../origin.js';
-import { returnsToSteady } from '../returns-to-steady.js';
+import type { CommitFindings } from '../findings.js';
+import { isGroupOrStackRollback } from '../origin.js';
+import { returnsToSteadyConfig } from '../returns-to-steady.js';
 
 /** Returns the key that launches every member on Spot, if the cluster has no volumes on which it would return. */
 const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, pins }: Revision) =>
@@ -15,9 +15,10 @@ const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, p
  * Refuses a commit that newly puts all copies of a cluster's data on Spot instances. Stored specs, adoptions and rollbacks pass, because
  * their instances run already, and the cure replaces them.
  */
-export const checkSpotQuorum = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
+export const checkSpotQuorum = async (commit: CommitEffects, runtime: Runtime): Promise<CommitFindings> => {
   const { current, revision, origin, adoption, isPinned } = commit;
-  if (isPinned || adoption.ids.length > 0 || undoesCommit(origin) || returnsToSteady(commit)) return {};
+  if (isPinned || adoption.ids.length > 0 || isGroupOrStackRollback(origin) || returnsToSteadyConfig(commit))
+    return {};
   const key = await spotKeyOf(runtime, revision);
   if (key === undefined || (current && (await spotKeyOf(runtime, current)))) return {};
   const { plugin, properties } = revision.spec.flavor;

@@ -1,8 +1,8 @@
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import type { Runtime } from '../../runtime.js';
-import type { Findings } from '../findings.js';
-import type { Origin } from '../origin.js';
+import type { CommitFindings } from '../findings.js';
+import type { CommitOrigin } from '../origin.js';
 
 /**
  * Refuses a target group that is missing or takes no instances, and warns of an unreadable one. Only new ones are checked, so a commit
@@ -12,8 +12,8 @@ export const checkTargetGroups = async (
   runtime: Pick<Runtime, 'targetGroups'>,
   before: Revision | undefined,
   revision: Revision,
-  origin: Pick<Origin, 'pins'>,
-): Promise<Findings> => {
+  origin: Pick<CommitOrigin, 'pins'>,
+): Promise<CommitFindings> => {
   const named = revision.targetGroups ?? [];
   const known = before?.targetGroups ?? [];
   const results = await readTargetGroups(

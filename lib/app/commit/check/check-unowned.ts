@@ -1,12 +1,12 @@
-import { parseListing } from '../../../core/member/plugin-listing.js';
+import { parsePluginListing } from '../../../core/member/plugin-listing.js';
 import { GROUP_TAG, STACK_TAG } from '../../../core/member/tags.js';
 import { instancePluginOf } from '../../../core/spec/instance-plugin.js';
-import { firstOf } from '../../../core/text/first-of.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
 import { plural } from '../../../core/text/plural.js';
-import { isNoAnswer } from '../../health/start-command.js';
+import { isInconclusiveError } from '../../health/start-command.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
 const MAX_NAMED = 10;
 
@@ -14,16 +14,16 @@ const MAX_NAMED = 10;
  * Finds a plugin's instances that have a new group's tag and no owner, such as those that InfraKit launched. Holdfast cannot adopt them,
  * so the commit would double the group.
  */
-export const checkUnowned = async (
+export const checkUnownedInstances = async (
   { record, revision: { spec }, adoption, origin }: CommitEffects,
   { instancePlugins }: Runtime,
-): Promise<Findings> => {
+): Promise<CommitFindings> => {
   const plugin = instancePluginOf(spec);
   if (plugin === undefined || (record !== undefined && record.watch !== 'destroyed')) return {};
   const listing = await instancePlugins
     .call(plugin, 'Instance.DescribeInstances', { Tags: { [GROUP_TAG]: spec.id }, Properties: false })
-    .then(parseListing, (error: Error) => {
-      if (!isNoAnswer(error)) throw error;
+    .then(parsePluginListing, (error: Error) => {
+      if (!isInconclusiveError(error)) throw error;
       return error.message;
     });
   const tag = `${GROUP_TAG}=${spec.id}`;
@@ -34,7 +34,7 @@ export const checkUnowned = async (
     .filter(({ Tags, State }) => Tags[GROUP_TAG] === spec.id && !Tags[STACK_TAG] && State !== 'ending')
     .map(({ ID }) => ID);
   if (ids.length === 0) return {};
-  const found = `${plugin} already has ${plural(ids.length, 'instance')} with ${tag} (${firstOf(ids, MAX_NAMED)}); Holdfast neither adopts nor destroys such instances, and launches its own in addition`;
+  const found = `${plugin} already has ${plural(ids.length, 'instance')} with ${tag} (${truncatedListText(ids, MAX_NAMED)}); Holdfast neither adopts nor destroys such instances, and launches its own in addition`;
   // The group has members already, and is being restored after the loss of its record.
   if (adoption.ids.length > 0) return { warnings: [found] };
   if (origin.upload === undefined) return { warnings: [found], questions: [found] };

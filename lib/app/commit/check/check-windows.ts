@@ -1,46 +1,47 @@
-import { isTransient, RefusedError } from '../../../core/base/errors.js';
-import type { Issue } from '../../../core/base/issue.js';
+import { isTransientError, RefusedError } from '../../../core/base/errors.js';
+import type { InputIssue } from '../../../core/base/issue.js';
 import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { PluginSpec, Revision } from '../../../core/spec/group-spec.js';
 import type { Runtime } from '../../runtime.js';
-import type { Origin } from '../origin.js';
+import type { CommitOrigin } from '../origin.js';
 
-const WHY = {
+const WHY_LINUX_ONLY = {
   HealthCheck: 'it runs as a bash script on the node, so no instance would ever be healthy',
   StopCommand: 'it runs as a bash script on the node, so every drain would fail',
   Volumes: 'they are formatted and mounted by a bash boot script',
 } as const;
 
-type LinuxKey = keyof typeof WHY;
+type LinuxKey = keyof typeof WHY_LINUX_ONLY;
 
 /**
  * Refuses keys that need Linux in a group whose image is Windows. Only the commit that introduces the problem is refused: never one
  * that takes the pins of an earlier revision, such as a rollback. An image that cannot be read now is accepted.
  */
-export const windowsIssues = async (
+export const windowsImageIssues = async (
   runtime: Pick<Runtime, 'pins' | 'flavors'>,
   before: Revision | undefined,
   revision: Revision,
-  origin: Origin,
-): Promise<readonly Issue[]> => {
+  origin: CommitOrigin,
+): Promise<readonly InputIssue[]> => {
   const keys = linuxKeys(runtime, revision);
-  const kept = before === undefined ? [] : linuxKeys(runtime, before).filter((key) => keys.includes(key));
+  const sharedKeys =
+    before === undefined ? [] : linuxKeys(runtime, before).filter((key) => keys.includes(key));
   const isUnchanged =
-    kept.length === keys.length && before !== undefined && imageOf(before) === imageOf(revision);
+    sharedKeys.length === keys.length && before !== undefined && imageOf(before) === imageOf(revision);
   if (keys.length === 0 || isUnchanged || origin.pins !== undefined) return [];
   const windowsImage = ({ spec, pins }: Revision) =>
     runtime.pins.windowsImage(spec.instance.properties, pins).catch((error: unknown) => {
-      if (isTransient(error) || error instanceof RefusedError) return undefined;
+      if (isTransientError(error) || error instanceof RefusedError) return undefined;
       throw error;
     });
   const image = await windowsImage(revision);
   if (image === undefined) return [];
-  const known = before !== undefined && (await windowsImage(before)) !== undefined ? kept : [];
+  const known = before !== undefined && (await windowsImage(before)) !== undefined ? sharedKeys : [];
   return keys
     .filter((key) => !known.includes(key))
     .map((key) => ({
       path: key === 'Volumes' ? 'Properties.Instance.Properties.Volumes' : 'Properties.Flavor',
-      message: `${key} needs Linux, and ${image} is a Windows image: ${WHY[key]}. Leave ${key} out, or name a Linux image`,
+      message: `${key} needs Linux, and ${image} is a Windows image: ${WHY_LINUX_ONLY[key]}. Leave ${key} out, or name a Linux image`,
     }));
 };
 

@@ -2,10 +2,10 @@ import type { CommittedRevision, GroupRecord } from '../../../core/group/group-r
 import { isFromDocument } from '../../../core/revision/history.js';
 import { declaredSize } from '../../../core/spec/group-spec.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { lastFile } from '../last-applied.js';
+import { lastAppliedFile } from '../last-applied.js';
 
 /** The rollback whose kept `Max` a document lowers. The withdrawn file has that `Max` too, so a comparison with it finds nothing. */
-export const loweredMax = (
+export const rollbackWithLoweredMax = (
   record: GroupRecord,
   { current, parsed }: CommitEffects,
 ): CommittedRevision | undefined => {
@@ -16,7 +16,7 @@ export const loweredMax = (
     ? next !== undefined && next.max < live.max
     : (next?.max ?? declaredSize(parsed.spec.allocation)) < record.declared;
   if (rollback === undefined || !lowers) return undefined;
-  const file = lastFile(record);
+  const file = lastAppliedFile(record);
   const last =
     file?.revision ?? record.history.find((it) => it !== rollback && isFromDocument(it))?.number ?? 0;
   // A file that only copies the kept value makes no revision.

@@ -1,16 +1,16 @@
 /** Conflicts with an operator's acts that change no spec (docs/internals/protocol/rollouts.md#conflicts). */
 
 import type { Json } from '../../../core/base/json.js';
-import { agreeAt, changedPaths } from '../../../core/base/json-path.js';
+import { areEqualAtPath, changedPaths } from '../../../core/base/json-path.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { STOPPED_BY_USER } from '../../../core/rollout.js';
-import { hashedParts } from '../../../core/spec/config-hash.js';
+import { STOPPED_BY_USER_REASON } from '../../../core/rollout.js';
+import { hashedConfigParts } from '../../../core/spec/config-hash.js';
 import type { StoredSpec } from '../../../core/spec/group-spec.js';
-import { resolvedOf } from '../../../core/spec/resolved.js';
-import { keyNames } from '../../../core/text/key-names.js';
+import { resolvedAliasesOf } from '../../../core/spec/resolved.js';
+import { keyPathsText } from '../../../core/text/key-names.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { lastFile } from '../last-applied.js';
+import { lastAppliedFile } from '../last-applied.js';
 
 export interface ConflictLine {
   readonly path: string;
@@ -20,8 +20,8 @@ export interface ConflictLine {
 }
 
 /** A stack's Delete unwatches too, and a first file may then take the group over. */
-export const undoneUnwatch = (record: GroupRecord): readonly ConflictLine[] =>
-  record.watch === 'free' && (lastFile(record) !== undefined || record.restored)
+export const unwatchConflicts = (record: GroupRecord): readonly ConflictLine[] =>
+  record.watch === 'free' && (lastAppliedFile(record) !== undefined || record.restored)
     ? [
         {
           path: '',
@@ -32,22 +32,26 @@ export const undoneUnwatch = (record: GroupRecord): readonly ConflictLine[] =>
     : [];
 
 /** A document that differs in any of the stopped release's changes may be its fix, and is no conflict. */
-export const undoneStop = async (
+export const stopUpdateConflicts = async (
   { store }: Pick<Runtime, 'store'>,
   { id, rollout, history, configHash }: GroupRecord,
   { before, stored, rollsAnew }: CommitEffects,
 ): Promise<readonly ConflictLine[]> => {
-  const isStopped = rollout?.status === 'stopped' && rollout.reason === STOPPED_BY_USER;
+  const isStopped = rollout?.status === 'stopped' && rollout.reason === STOPPED_BY_USER_REASON;
   if (!isStopped || rollout.isRollback || rollout.configHash !== configHash || !before || !rollsAnew)
     return [];
   const from = history.find(({ number }) => number === rollout.from);
   const earlier = from && (await store.spec(id, from.specHash));
   if (earlier === undefined) return [];
-  const [was, stopped, next] = [launched(earlier), launched(before), launched(stored)];
+  const [was, stopped, next] = [
+    launchedConfigAndImages(earlier),
+    launchedConfigAndImages(before),
+    launchedConfigAndImages(stored),
+  ];
   const changes = changedPaths(was, stopped);
-  if (changes.length === 0 || !changes.every((path) => agreeAt(stopped, next, path))) return [];
+  if (changes.length === 0 || !changes.every((path) => areEqualAtPath(stopped, next, path))) return [];
   const keys = changes.filter(([key]) => key !== 'images');
-  const what = keys.length === 0 ? 'images' : keyNames(keys);
+  const what = keys.length === 0 ? 'images' : keyPathsText(keys);
   return [
     {
       path: '',
@@ -58,7 +62,7 @@ export const undoneStop = async (
 };
 
 /** A `Refresh` or a restart changes only the images behind the aliases. */
-const launched = (spec: Pick<StoredSpec, 'properties' | 'pins'>): Json => ({
-  ...hashedParts(spec.properties),
-  images: resolvedOf(spec),
+const launchedConfigAndImages = (spec: Pick<StoredSpec, 'properties' | 'pins'>): Json => ({
+  ...hashedConfigParts(spec.properties),
+  images: resolvedAliasesOf(spec),
 });

@@ -2,27 +2,34 @@
 
 import type { VolumeId } from '../../../core/base/ids.js';
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
-import { isPresent } from '../../../core/member/instance.js';
-import { filesEntry, type Loss, petEntry, volumeEntry, volumeHolding } from '../../../core/spec/abandon.js';
+import { isLiveMember } from '../../../core/member/instance.js';
+import {
+  abandonFilesEntry,
+  abandonPetEntry,
+  abandonVolumeEntry,
+  type DataLoss,
+  volumeContainingPath,
+} from '../../../core/spec/abandon.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { firstOf } from '../../../core/text/first-of.js';
-import { rankOf } from '../../../core/volumes/pet-restore.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
+import { restoreRankOf } from '../../../core/volumes/pet-restore.js';
 import type { DeclaredVolume } from '../../../core/volumes/volume.js';
-import { placeOfVolume } from '../../views/volume-views.js';
+import { ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 
 /** The maximum number of pets or volumes listed in one line. */
-export const MAX_LISTED = 10;
+export const MAX_LISTED_PER_LINE = 10;
 
 /** Whether a member that is replaced with an empty volume gets the data back from the others. */
-export const hasPeers = ({ quorum }: Revision): boolean => quorum !== undefined && canLoseMember(quorum);
+export const canRefillFromPeers = ({ quorum }: Revision): boolean =>
+  quorum !== undefined && canLoseMember(quorum);
 
-export const refillText = ({ quorum }: Revision): string =>
+export const refillFromPeersText = ({ quorum }: Revision): string =>
   quorum?.sharded
     ? 'each moves its shards to its peers first'
     : "each copies the cluster's data from its peers";
 
-interface VolumeLoss extends Loss {
+interface VolumeLoss extends DataLoss {
   /** The volumes that may have the only copy of the data. */
   readonly onlyCopies: readonly VolumeId[];
   /** A pet with restored data leaves, and one with older data or none takes its place. */
@@ -37,7 +44,7 @@ interface PetVolume {
   readonly rank?: number;
 }
 
-interface Edit {
+interface VolumeEdit {
   readonly from: Revision;
   readonly to: Revision;
   readonly known: readonly PetVolume[];
@@ -50,30 +57,37 @@ export const volumeLosses = (
 ): readonly VolumeLoss[] => {
   // The pets of an unwatched group keep running, and lose their data when they are next replaced.
   if (record?.watch === 'destroyed') return [];
-  const tagged = (volumes?.kept ?? []).map((it) => ({ ...placeOfVolume(it), id: it.id, rank: rankOf(it) }));
+  const tagged = (volumes?.petVolumes ?? []).map((it) => ({
+    ...ownerOfVolume(it),
+    id: it.id,
+    rank: restoreRankOf(it),
+  }));
   // The read by tags may lag, or omit a volume that has lost a tag.
   const edit = { from, to, known: [...tagged, ...(record?.volumes ?? [])] };
   // These pets never got the edit that this commit takes back.
-  const untouched = records.filter((it) => isPresent(it) && it.configHash === to.spec.configHash);
+  const untouched = records.filter((it) => isLiveMember(it) && it.configHash === to.spec.configHash);
   // Cattle take the place of all pets.
   const changed = petsOf(to.spec.allocation.kind === 'size' ? from : to).filter(
     (slot) => !untouched.some(({ logicalId }) => logicalId === slot),
   );
   return [
-    ...(from.volumes ?? []).flatMap((old) => [...unmounted(old, edit, changed), ...exchanged(old, edit)]),
-    ...(to.volumes ?? []).flatMap((added) => hidden(added, edit, changed)),
+    ...(from.volumes ?? []).flatMap((old) => [
+      ...unmountedVolumeLosses(old, edit, changed),
+      ...exchangedPetLosses(old, edit),
+    ]),
+    ...(to.volumes ?? []).flatMap((added) => hiddenFileLosses(added, edit, changed)),
   ];
 };
 
 /** Returns the volumes of adopted pets that the document lacks. Without a stored revision, only attachments show which are in service. */
-export const adoptionLosses = ({ revision, adoption, volumes }: CommitEffects): readonly Loss[] => {
-  const inUse = (volumes?.kept ?? []).filter(({ attachments }) =>
+export const adoptionLosses = ({ revision, adoption, volumes }: CommitEffects): readonly DataLoss[] => {
+  const inUse = (volumes?.petVolumes ?? []).filter(({ attachments }) =>
     attachments.some(({ instance }) => adoption.ids.includes(instance)),
   );
-  return [...new Set(inUse.map((it) => placeOfVolume(it).name))]
+  return [...new Set(inUse.map((it) => ownerOfVolume(it).name))]
     .filter((name) => !revision.volumes?.some((it) => it.name === name))
     .map((name) => ({
-      entries: [volumeEntry({ name })],
+      entries: [abandonVolumeEntry({ name })],
       line: `Running pets use the volume "${name}", which the document lacks: their successors will not have its data`,
     }));
 };
@@ -93,68 +107,73 @@ const slotsOf = (volumes: readonly PetVolume[]): readonly string[] =>
 const idsOf = (volumes: readonly PetVolume[]): readonly VolumeId[] => volumes.map(({ id }) => id);
 
 /** Pets that get another volume at the mount, or none. A volume is known by its name. */
-const unmounted = (
+const unmountedVolumeLosses = (
   old: DeclaredVolume,
-  { from, to, known }: Edit,
+  { from, to, known }: VolumeEdit,
   pets: readonly string[],
 ): readonly VolumeLoss[] => {
   const next = volumeAt(to, old);
-  const held = next?.name === old.name ? [] : volumesOf(known, pets, old.name);
-  if (held.length === 0) return [];
-  const entries = [volumeEntry(old)];
-  const slots = slotsOf(held);
+  const dataVolumes = next?.name === old.name ? [] : volumesOf(known, pets, old.name);
+  if (dataVolumes.length === 0) return [];
+  const entries = [abandonVolumeEntry(old)];
+  const slots = slotsOf(dataVolumes);
   const isNew = next !== undefined && volumesOf(known, slots, next.name).length === 0;
   if (isNew && next.snapshot !== undefined) {
     const line = `${old.mount} returns to ${next.snapshot}: later writes stay on the volume "${old.name}"`;
-    return [{ entries, line, onlyCopies: idsOf(held) }];
+    return [{ entries, line, onlyCopies: idsOf(dataVolumes) }];
   }
-  const where = firstOf(slots, MAX_LISTED);
+  const where = truncatedListText(slots, MAX_LISTED_PER_LINE);
   if (isNew) {
-    const isRefilled = hasPeers(to) && from.quorum !== undefined;
-    const refill = isRefilled ? `. The members are replaced one at a time, and ${refillText(to)}` : '';
+    const isRefilled = canRefillFromPeers(to) && from.quorum !== undefined;
+    const refill = isRefilled
+      ? `. The members are replaced one at a time, and ${refillFromPeersText(to)}`
+      : '';
     const line = `${old.mount} will be empty on ${where}: "${next.name}" is a new volume, and the data stays on "${old.name}"${refill}`;
-    return [{ entries, line, onlyCopies: isRefilled ? [] : idsOf(held) }];
+    return [{ entries, line, onlyCopies: isRefilled ? [] : idsOf(dataVolumes) }];
   }
   const moved = to.volumes?.find(({ name }) => name === old.name);
   const fate = moved ? `moves to ${moved.mount}` : 'is no longer mounted';
   const line = `${old.mount} will not have its data on ${where}: the data stays on the volume "${old.name}", which ${fate}`;
-  return [{ entries, line, onlyCopies: idsOf(held) }];
+  return [{ entries, line, onlyCopies: idsOf(dataVolumes) }];
 };
 
 /**
  * A logical ID with a volume leaves, and another arrives. That needs no entry if the new one has a volume of its own, unless the leaving
  * one was restored later. A plain shrink leaves no pet without its data.
  */
-const exchanged = (old: DeclaredVolume, { from, to, known }: Edit): readonly VolumeLoss[] => {
+const exchangedPetLosses = (old: DeclaredVolume, { from, to, known }: VolumeEdit): readonly VolumeLoss[] => {
   const [were, pets] = [petsOf(from), petsOf(to)];
-  const isRefilled = hasPeers(to) && from.quorum !== undefined && pets.some((slot) => were.includes(slot));
+  const isRefilled =
+    canRefillFromPeers(to) && from.quorum !== undefined && pets.some((slot) => were.includes(slot));
   const added = pets.filter((slot) => !were.includes(slot));
   const removed = were.filter((slot) => !pets.includes(slot));
-  const held = volumesOf(known, removed, old.name);
-  if (isRefilled || added.length === 0 || held.length === 0) return [];
-  const restored = Math.max(0, ...held.map(({ rank = 0 }) => rank));
+  const dataVolumes = volumesOf(known, removed, old.name);
+  if (isRefilled || added.length === 0 || dataVolumes.length === 0) return [];
+  const restored = Math.max(0, ...dataVolumes.map(({ rank = 0 }) => rank));
   const own = volumesOf(known, added, volumeAt(to, old)?.name).filter(({ rank = 0 }) => rank >= restored);
   const lacking = added.filter((slot) => !own.some((it) => it.slot === slot));
-  const stays = `the data stays on the volume "${old.name}" of ${firstOf(slotsOf(held), MAX_LISTED)}`;
-  const onlyCopies = idsOf(held);
+  const stays = `the data stays on the volume "${old.name}" of ${truncatedListText(slotsOf(dataVolumes), MAX_LISTED_PER_LINE)}`;
+  const onlyCopies = idsOf(dataVolumes);
   if (lacking.length === 0) {
-    const line = `${old.mount} gets other data on ${firstOf(added, MAX_LISTED)}, and ${stays}`;
+    const line = `${old.mount} gets other data on ${truncatedListText(added, MAX_LISTED_PER_LINE)}, and ${stays}`;
     return [{ entries: [], line, onlyCopies }];
   }
-  const line = `${old.mount} will not have its data on ${firstOf(lacking, MAX_LISTED)}: ${stays}`;
-  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies, undoesRestore: restored > 0 }];
+  const line = `${old.mount} will not have its data on ${truncatedListText(lacking, MAX_LISTED_PER_LINE)}: ${stays}`;
+  return [
+    { entries: slotsOf(dataVolumes).map(abandonPetEntry), line, onlyCopies, undoesRestore: restored > 0 },
+  ];
 };
 
 /** A new mount hides the files that a remaining volume has below it. */
-const hidden = (
+const hiddenFileLosses = (
   added: DeclaredVolume,
-  { from, to, known }: Edit,
+  { from, to, known }: VolumeEdit,
   pets: readonly string[],
 ): readonly VolumeLoss[] => {
-  const outer = volumeHolding(from, added.mount);
+  const outer = volumeContainingPath(from, added.mount);
   if (outer === undefined || outer.mount === added.mount || volumeAt(to, outer)?.name !== outer.name)
     return [];
   if (volumesOf(known, pets, outer.name).length === 0) return [];
   const line = `The volume "${added.name}" hides the files that "${outer.name}" has under ${added.mount}`;
-  return [{ entries: [filesEntry(added.mount)], line, onlyCopies: [] }];
+  return [{ entries: [abandonFilesEntry(added.mount)], line, onlyCopies: [] }];
 };

@@ -1,45 +1,45 @@
-import { recencyOf } from '../../../core/volumes/newest-data.js';
+import { dataRecencyOf } from '../../../core/volumes/newest-data.js';
 import { seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
 import type { Runtime } from '../../runtime.js';
-import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
-import { IN_PLACE } from '../check/check-restore.js';
+import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
+import { HOW_TO_RESTORE_TEXT } from '../check/check-restore.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
-import { undoesCommit } from '../origin.js';
-import { isSameRestore, lastRestore, restoreOf } from '../restored-from.js';
+import type { CommitFindings } from '../findings.js';
+import { isGroupOrStackRollback } from '../origin.js';
+import { declaredArchiveRestore, isSameRestore, restoreOfDestroyedGroup } from '../restored-from.js';
 
 /**
  * Says whether a commit's `Restore` founds the cluster, and refuses one that would bring a destroyed group back with other data.
  * `kept` has the volumes with the group's tags.
  */
-export async function explainArchive(
+export async function explainArchiveRestore(
   runtime: Runtime,
   commit: CommitEffects,
-  kept: readonly VolumeDescription[],
-): Promise<Findings> {
+  taggedVolumes: readonly VolumeDescription[],
+): Promise<CommitFindings> {
   const { record, before, revision, members, origin } = commit;
-  const restore = restoreOf(runtime, revision);
+  const restore = declaredArchiveRestore(runtime, revision);
   const isLive = record !== undefined && record.watch !== 'destroyed';
   if (
     restore === undefined ||
-    (undoesCommit(origin) && record?.status.current !== undefined) ||
-    (isLive && before && isSameRestore(restoreOf(runtime, before), restore))
+    (isGroupOrStackRollback(origin) && record?.status.current !== undefined) ||
+    (isLive && before && isSameRestore(declaredArchiveRestore(runtime, before), restore))
   )
     return {};
-  const own = kept.filter((volume) => declaresVolume(revision, placeOfVolume(volume)));
+  const own = taggedVolumes.filter((volume) => declaresVolume(revision, ownerOfVolume(volume)));
   const recordOf = ({ id }: VolumeDescription) => record?.volumes?.find((it) => it.id === id);
-  const data = own.map(recordOf).find((it) => it !== undefined && recencyOf(it) > 0);
-  if (data !== undefined && !isLive && !undoesCommit(origin)) {
+  const data = own.map(recordOf).find((it) => it !== undefined && dataRecencyOf(it) > 0);
+  if (data !== undefined && !isLive && !isGroupOrStackRollback(origin)) {
     // A drill has no backups of its own. Without a time, it asks for an end of the archive that has moved since.
     const isRepeatable = restore.time !== undefined || revision.spec.backup !== undefined;
-    if (!isRepeatable || !isSameRestore(await lastRestore(runtime, commit), restore)) {
+    if (!isRepeatable || !isSameRestore(await restoreOfDestroyedGroup(runtime, commit), restore)) {
       const message = `Restore would restore nothing, because the group's volumes "${data.name}" have data. To restore, give the volume a new name. To return to that data, remove Restore`;
       return { issues: [{ path: 'Properties.Flavor.Properties', message }] };
     }
   }
   if (data !== undefined || (isLive && record.status.current !== undefined))
-    return { warnings: [`Restore changes nothing, because the group has data. ${IN_PLACE}`] };
+    return { warnings: [`Restore changes nothing, because the group has data. ${HOW_TO_RESTORE_TEXT}`] };
   if (members.count > 0)
     return {
       warnings: [
@@ -56,6 +56,6 @@ export async function explainArchive(
     warnings:
       unknown.length === 0
         ? []
-        : [`Restore changes nothing if there is data on ${unknown.join(', ')}. ${IN_PLACE}`],
+        : [`Restore changes nothing if there is data on ${unknown.join(', ')}. ${HOW_TO_RESTORE_TEXT}`],
   };
 }

@@ -1,15 +1,15 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
-import { type InForce, isOutdated } from '../../../core/member/outdated.js';
-import { asideNow, asideText, outOfServiceNow } from '../../../core/member/set-aside.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
+import { type DeclaredConfig, isOutdated } from '../../../core/member/outdated.js';
+import { activeSetAsideEntries, outOfServiceEntries, setAsideText } from '../../../core/member/set-aside.js';
 import type { Allocation } from '../../../core/spec/group-spec.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
-interface Change {
+interface SetAsideContext {
   readonly record: GroupRecord | undefined;
   readonly records: readonly InstanceRecord[];
-  readonly declared: InForce;
+  readonly declared: DeclaredConfig;
   /** The commit begins a rollout. */
   readonly rolls: boolean;
   /** The allocation after the commit. */
@@ -17,24 +17,24 @@ interface Change {
   readonly now: Instant;
 }
 
-export interface ExplainedAside extends Findings {
+export interface SetAsideFindings extends CommitFindings {
   /** Outdated members that the rollout skips, because they are in standby. */
   readonly skipped: number;
 }
 
 /** Plan lines for the members that the commit would replace or remove, and that a user has protected or put in standby. */
-export const explainAside = ({
+export const explainSetAsideMembers = ({
   record,
   records,
   declared,
   rolls,
   allocation,
   now,
-}: Change): ExplainedAside => {
+}: SetAsideContext): SetAsideFindings => {
   if (record?.watch !== 'watched' || record.aside === undefined) return { says: [], skipped: 0 };
-  const protections = asideNow(record.aside, 'protected', now);
-  const standbys = outOfServiceNow(record.aside, now);
-  const members = records.filter(isPresent);
+  const protections = activeSetAsideEntries(record.aside, 'protected', now);
+  const standbys = outOfServiceEntries(record.aside, now);
+  const members = records.filter(isLiveMember);
   const isRolled = (member: InstanceRecord) => rolls && isOutdated(member, declared);
   const guarded = members.filter(({ id }) => protections.has(id) && !standbys.has(id)).length;
   const isSurplus = ({ logicalId }: InstanceRecord) =>
@@ -44,9 +44,9 @@ export const explainAside = ({
   const says = members.flatMap((member) => {
     const [standby, protection] = [standbys.get(member.id), protections.get(member.id)];
     if (standby !== undefined)
-      return isRolled(member) ? [`${member.id} is ${asideText(standby)}: the rollout skips it`] : [];
+      return isRolled(member) ? [`${member.id} is ${setAsideText(standby)}: the rollout skips it`] : [];
     if (protection === undefined) return [];
-    const is = `${member.id} is ${asideText(protection)}`;
+    const is = `${member.id} is ${setAsideText(protection)}`;
     if (isSurplus(member)) return [`${is}: it is not terminated before then`];
     return isRolled(member) ? [`${is}: the rollout cannot finish before then`] : [];
   });

@@ -1,22 +1,22 @@
-import { budgetOf } from '../../../core/spec/amount.js';
+import { disruptionBudgetOf } from '../../../core/spec/amount.js';
 import { changedKeys } from '../../../core/spec/changed-keys.js';
 import { declaredSize, type GroupSpec } from '../../../core/spec/group-spec.js';
 import { plural } from '../../../core/text/plural.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { explainAdopted } from './explain-members.js';
-import { hasOneCopy } from './explain-quorum.js';
+import { explainAdoptedAsIs } from './explain-members.js';
+import { hasOnlyOneDataCopy } from './explain-quorum.js';
 
 /** Plan lines that InfraKit does not have. */
 export const explainChanges = (commit: CommitEffects): readonly string[] => {
-  const { parsed, before, adoption, record, becomes: revision, members, begins, rollsAnew } = commit;
-  const outdated = begins ? members.outdated : 0;
+  const { parsed, before, adoption, record, becomes: revision, members, beginsRollout, rollsAnew } = commit;
+  const outdated = beginsRollout ? members.outdated : 0;
   const hashes = { from: before?.spec.configHash ?? parsed.spec.configHash, to: parsed.spec.configHash };
   const keys = changedKeys(before?.properties ?? parsed.properties, parsed.properties, hashes);
   const adopted = adoption.ids.length;
   const foreign = record?.foreign.length ?? 0;
   return [
     adopted > 0 ? `Adopting ${plural(adopted, 'instance')}` : '',
-    explainAdopted(members, revision),
+    explainAdoptedAsIs(members, revision),
     foreign > 0
       ? `${plural(foreign, 'foreign instance carries', 'foreign instances carry')} Holdfast's tags: not counted, never touched`
       : '',
@@ -27,14 +27,14 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
       ? `Rolls because of an earlier change or restart, which left ${plural(outdated, 'instance')} outdated`
       : '',
     ...keys.quiet.map((key) => `Changes without a roll: ${key}`),
-    outdated > 0 && !hasOneCopy(commit) ? explainOutage(revision.spec) : '',
+    outdated > 0 && !hasOnlyOneDataCopy(commit) ? explainOutage(revision.spec) : '',
   ].filter((line) => line !== '');
 };
 
 /** A surge alone keeps nothing running: the old instances are terminated as soon as the minimum available allows it. */
 const explainOutage = (spec: GroupSpec): string => {
   const size = declaredSize(spec.allocation);
-  const { floor, ceiling } = budgetOf(spec);
+  const { floor, ceiling } = disruptionBudgetOf(spec);
   if (size === 0 || floor > 0) return '';
   const remedy =
     spec.allocation.kind === 'size'

@@ -1,5 +1,5 @@
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { ownCheckOf } from '../../health/own-check.js';
+import { userHealthCheckOf } from '../../health/own-check.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 
@@ -8,7 +8,7 @@ export const explainWaivedCheck = (
   { before, revision, members }: CommitEffects,
   runtime: Runtime,
 ): readonly string[] => {
-  const checkOf = (it: Revision) => ownCheckOf(runtime, it)?.id;
+  const checkOf = (it: Revision) => userHealthCheckOf(runtime, it)?.id;
   if (before === undefined || members.outdated === 0) return [];
   const check = checkOf(revision);
   return check === undefined || check === checkOf(before)

@@ -1,4 +1,8 @@
-import { clusterCommandIn, documentValues, introducedValues } from '../../../core/access/document-keys.js';
+import {
+  addedDocumentValues,
+  clusterCommandNameOf,
+  documentValues,
+} from '../../../core/access/document-keys.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
 /**
@@ -6,7 +10,7 @@ import type { Revision } from '../../../core/spec/group-spec.js';
  * run, even without a `Stop`.
  */
 const commandOfRollout = (revision: Revision): string | undefined => {
-  const commands = documentValues(revision).map(clusterCommandIn);
+  const commands = documentValues(revision).map(clusterCommandNameOf);
   if (!commands.includes('Leave') || (revision.volumes ?? []).length === 0) return undefined;
   return commands.includes('Stop')
     ? 'members keep their volumes, so a rollout runs Stop instead of Leave'
@@ -14,8 +18,11 @@ const commandOfRollout = (revision: Revision): string | undefined => {
 };
 
 /** Warns of new or changed commands that a quorum depends on, and of a change in which of them a rollout runs. */
-export const commandWarnings = (before: Revision | undefined, revision: Revision): readonly string[] => {
-  const names = introducedValues(before, revision).flatMap((value) => clusterCommandIn(value) ?? []);
+export const clusterCommandWarnings = (
+  before: Revision | undefined,
+  revision: Revision,
+): readonly string[] => {
+  const names = addedDocumentValues(before, revision).flatMap((value) => clusterCommandNameOf(value) ?? []);
   const inRollout = commandOfRollout(revision);
   const reach =
     before === undefined ? '' : '; a changed command reaches all members at once, without a canary';

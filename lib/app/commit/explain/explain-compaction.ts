@@ -2,7 +2,7 @@ import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 
-const NOTE =
+const NO_COMPACTION_NOTE =
   'Note: etcd keeps every version of its keys until it is full, and then refuses writes. Unless its clients compact, set Compaction in its Flavor.Properties, such as {"KeepFor": "1h"}';
 
 /** A note for a new etcd group without `Compaction`. It is no warning, because some clients compact by themselves. */
@@ -19,7 +19,7 @@ export const explainCompaction = (
   };
   const { plugin: Plugin, properties: Properties } = revision.spec.flavor;
   const isNew = record === undefined || record.watch === 'destroyed';
-  return isNew && neverCompacts({ Plugin, Properties }) ? [NOTE] : [];
+  return isNew && neverCompacts({ Plugin, Properties }) ? [NO_COMPACTION_NOTE] : [];
 };
 
 const field = (value: Json, name: string): Json => (isJsonObject(value) ? (value[name] ?? null) : null);

@@ -2,7 +2,7 @@ import type { CommitEffects } from '../commit-effects.js';
 
 /** The plan's line for the outage that a rollout causes. */
 export const explainDowntime = (commit: CommitEffects): readonly string[] =>
-  commit.begins ? [drainLine(commit)].filter((line) => line !== undefined) : [];
+  commit.beginsRollout ? [drainLine(commit)].filter((line) => line !== undefined) : [];
 
 /** A pet's successor is launched after its drain, and a draining target gets no new request (ELB User Guide, "Deregistration delay"). */
 const drainLine = ({ before, revision: { spec } }: CommitEffects): string | undefined => {

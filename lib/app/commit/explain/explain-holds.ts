@@ -1,18 +1,22 @@
-import { heldUpdateText, quorumOutage, STARTS_WITH_QUORUM } from '../../../core/cluster/quorum-outage.js';
 import {
-  askConsentText,
+  quorumOutageReason,
+  STARTS_WITH_QUORUM_TEXT,
+  updateAwaitsQuorumText,
+} from '../../../core/cluster/quorum-outage.js';
+import {
+  confirmFixText,
   mountsSameVolumes,
-  NOT_FOR_NEW_FORMAT,
-  terminateDeadText,
+  NEW_DATA_FORMAT_WARNING,
+  terminateDeadMembersText,
 } from '../../../core/cluster/way-back.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import { declaredSize } from '../../../core/spec/group-spec.js';
-import { placesWithData } from '../../../core/volumes/returning.js';
+import { petsWithData } from '../../../core/volumes/returning.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { rollsBack } from '../origin.js';
+import { isRollbackOrigin } from '../origin.js';
 
 /** A commit without a quorum is accepted, and is not held: its work begins without a further command. */
 export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
@@ -21,17 +25,17 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
     return [
       `No member has an instance, so revision ${commit.revision.number} starts on all volumes without a canary`,
     ];
-  const outage = quorumOutage(record);
+  const outage = quorumOutageReason(record);
   if (record === undefined || outage === undefined) return [];
   if (rollsAnew)
     return [
-      heldUpdateText(record.id, outage),
+      updateAwaitsQuorumText(record.id, outage),
       ...explainWayBack(record, commit),
       ...explainFix(record, commit),
     ];
   return [
     changed
-      ? `Its ${outage}: a change of its members ${STARTS_WITH_QUORUM}. To stop it, commit the previous document again`
+      ? `Its ${outage}: a change of its members ${STARTS_WITH_QUORUM_TEXT}. To stop it, commit the previous document again`
       : `Its ${outage}: holdfast status ${record.id} shows the way back`,
   ];
 };
@@ -40,21 +44,27 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
 export const skipsCanary = ({ record, revision, records, rollsAnew, origin }: CommitEffects): boolean =>
   record !== undefined &&
   rollsAnew &&
-  !rollsBack(origin) &&
-  !records.some(isPresent) &&
-  placesWithData(record, revision).size > 0;
+  !isRollbackOrigin(origin) &&
+  !records.some(isLiveMember) &&
+  petsWithData(record, revision).size > 0;
 
 const explainFix = (
   { id, steady }: GroupRecord,
-  { before, revision, origin, begins }: CommitEffects,
+  { before, revision, origin, beginsRollout }: CommitEffects,
 ): readonly string[] => {
-  if (!begins || rollsBack(origin) || before === undefined || !mountsSameVolumes(revision, before)) return [];
+  if (
+    !beginsRollout ||
+    isRollbackOrigin(origin) ||
+    before === undefined ||
+    !mountsSameVolumes(revision, before)
+  )
+    return [];
   const isKnown = steady?.configHash === revision.spec.configHash && !origin.restart;
   return isKnown || declaredSize(revision.spec.allocation) === 1
     ? [
         `If this revision is the fix of the outage, terminate the dead members that holdfast status ${id} names`,
       ]
-    : [askConsentText(id)];
+    : [confirmFixText(id)];
 };
 
 const explainWayBack = (
@@ -62,7 +72,9 @@ const explainWayBack = (
   { origin }: CommitEffects,
 ): readonly string[] =>
   wayBack?.instances !== undefined && origin.name === 'rollback' && origin.restores === wayBack.revision
-    ? [`To get the quorum back after this rollback, ${terminateDeadText(wayBack)}. ${NOT_FOR_NEW_FORMAT}`]
+    ? [
+        `To get the quorum back after this rollback, ${terminateDeadMembersText(wayBack)}. ${NEW_DATA_FORMAT_WARNING}`,
+      ]
     : [];
 
 /** Notes that a freeze delays the plan. */

@@ -1,6 +1,6 @@
 import { isJsonObject, type Json } from '../../../core/base/json.js';
-import { isPresent } from '../../../core/member/instance.js';
-import { requestOf, textIn } from '../../../core/revision/candidate.js';
+import { isLiveMember } from '../../../core/member/instance.js';
+import { jsonStringOrUndefined, runInstancesInputOf } from '../../../core/revision/candidate.js';
 import { configHashOf } from '../../../core/spec/config-hash.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { tagSetId } from '../../../core/tags/tagging.js';
@@ -9,13 +9,15 @@ import { targetGroupName } from '../../../core/text/target-group-name.js';
 import type { CommitEffects } from '../commit-effects.js';
 
 /** Says what a change of `Tags` or a new target group does, and how a commit that outdates instances could keep them. */
-export const explainInPlace = (commit: CommitEffects): readonly string[] =>
-  [explainTags(commit), explainTargetGroups(commit), hint(commit)].filter((line) => line !== undefined);
+export const explainInPlaceChanges = (commit: CommitEffects): readonly string[] =>
+  [explainTags(commit), explainTargetGroups(commit), hintToAvoidRollout(commit)].filter(
+    (line) => line !== undefined,
+  );
 
 const explainTags = ({ current, revision, record, records, adoption }: CommitEffects): string | undefined => {
   const stored = record?.watch === 'destroyed' ? undefined : current;
   if (tagSetId(stored?.spec.tags) === tagSetId(revision.spec.tags)) return undefined;
-  const instances = records.filter(isPresent).length + adoption.ids.length;
+  const instances = records.filter(isLiveMember).length + adoption.ids.length;
   const volumes = record?.volumes?.length ?? 0;
   if (instances + volumes === 0) return undefined;
   const andVolumes = volumes === 0 ? '' : ` and ${plural(volumes, 'volume')}`;
@@ -38,35 +40,35 @@ const POOL_KEYS = [
   'RunInstancesInput.InstanceType',
 ].map((key) => `Instance.Properties.${key}`);
 
-const hint = ({
+const hintToAvoidRollout = ({
   before,
   revision,
   origin,
   isPlugin,
   rollsAnew,
-  begins,
+  beginsRollout,
 }: CommitEffects): string | undefined => {
   if (before === undefined || !rollsAnew || origin.again || origin.restart || isPlugin) return undefined;
   const changesOnly = (keys: readonly string[]) => hashWithout(keys, before) === hashWithout(keys, revision);
   if (changesOnly(TAG_KEYS))
     return 'Only tags change: to add or change tags in place, without replacing instances, undo this and use the key Tags, beside Instance';
-  return begins && changesOnly(POOL_KEYS) && addsPools(poolsOf(before), poolsOf(revision))
+  return beginsRollout && changesOnly(POOL_KEYS) && addsPools(poolsOf(before), poolsOf(revision))
     ? 'Only subnets or instance types are added: set Updating.Strategy to "opportunistic" to keep the running instances; only new ones then use the additions'
     : undefined;
 };
 
 const hashWithout = (keys: readonly string[], { properties }: Revision): string =>
-  configHashOf(keys.reduce((rest, key) => without(rest, key.split('.')), properties));
+  configHashOf(keys.reduce((rest, key) => withoutJsonPath(rest, key.split('.')), properties));
 
 /** Objects on the path are created, so that an absent one equals an emptied one. */
-const without = (value: Json | undefined, [key = '', ...path]: readonly string[]): Json => {
+const withoutJsonPath = (value: Json | undefined, [key = '', ...path]: readonly string[]): Json => {
   if (Array.isArray(value)) return value;
   const { [key]: inner, ...rest } = isJsonObject(value) ? value : {};
-  return path.length === 0 ? rest : { ...rest, [key]: without(inner, path) };
+  return path.length === 0 ? rest : { ...rest, [key]: withoutJsonPath(inner, path) };
 };
 
 const poolsOf = (revision: Revision): ReadonlySet<string> => {
-  const type = textIn(requestOf(revision).InstanceType);
+  const type = jsonStringOrUndefined(runInstancesInputOf(revision).InstanceType);
   return new Set(revision.pools.map(({ subnet, instanceType = type }) => `${subnet} ${instanceType}`));
 };
 

@@ -1,25 +1,25 @@
-import { explainChange, explainNew } from '../../../core/spec/explain-commit.js';
+import { explainGroupChange, explainNewGroup } from '../../../core/spec/explain-commit.js';
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
-import { firstOf } from '../../../core/text/first-of.js';
-import { endedBy } from '../commit-rules.js';
-import type { Compared } from '../compare-members.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
+import { terminationsOfShrink } from '../commit-rules.js';
+import type { MemberComparison } from '../compare-members.js';
 
 /** The first line of the plan, in InfraKit's wording. */
-export const explainSize = (
+export const planHeadline = (
   before: Revision | undefined,
   { spec: { allocation: to }, quorum }: Revision,
-  members: Compared,
+  members: MemberComparison,
   outdated: number,
 ): string => {
-  if (before === undefined) return explainNew(to);
+  if (before === undefined) return explainNewGroup(to);
   const from = before.spec.allocation;
-  return explainChange({
+  return explainGroupChange({
     from,
     to,
     outdated,
     addsFirst: quorum?.sharded === true,
     upToDate: members.count - outdated,
-    ends: endedBy(from, to, members.expected),
+    ends: terminationsOfShrink(from, to, members.expected),
     ...(members.expected.slots === undefined ? {} : { present: members.expected.slots }),
     ...(members.adopts
       ? { adds: declaredSize(to) - Math.max(declaredSize(from), members.filled.count) }
@@ -31,9 +31,9 @@ export const explainSize = (
 const MAX_LISTED = 5;
 
 /** Adoption replaces no instance, so the plan tells the user how to apply the declared config. */
-export const explainAdopted = ({ asAdopted: ids }: Compared, { spec }: Revision): string => {
+export const explainAdoptedAsIs = ({ asAdopted: ids }: MemberComparison, { spec }: Revision): string => {
   if (ids.length === 0) return '';
   const { id, updating } = spec;
   const how = updating.strategy === 'rolling' ? `; holdfast group restart ${id} replaces all instances` : '';
-  return `Adopted with another config, and left as they are: ${firstOf(ids, MAX_LISTED)}${how}`;
+  return `Adopted with another config, and left as they are: ${truncatedListText(ids, MAX_LISTED)}${how}`;
 };

@@ -2,9 +2,12 @@ import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
 /** Warns of packages that new members of `postgres` will lack. No health check runs a query that needs them. */
-export const removedPackages = (before: Revision | undefined, revision: Revision): readonly string[] => {
-  const kept = packagesOf(revision);
-  const removed = [...new Set(before && packagesOf(before))].filter((name) => !kept.includes(name));
+export const removedPackageWarnings = (
+  before: Revision | undefined,
+  revision: Revision,
+): readonly string[] => {
+  const remaining = packagesOf(revision);
+  const removed = [...new Set(before && packagesOf(before))].filter((name) => !remaining.includes(name));
   if (removed.length === 0) return [];
   return [
     `Packages no longer has ${removed.join(', ')}. Queries that need a removed package fail on each new member, which is healthy all the same, so the rollout does not stop. First drop the extensions that need it from every database, and remove it from Parameters`,

@@ -1,8 +1,12 @@
-import { surgesFirst, WAY_TEXTS, wayToReplace } from '../../../core/cluster/lone-member.js';
+import {
+  LONE_REPLACEMENT_TEXTS,
+  loneMemberReplacement,
+  successorJoinsFirst,
+} from '../../../core/cluster/lone-member.js';
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
 import { membersWithData } from '../../../core/cluster/without-list.js';
-import { placesWithData } from '../../../core/volumes/returning.js';
-import { oldMembers } from '../../health/ended-cluster.js';
+import { petsWithData } from '../../../core/volumes/returning.js';
+import { joinAddresses } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 
@@ -10,29 +14,31 @@ import type { CommitEffects } from '../commit-effects.js';
 export const explainSmallQuorum = (commit: CommitEffects, runtime: Runtime): readonly string[] => {
   const { quorum, spec } = commit.revision;
   if (quorum === undefined || canLoseMember(quorum)) return [];
-  if (wayToReplace(commit.revision) === 'destroy')
+  if (loneMemberReplacement(commit.revision) === 'destroy')
     return membersWithData(commit.records).length === 0 || commit.origin.namesLastCopy
       ? []
-      : [`One member stays while it has the last copy of the cluster's data: ${WAY_TEXTS.destroy}`];
+      : [
+          `One member stays while it has the last copy of the cluster's data: ${LONE_REPLACEMENT_TEXTS.destroy}`,
+        ];
   const rolls = commit.members.outdated > 0 && spec.updating.strategy === 'rolling';
-  const isLast = hasOneCopy(commit) && oldMembers(runtime, spec).length === 0;
+  const isLast = hasOnlyOneDataCopy(commit) && joinAddresses(runtime, spec).length === 0;
   const needsKey = rolls && !isLast && !spec.updating.allowQuorumLoss;
   const stopsAtTwo =
     quorum.staysListed && quorum.majorityOf === 1 && membersWithData(commit.records).length > 1;
   return [
     needsKey &&
       `A quorum of ${quorum.majorityOf} cannot lose a member: it rolls only with Updating.AllowQuorumLoss`,
-    isLast && (rolls || isMoved(commit) || expires(commit)) && lastCopyLine(commit),
+    isLast && (rolls || isMoved(commit) || expiresByLifetime(commit)) && lastCopyLine(commit),
     stopsAtTwo &&
       'The shrink stops at two members, unless Leave removes its member from the member list and Updating.AllowQuorumLoss is set',
   ].filter((line) => typeof line === 'string');
 };
 
 /** The group declares a cluster of one, whose data would not outlive its instance. */
-export const hasOneCopy = ({ record, revision, before, records }: CommitEffects): boolean => {
+export const hasOnlyOneDataCopy = ({ record, revision, before, records }: CommitEffects): boolean => {
   if (revision.quorum?.majorityOf !== 1 || (before && !before.quorum)) return false;
   if (record?.watch !== 'watched' || membersWithData(records).length === 0) return !revision.volumes?.length;
-  return placesWithData(record, revision).size === 0;
+  return petsWithData(record, revision).size === 0;
 };
 
 /** A cluster with a leader launches the new address first. */
@@ -48,10 +54,10 @@ const isMoved = ({
   return members.every(({ logicalId }) => logicalId !== allocation.logicalIds[0]);
 };
 
-const expires = ({ revision, changed }: CommitEffects): boolean =>
+const expiresByLifetime = ({ revision, changed }: CommitEffects): boolean =>
   changed && revision.spec.lifetimeSeconds !== undefined;
 
 const lastCopyLine = ({ revision }: CommitEffects): string =>
-  surgesFirst(revision)
+  successorJoinsFirst(revision)
     ? 'The only member is terminated after its successor has joined the cluster'
-    : `The only member is not replaced while it has the last copy of the cluster's data: ${WAY_TEXTS[wayToReplace(revision)]}`;
+    : `The only member is not replaced while it has the last copy of the cluster's data: ${LONE_REPLACEMENT_TEXTS[loneMemberReplacement(revision)]}`;

@@ -1,10 +1,10 @@
 import { type PetRestore, unfinishedRestore } from '../../../core/volumes/pet-restore.js';
-import { MAX_LISTED } from '../check/volume-losses.js';
+import { MAX_LISTED_PER_LINE } from '../check/volume-losses.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
+import type { CommitFindings } from '../findings.js';
 
 /** Names the open restores, those that the commit ends, and the pets that the remains of a restore keep from launching. */
-export const explainRestores = ({ record, revision, volumes }: CommitEffects): Findings => {
+export const explainRestores = ({ record, revision, volumes }: CommitEffects): CommitFindings => {
   const { allocation } = revision.spec;
   const pets = allocation.kind === 'size' ? [] : allocation.logicalIds;
   const blocked = pets.flatMap((slot) => {
@@ -27,7 +27,10 @@ export const explainRestores = ({ record, revision, volumes }: CommitEffects): F
         ? `The ${restoreText(it)} is open, and goes on: this revision can start on the restored data`
         : `The ${restoreText(it)} is open, and goes on, although ${it.slot} is not declared`,
     );
-  return { says: open.slice(0, MAX_LISTED), warnings: [...ended, ...blocked].slice(0, MAX_LISTED) };
+  return {
+    says: open.slice(0, MAX_LISTED_PER_LINE),
+    warnings: [...ended, ...blocked].slice(0, MAX_LISTED_PER_LINE),
+  };
 };
 
 const restoreText = ({ slot, parts }: PetRestore): string =>

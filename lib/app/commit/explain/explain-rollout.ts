@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { isHeld, isRolling, type Rollout } from '../../../core/rollout.js';
+import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
 export interface RolloutChange {
@@ -17,19 +17,20 @@ export const explainRollout = (change: RolloutChange): readonly string[] =>
   [fateOf(change), strategyOf(change)].filter((line) => line !== undefined);
 
 /** Whether an unfinished rollout already targets this config. A commit of that config then starts no other. */
-export const leadsTo = (rollout: Rollout | undefined, { spec }: Revision): boolean =>
-  (isRolling(rollout) || isHeld(rollout)) && rollout.configHash === spec.configHash;
+export const rolloutTargetsConfig = (rollout: Rollout | undefined, { spec }: Revision): boolean =>
+  (isRolloutRunning(rollout) || isRolloutSuspended(rollout)) && rollout.configHash === spec.configHash;
 
 const fateOf = ({ record, revision, rollsAnew, changed }: RolloutChange): string | undefined => {
   const rollout = record?.rollout;
-  if (record?.watch !== 'watched' || !(isRolling(rollout) || isHeld(rollout))) return undefined;
+  if (record?.watch !== 'watched' || !(isRolloutRunning(rollout) || isRolloutSuspended(rollout)))
+    return undefined;
   const { from, to, replaced, total, status } = rollout;
   const which = `the rollout from revision ${from} to ${to}`;
   if (!changed)
-    return `T${which.slice(1)} ${isHeld(rollout) ? `is ${status}` : 'goes on'} (${replaced} of ${total} done)`;
+    return `T${which.slice(1)} ${isRolloutSuspended(rollout) ? `is ${status}` : 'goes on'} (${replaced} of ${total} done)`;
   if (rollsAnew || rollout.configHash !== revision.spec.configHash)
     return `Supersedes ${which} (${replaced} of ${total} done)`;
-  if (isHeld(rollout)) return `T${which.slice(1)} stays ${status} under this revision`;
+  if (isRolloutSuspended(rollout)) return `T${which.slice(1)} stays ${status} under this revision`;
   return revision.spec.updating.strategy === 'opportunistic' && !record.rollout?.opportunistic
     ? `Stops ${which} (${replaced} of ${total} done)`
     : `T${which.slice(1)} continues under this revision`;

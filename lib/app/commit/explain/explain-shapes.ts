@@ -1,18 +1,22 @@
-import { agreeAt } from '../../../core/base/json-path.js';
-import { dollars } from '../../../core/spec/markets.js';
+import { areEqualAtPath } from '../../../core/base/json-path.js';
+import { spotPriceText } from '../../../core/spec/markets.js';
 import { plural } from '../../../core/text/plural.js';
-import { monthlyPrice, type VolumeDescription, type VolumeShape } from '../../../core/volumes/volume.js';
-import { volumeResets, wantedShape } from '../../../core/volumes/wanted-shape.js';
-import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
+import {
+  monthlyVolumePrice,
+  type VolumeDescription,
+  type VolumeShape,
+} from '../../../core/volumes/volume.js';
+import { neededVolumeChange, volumeResets } from '../../../core/volumes/wanted-shape.js';
+import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 
-interface Change {
+interface VolumeShapeChange {
   readonly from: VolumeShape;
   readonly to: VolumeShape;
 }
 
 /** Plan lines for the changes in place that cost money for good, or performance. `own` has no tagged copies: those never change. */
-export const explainShapes = (
+export const explainVolumeShapeChanges = (
   { record, before, revision }: CommitEffects,
   own: readonly VolumeDescription[],
 ): readonly string[] => {
@@ -23,8 +27,8 @@ export const explainShapes = (
       before?.volumes?.find((it) => it.name === name),
       declared,
     );
-    const changes = own.flatMap((from): readonly Change[] => {
-      const place = placeOfVolume(from);
+    const changes = own.flatMap((from): readonly VolumeShapeChange[] => {
+      const place = ownerOfVolume(from);
       // An earlier commit has explained a change that EC2 has yet to make.
       if (
         place.name !== name ||
@@ -32,7 +36,7 @@ export const explainShapes = (
         (isSame && declaresVolume(before, place))
       )
         return [];
-      const to = wantedShape(declared, records?.find(({ id }) => id === from.id) ?? {}, from);
+      const to = neededVolumeChange(declared, records?.find(({ id }) => id === from.id) ?? {}, from);
       return to === undefined ? [] : [{ from, to: to.type === from.type ? { ...from, ...to } : to }];
     });
     return [...growthLine(name, changes), ...throughputLine(name, changes)];
@@ -40,14 +44,14 @@ export const explainShapes = (
 };
 
 const isDeepEqual = (one: object | undefined, other: object): boolean =>
-  agreeAt({ ...one }, { ...other }, []);
+  areEqualAtPath({ ...one }, { ...other }, []);
 
-const growthLine = (name: string, changes: readonly Change[]): readonly string[] => {
+const growthLine = (name: string, changes: readonly VolumeShapeChange[]): readonly string[] => {
   const grown = changes.filter(({ from, to }) => (to.sizeGib ?? 0) > (from.sizeGib ?? 0));
   const [first] = grown;
   if (first === undefined) return [];
-  const price = (side: keyof Change) =>
-    dollars(grown.reduce((sum, it) => sum + monthlyPrice(it[side]), 0)).slice(0, -2);
+  const price = (side: keyof VolumeShapeChange) =>
+    spotPriceText(grown.reduce((sum, it) => sum + monthlyVolumePrice(it[side]), 0)).slice(0, -2);
   const least = Math.min(...grown.map(({ from }) => from.sizeGib ?? 0));
   return [
     `Enlarging ${plural(grown.length, 'volume')} "${name}" from ${least} to ${first.to.sizeGib} GiB, which cannot be undone: about ${price('to')} a month instead of ${price('from')}, at the prices of us-east-1`,
@@ -57,7 +61,7 @@ const growthLine = (name: string, changes: readonly Change[]): readonly string[]
 /** A small gp2 volume has 128 MiB/s, and gp3 has 125. That is worth no line. */
 const NEGLIGIBLE_MIB = 3;
 
-const throughputLine = (name: string, changes: readonly Change[]): readonly string[] => {
+const throughputLine = (name: string, changes: readonly VolumeShapeChange[]): readonly string[] => {
   const slower = changes.filter(({ from, to }) => peakOf(from) - peakOf(to) > NEGLIGIBLE_MIB);
   const [first] = slower;
   if (first === undefined) return [];

@@ -3,14 +3,14 @@ import type { CommitEffects } from '../commit-effects.js';
 /** Dollars for a GiB and month in us-east-1. Source: Amazon EBS pricing, standard tier. */
 const SNAPSHOT_GIB_PRICE = 0.05;
 
-const UNITS = [
+const INTERVAL_UNITS = [
   ['d', 86_400],
   ['h', 3_600],
   ['m', 60],
 ] as const;
 
 const intervalText = (seconds: number): string => {
-  const [letter, size] = UNITS.find(([, unit]) => seconds % unit === 0) ?? ['s', 1];
+  const [letter, size] = INTERVAL_UNITS.find(([, unit]) => seconds % unit === 0) ?? ['s', 1];
   return `${seconds / size}${letter}`;
 };
 

@@ -1,6 +1,6 @@
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
-import { dollars, marketsOf, priceIn } from '../../../core/spec/markets.js';
+import { splitSizeByMarket, spotPriceOfPool, spotPriceText } from '../../../core/spec/markets.js';
 import type { Runtime } from '../../runtime.js';
 import { readSpotPrices } from '../../spot-prices.js';
 
@@ -18,14 +18,14 @@ export const explainSpot = async (
     JSON.stringify(before.spec.spot) === JSON.stringify(spot) &&
     declaredSize(before.spec.allocation) === size;
   if (spot === undefined || isKnown) return [];
-  const wanted = marketsOf(spot, size);
+  const wanted = splitSizeByMarket(spot, size);
   const prices = wanted.spot === 0 ? [] : await readSpotPrices(runtime, revision);
-  const each = revision.pools.flatMap((pool) => priceIn(prices, pool)?.perHour ?? []);
-  const [least, most] = [Math.min(...each), Math.max(...each)].map(dollars);
+  const each = revision.pools.flatMap((pool) => spotPriceOfPool(prices, pool)?.perHour ?? []);
+  const [least, most] = [Math.min(...each), Math.max(...each)].map(spotPriceText);
   const range = least === most ? least : `${least} to ${most}`;
   const costs = each.length === 0 ? '' : `, which costs ${range} an hour each now`;
   const said = `${wanted.spot} of ${size} are Spot${costs}; ${wanted['on-demand']} are on-demand, at EC2's list price`;
-  const present = members.filter(isPresent);
+  const present = members.filter(isLiveMember);
   const onDemand = present.filter((member) => !member.spot).length;
   const moves = Math.min(present.length - wanted['on-demand'], onDemand - wanted['on-demand']);
   return moves > 0 && allocation.kind === 'size'

@@ -1,14 +1,14 @@
 import { isJsonObject } from '../../../core/base/json.js';
-import type { Pins, Revision } from '../../../core/spec/group-spec.js';
+import type { PinnedValues, Revision } from '../../../core/spec/group-spec.js';
 
 /**
  * Lists the types that `InstanceRequirements` resolve to, when they are pinned anew. Otherwise it names the types that the latest
  * lookup, `resolved`, has beyond the pinned ones. For `InstanceTypes`, it names those that are not used.
  */
-export const explainTypes = (
+export const explainInstanceTypes = (
   before: Revision | undefined,
   { spec, pins }: Revision,
-  resolved: Pins,
+  resolved: PinnedValues,
 ): readonly string[] => {
   const { properties } = spec.instance;
   if (!isJsonObject(properties) || pins.types === undefined) return [];
@@ -29,4 +29,4 @@ export const explainTypes = (
       ];
 };
 
-const namesOf = ({ types = [] }: Pins): readonly string[] => types.map(({ name }) => name);
+const namesOf = ({ types = [] }: PinnedValues): readonly string[] => types.map(({ name }) => name);

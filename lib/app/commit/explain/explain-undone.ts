@@ -1,24 +1,27 @@
 import type { Json } from '../../../core/base/json.js';
-import { agreeAt, changedPaths, getAt, type KeyPath } from '../../../core/base/json-path.js';
+import { areEqualAtPath, changedPaths, getAtPath, type KeyPath } from '../../../core/base/json-path.js';
 import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
-import { isSize } from '../../../core/revision/compare-documents.js';
-import { describeChange } from '../../../core/revision/describe-change.js';
-import { isFromDocument, isOfPredecessor } from '../../../core/revision/history.js';
-import { originOf } from '../../../core/revision/origin.js';
+import { isSizePath } from '../../../core/revision/compare-documents.js';
+import { describeRevisionChange } from '../../../core/revision/describe-change.js';
+import { isFromDocument, isOfDestroyedGroup } from '../../../core/revision/history.js';
+import { revisionOriginOf } from '../../../core/revision/origin.js';
 import type { RevisionStep } from '../../../core/revision/revision-step.js';
 import { lastDocumentSize } from '../../../core/scaling/kept-size.js';
-import { keyNames } from '../../../core/text/key-names.js';
-import { plainText } from '../../../core/text/plain-text.js';
+import { keyPathsText } from '../../../core/text/key-names.js';
+import { sanitizedLine } from '../../../core/text/plain-text.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
-import type { Findings } from '../findings.js';
-import { uploadKey } from '../origin.js';
-import { readSteps } from '../read-steps.js';
+import type { CommitFindings } from '../findings.js';
+import { groupFileKeyOf } from '../origin.js';
+import { readRevisionSteps } from '../read-steps.js';
 
-type Commit = CommitEffects & { readonly record: GroupRecord };
+type CommitOfKnownGroup = CommitEffects & { readonly record: GroupRecord };
 
 /** Names the work of others that a document or a rollback undoes, and another file that declared the group. */
-export const explainUndone = async (effects: CommitEffects, runtime: Runtime): Promise<Findings> => {
+export const explainUndoneChanges = async (
+  effects: CommitEffects,
+  runtime: Runtime,
+): Promise<CommitFindings> => {
   const { record, origin, changed } = effects;
   if (record === undefined || record.watch === 'destroyed') return {};
   const commit = { ...effects, record };
@@ -33,54 +36,62 @@ export const explainUndone = async (effects: CommitEffects, runtime: Runtime): P
 /** A rollback is meant to undo the first release after its target, so only the other changes are named. */
 const undoneByRollback = async (
   runtime: Runtime,
-  commit: Commit,
+  commit: CommitOfKnownGroup,
   target: number,
 ): Promise<readonly string[]> => {
   const { history } = commit.record;
   const since = history.findLast(({ number }) => number >= target);
   if (since === undefined) return [];
-  const steps = await readSteps(runtime, commit.record, since);
+  const steps = await readRevisionSteps(runtime, commit.record, since);
   const release = steps.findLast(({ isRelease }) => isRelease);
   return undoneLines(commit, steps, (step, path) => step !== release && !keepsItems(commit, step, path));
 };
 
 /** A merged list differs from the current one, and may still have everything that the step added and removed. */
-const keepsItems = ({ parsed }: Commit, { before, after }: RevisionStep, path: KeyPath): boolean => {
+const keepsItems = (
+  { parsed }: CommitOfKnownGroup,
+  { before, after }: RevisionStep,
+  path: KeyPath,
+): boolean => {
   const [old, now, next] = [itemsAt(before, path), itemsAt(after, path), itemsAt(parsed.properties, path)];
   const moved = [...old, ...now].filter((it) => old.includes(it) !== now.includes(it));
   return path.at(-1) === 'TargetGroupARNs' && moved.every((it) => next.includes(it) === now.includes(it));
 };
 
-const itemsAt = (properties: Json, path: KeyPath): readonly Json[] => [getAt(properties, path) ?? []].flat();
+const itemsAt = (properties: Json, path: KeyPath): readonly Json[] =>
+  [getAtPath(properties, path) ?? []].flat();
 
 /** A document's author knows the group as of the last document from the same source. A kept size can be older than that. */
-const undoneByDocument = async (runtime: Runtime, commit: Commit): Promise<readonly string[]> => {
+const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): Promise<readonly string[]> => {
   const { record, origin, applied, parsed, current } = commit;
-  const history = record.history.filter(({ number }) => !isOfPredecessor(record, number));
-  const own = history.find((it) => origin.upload !== undefined && it.origin === `s3:${uploadKey(origin)}`);
+  const history = record.history.filter(({ number }) => !isOfDestroyedGroup(record, number));
+  const own = history.find(
+    (it) => origin.upload !== undefined && it.origin === `s3:${groupFileKeyOf(origin)}`,
+  );
   const known = applied?.revision ?? (own ?? history.find(isFromDocument))?.number ?? 0;
-  const resizes = !agreeAt(current?.properties ?? null, parsed.properties, ['Allocation']);
+  const resizes = !areEqualAtPath(current?.properties ?? null, parsed.properties, ['Allocation']);
   const hasKeptSize = resizes && lastDocumentSize(record) !== record.declared;
   const oldest = history.findLast((it) => it.number > known || (hasKeptSize && isManual(it)));
   if (oldest === undefined) return [];
   const since = history.find(({ number }) => number < oldest.number) ?? oldest;
-  const steps = await readSteps(runtime, record, since);
+  const steps = await readRevisionSteps(runtime, record, since);
   return undoneLines(commit, steps, (step, path) => {
     const { entry, before } = step;
     // An editor starts from the stored spec, so only the return of an earlier value undoes something.
-    if (origin.fromEditor && !steps.some((it) => agreeAt(it.before, parsed.properties, path))) return false;
+    if (origin.fromEditor && !steps.some((it) => areEqualAtPath(it.before, parsed.properties, path)))
+      return false;
     // With `--changed`, `checkConflicts` reports everything but a new size.
-    if (origin.mark !== undefined && !isSize(path)) return false;
+    if (origin.mark !== undefined && !isSizePath(path)) return false;
     // A fix after a rollback undoes nothing, and `checkConflicts` reports a return to the same config.
-    if (originOf(entry) === 'rollback')
-      return entry.number > known && !step.isRelease && agreeAt(before, parsed.properties, path);
+    if (revisionOriginOf(entry) === 'rollback')
+      return entry.number > known && !step.isRelease && areEqualAtPath(before, parsed.properties, path);
     if (path[0] !== 'Allocation') return entry.number > known;
     return (entry.number > known || isManual(entry)) && reversesResize(step, parsed.properties, path);
   });
 };
 
 const isManual = (entry: CommittedRevision): boolean =>
-  entry.edited === true || ['scale', 'shrink'].includes(originOf(entry));
+  entry.edited === true || ['scale', 'shrink'].includes(revisionOriginOf(entry));
 
 /** Further growth does not undo a scale-out, and a change of other pets does not undo a shrink. */
 const reversesResize = ({ before, after }: RevisionStep, next: Json, path: KeyPath): boolean => {
@@ -93,23 +104,31 @@ const reversesResize = ({ before, after }: RevisionStep, next: Json, path: KeyPa
 
 /** Attributes each changed key to the newest step that set it. */
 const undoneLines = (
-  { current, parsed }: Commit,
+  { current, parsed }: CommitOfKnownGroup,
   steps: readonly RevisionStep[],
   isUndone: (step: RevisionStep, path: KeyPath) => boolean,
 ): readonly string[] => {
   const paths = changedPaths(current?.properties ?? parsed.properties, parsed.properties);
-  const authors = paths.map((path) => steps.find(({ before, after }) => !agreeAt(before, after, path)));
+  const authors = paths.map((path) =>
+    steps.find(({ before, after }) => !areEqualAtPath(before, after, path)),
+  );
   return steps.flatMap((step) => {
     const undone = paths.filter((path, index) => authors[index] === step && isUndone(step, path));
-    const change = step.hasGap ? `a change up to revision ${step.entry.number}` : describeChange(step.entry);
-    return undone.length === 0 ? [] : [`Undoes ${change}: ${keyNames(undone)}`];
+    const change = step.hasGap
+      ? `a change up to revision ${step.entry.number}`
+      : describeRevisionChange(step.entry);
+    return undone.length === 0 ? [] : [`Undoes ${change}: ${keyPathsText(undone)}`];
   });
 };
 
-const otherFile = ({ record: { history, applied, upload }, origin, changed }: Commit): readonly string[] => {
+const otherFile = ({
+  record: { history, applied, upload },
+  origin,
+  changed,
+}: CommitOfKnownGroup): readonly string[] => {
   const last = history.find(isFromDocument);
-  const ours = uploadKey(origin) ?? origin.mark?.file;
-  const isUploaded = originOf(last) === 'upload' && (last?.number ?? 0) > (applied?.revision ?? 0);
+  const ours = groupFileKeyOf(origin) ?? origin.mark?.file;
+  const isUploaded = revisionOriginOf(last) === 'upload' && (last?.number ?? 0) > (applied?.revision ?? 0);
   const theirs = isUploaded ? upload?.key : (applied?.file?.replace(/^s3:/, '') ?? upload?.key);
   if (theirs === undefined || origin.edited) return [];
   // A commit without `--changed` does not name its file. The same file has a longer name from another working directory.
@@ -120,6 +139,6 @@ const otherFile = ({ record: { history, applied, upload }, origin, changed }: Co
   if (!isOther) return [];
   const entry = isUploaded ? last : history.find(({ number }) => number === applied?.revision);
   return [
-    `Another file declared this group: ${plainText(theirs)}${entry ? `, in ${describeChange(entry)}` : ''}`,
+    `Another file declared this group: ${sanitizedLine(theirs)}${entry ? `, in ${describeRevisionChange(entry)}` : ''}`,
   ];
 };

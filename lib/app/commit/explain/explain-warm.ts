@@ -1,10 +1,10 @@
 import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { dollars } from '../../../core/spec/markets.js';
-import { monthlyPrice } from '../../../core/volumes/volume.js';
+import { spotPriceText } from '../../../core/spec/markets.js';
+import { monthlyVolumePrice } from '../../../core/volumes/volume.js';
 
 /** The plan line for the cost of the warm pool; empty if its size is unchanged. */
-export const explainWarm = (before: Revision | undefined, { spec }: Revision): readonly string[] => {
+export const explainWarmPool = (before: Revision | undefined, { spec }: Revision): readonly string[] => {
   const size = spec.warm?.size ?? 0;
   if ((before?.spec.warm?.size ?? 0) === size) return [];
   if (size === 0) return ['No more warm instances: those that wait are terminated'];
@@ -12,7 +12,7 @@ export const explainWarm = (before: Revision | undefined, { spec }: Revision): r
   const known =
     each === 0
       ? 'about $0.08 a month for each GiB of theirs'
-      : `about ${dollars(each * size).slice(0, -2)} a month in all`;
+      : `about ${spotPriceText(each * size).slice(0, -2)} a month in all`;
   return [`${size} warm: stopped until they are needed, they cost only their EBS volumes, ${known}`];
 };
 
@@ -23,6 +23,8 @@ const priceOfDisks = (properties: Json): number => {
   return (Array.isArray(devices) ? devices : []).reduce((sum: number, device: Json) => {
     const ebs = isJsonObject(device) && isJsonObject(device.Ebs) ? device.Ebs : {};
     const sizeGib = typeof ebs.VolumeSize === 'number' ? ebs.VolumeSize : 0;
-    return sum + monthlyPrice({ sizeGib, type: typeof ebs.VolumeType === 'string' ? ebs.VolumeType : 'gp2' });
+    return (
+      sum + monthlyVolumePrice({ sizeGib, type: typeof ebs.VolumeType === 'string' ? ebs.VolumeType : 'gp2' })
+    );
   }, 0);
 };

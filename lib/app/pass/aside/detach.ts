@@ -1,13 +1,13 @@
 import { RefusedError } from '../../../core/base/errors.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { groupEvent } from '../../../core/group/group-event.js';
-import { type InstanceState, isLive } from '../../../core/member/instance.js';
-import { ASIDE_FOR_MS, type SetAside } from '../../../core/member/set-aside.js';
-import { goneFrom } from '../../../core/member/stale-reads.js';
+import { type InstanceState, isLiveState } from '../../../core/member/instance.js';
+import { DEFAULT_SET_ASIDE_MS, type SetAsideEntry } from '../../../core/member/set-aside.js';
+import { absenceProvesGoneAt } from '../../../core/member/stale-reads.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import { publishEvents } from '../../publish-events.js';
-import { deregisterTargets, mayConnect, mayGetTraffic } from '../drain/deregister.js';
-import { type PassState, saveGroup } from '../pass-state.js';
+import { deregisterTargets, mayGetTraffic, mayHaveConnections } from '../drain/deregister.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
  * Releases the members to be detached, once their connections have drained: removes our tag, publishes the event, then drops the
@@ -20,14 +20,14 @@ export const detachMembers = async (state: PassState): Promise<void> => {
   const detached = (group.aside ?? []).filter(({ as }) => as === 'detached');
   if (detached.length === 0 || runtime.observes || group.watch !== 'watched') return;
   if (freezeInForce(group, now) !== undefined) return;
-  const leaving = await drained(
+  const leaving = await drainedForDetach(
     state,
     detached.filter(({ since, left }) => since !== undefined && !left),
     now,
   );
-  const left = leaving.length === 0 ? [] : await released(state, leaving);
+  const left = leaving.length === 0 ? [] : await releaseDetachedInstances(state, leaving);
   if (left.length > 0) {
-    const detachedEvent = ({ instance, reason, since }: SetAside) =>
+    const detachedEvent = ({ instance, reason, since }: SetAsideEntry) =>
       groupEvent(
         since ?? now,
         'instance.detached',
@@ -40,17 +40,17 @@ export const detachMembers = async (state: PassState): Promise<void> => {
       );
     await publishEvents(runtime, left.map(detachedEvent));
     const aside = (group.aside ?? []).map((it) => (left.includes(it) ? { ...it, left: true as const } : it));
-    await saveGroup(state, { aside }, true);
+    await saveGroupRecord(state, { aside }, true);
   }
-  await forgetLeft(state);
-  await remind(state, now);
+  await dropDetachedRecords(state);
+  await reportOverdueDetached(state, now);
 };
 
 /** Returns the members that were released. If EC2 refuses, they stay in standby and the refusal is published once. */
-const released = async (
+const releaseDetachedInstances = async (
   { runtime, group }: PassState,
-  leaving: readonly SetAside[],
-): Promise<readonly SetAside[]> => {
+  leaving: readonly SetAsideEntry[],
+): Promise<readonly SetAsideEntry[]> => {
   try {
     const done = await runtime.instances.release(leaving.map(({ instance }) => instance));
     return leaving.filter(({ instance }) => done.includes(instance));
@@ -70,23 +70,25 @@ const released = async (
 };
 
 /** The members that have left all target groups, or whose `DrainTimeout` is over and whose deregistration is accepted. */
-const drained = async (
+const drainedForDetach = async (
   state: PassState,
-  leaving: readonly SetAside[],
+  leaving: readonly SetAsideEntry[],
   now: number,
-): Promise<readonly SetAside[]> => {
+): Promise<readonly SetAsideEntry[]> => {
   const { runtime, revision } = state;
   const arns = revision.targetGroups ?? [];
   if (leaving.length === 0 || arns.length === 0) return leaving;
-  const sights = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
+  const readings = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
   const patience = revision.spec.updating.drainTimeoutSeconds * 1000;
-  const due = leaving.filter((it) => now >= (it.since ?? now) + patience || !sights.some(mayConnect(it)));
-  const inDoubt = due.filter((it) => sights.some(mayGetTraffic(it)));
+  const due = leaving.filter(
+    (it) => now >= (it.since ?? now) + patience || !readings.some(mayHaveConnections(it)),
+  );
+  const inDoubt = due.filter((it) => readings.some(mayGetTraffic(it)));
   const refusals = await deregisterTargets(state, arns, inDoubt);
   return due.filter(({ instance }) => !refusals.has(instance));
 };
 
-const forgetLeft = async (state: PassState): Promise<void> => {
+const dropDetachedRecords = async (state: PassState): Promise<void> => {
   const left = new Set((state.group.aside ?? []).flatMap((it) => (it.left ? [it.instance] : [])));
   const known = state.records.filter(({ id }) => left.has(id)).map(({ id }) => id);
   if (known.length === 0) return;
@@ -96,13 +98,13 @@ const forgetLeft = async (state: PassState): Promise<void> => {
 };
 
 /** A detached instance that still runs after its deadline is reported daily, until it is terminated or taken back. */
-const remind = async (state: PassState, now: number): Promise<void> => {
+const reportOverdueDetached = async (state: PassState, now: number): Promise<void> => {
   const { aside = [], id } = state.group;
   const due = aside.filter(({ left, until }) => left && now >= until);
   if (due.length === 0) return;
   const shown = await state.runtime.instances.byIds(due.map(({ instance }) => instance));
   const states = new Map(shown.map((it) => [it.id, it.state]));
-  const live = new Set(shown.filter((it) => isLive(it.state)).map((it) => it.id));
+  const live = new Set(shown.filter((it) => isLiveState(it.state)).map((it) => it.id));
   await publishEvents(
     state.runtime,
     due
@@ -120,16 +122,20 @@ const remind = async (state: PassState, now: number): Promise<void> => {
         ),
       ),
   );
-  const next = aside.flatMap((it) => (due.includes(it) ? afterLook(it, states.get(it.instance), now) : it));
-  await saveGroup(state, { aside: next.length === 0 ? undefined : next }, true);
+  const next = aside.flatMap((it) =>
+    due.includes(it) ? detachedAfterObservation(it, states.get(it.instance), now) : it,
+  );
+  await saveGroupRecord(state, { aside: next.length === 0 ? undefined : next }, true);
 };
 
 /** A forgotten instance can be adopted again, so its termination needs the same proof as a member's: one missed read is not enough. */
-const afterLook = (
-  { unseen, ...entry }: SetAside,
+const detachedAfterObservation = (
+  { unseen, ...entry }: SetAsideEntry,
   state: InstanceState | undefined,
   now: number,
-): readonly SetAside[] => {
-  if (state !== undefined) return isLive(state) ? [{ ...entry, until: now + ASIDE_FOR_MS }] : [];
-  return unseen ? [] : [{ ...entry, unseen: true, until: goneFrom({ launchedAt: entry.at }, now) }];
+): readonly SetAsideEntry[] => {
+  if (state !== undefined) return isLiveState(state) ? [{ ...entry, until: now + DEFAULT_SET_ASIDE_MS }] : [];
+  return unseen
+    ? []
+    : [{ ...entry, unseen: true, until: absenceProvesGoneAt({ launchedAt: entry.at }, now) }];
 };

@@ -1,17 +1,17 @@
 import { groupEvent } from '../../../core/group/group-event.js';
-import { applyStandby, outOfServiceNow } from '../../../core/member/set-aside.js';
+import { applyStandby, outOfServiceEntries } from '../../../core/member/set-aside.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import { publishEvents } from '../../publish-events.js';
-import { deregisterTargets, isStillIn } from '../drain/deregister.js';
-import { reportRefusal } from '../drain/refused-deregistration.js';
-import { type PassState, saveRecords } from '../pass-state.js';
+import { deregisterTargets, isStillRegistered } from '../drain/deregister.js';
+import { reportStandbyRefusal } from '../drain/refused-deregistration.js';
+import { type PassState, saveMemberRecords } from '../pass-state.js';
 
 /** Records which members have entered or left standby. */
 export const markStandby = async (state: PassState): Promise<void> => {
   const marked = applyStandby(state.records, state.group.aside, state.runtime.clock.now());
   const changed = marked.filter((record, index) => record !== state.records[index]);
-  await saveRecords(state, changed);
+  await saveMemberRecords(state, changed);
 };
 
 /**
@@ -22,16 +22,16 @@ export const deregisterStandby = async (state: PassState): Promise<void> => {
   const arns = state.revision.targetGroups ?? [];
   const { group, runtime } = state;
   const now = runtime.clock.now();
-  const standing = [...outOfServiceNow(group.aside, now).values()].filter(
+  const standing = [...outOfServiceEntries(group.aside, now).values()].filter(
     ({ since, left }) => since !== undefined && !left,
   );
   if (arns.length === 0 || standing.length === 0 || runtime.observes || group.watch !== 'watched') return;
-  const sights = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
-  const isUnreadable = sights.some(({ kind }) => kind === 'unreadable');
-  const still = standing.filter((it) => sights.some(isStillIn(it)));
+  const readings = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
+  const isUnreadable = readings.some(({ kind }) => kind === 'unreadable');
+  const still = standing.filter((it) => readings.some(isStillRegistered(it)));
   const refusals = await deregisterTargets(state, arns, isUnreadable ? standing : still);
   const [refusal] = refusals.values();
-  if (refusal !== undefined) await reportRefusal(state, refusal);
+  if (refusal !== undefined) await reportStandbyRefusal(state, refusal);
   await publishEvents(
     runtime,
     still

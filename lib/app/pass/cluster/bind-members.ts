@@ -1,15 +1,19 @@
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { flavorContext } from '../../health/ask-flavor.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
-import { failureOf, MOST_WAIT_MS } from './tidy-cluster.js';
+import { MAX_CLUSTER_TASK_WAIT_MS, whyClusterTaskFails } from './tidy-cluster.js';
 
 /** Has the cluster record the instances of its new members. After a failure, the next sweep wakes the group for another attempt. */
-export const bindMembers = async (state: PassState): Promise<void> => {
+export const bindNewMembers = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster } = state;
   if (cluster?.kind !== 'read' || !cluster.hasUnbound || group.watch !== 'watched') return;
-  if (freezeInForce(group, runtime.clock.now()) !== undefined || !hasTimeFor(state, 2 * MOST_WAIT_MS)) return;
+  if (
+    freezeInForce(group, runtime.clock.now()) !== undefined ||
+    !hasTimeFor(state, 2 * MAX_CLUSTER_TASK_WAIT_MS)
+  )
+    return;
   const { plugin, properties } = revision.spec.flavor;
   const task = runtime.flavors.find(plugin)?.bind?.(properties, flavorContext(runtime, revision));
-  const why = task && (await failureOf(state, task));
+  const why = task && (await whyClusterTaskFails(state, task));
   if (why !== undefined) runtime.log.warn('new members stay unbound for now', { group: group.id, why });
 };

@@ -1,8 +1,8 @@
 import type { Instant } from '../../../core/base/ids.js';
-import { endingText, nextToEnd } from '../../../core/cluster/certificate.js';
+import { certificateExpiryText, firstExpiringCertificate } from '../../../core/cluster/certificate.js';
 import { groupEvent } from '../../../core/group/group-event.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import { publishEvents } from '../../publish-events.js';
 import type { PassState } from '../pass-state.js';
 
@@ -13,9 +13,9 @@ export const certificateStatus = ({
   probed,
 }: PassState): Pick<GroupStatus, 'certificate'> => {
   if (group.watch !== 'watched') return {};
-  const members = new Set(records.filter(isPresent).map(({ id }) => id));
-  const news = probed?.certificates ?? { ending: [], answered: new Set() };
-  const certificate = nextToEnd(group.status.certificate, news, (id) => members.has(id));
+  const members = new Set(records.filter(isLiveMember).map(({ id }) => id));
+  const reported = probed?.certificates ?? { ending: [], answered: new Set() };
+  const certificate = firstExpiringCertificate(group.status.certificate, reported, (id) => members.has(id));
   return certificate === undefined ? {} : { certificate };
 };
 
@@ -30,7 +30,7 @@ export const publishCertificateEvents = async (
   const event =
     certificate === undefined
       ? groupEvent(now, 'cluster.certificate-renewed', group.id, 'no certificate expires within 14 days')
-      : groupEvent(now, 'cluster.certificate-ending', group.id, endingText(certificate), {
+      : groupEvent(now, 'cluster.certificate-ending', group.id, certificateExpiryText(certificate), {
           instance: certificate.instance,
         });
   await publishEvents(runtime, [event]);

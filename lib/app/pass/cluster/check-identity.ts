@@ -1,20 +1,24 @@
-import { conflictText, identityAfter, liveIdentity } from '../../../core/cluster/identity.js';
+import {
+  clusterIdentityAfterCheck,
+  identityConflictText,
+  liveClusterIdentity,
+} from '../../../core/cluster/identity.js';
 import { membersWithData } from '../../../core/cluster/without-list.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { foundingPath } from '../../health/ended-cluster.js';
+import { foundedClusterPath } from '../../health/ended-cluster.js';
 import type { PassState } from '../pass-state.js';
-import { orRetryLater } from '../unless-call-fails.js';
+import { retryLaterIfCallFails } from '../unless-call-fails.js';
 
 /**
  * Compares the parameter `cluster` with the ID on record. Unless they agree, the member list may be that of a second, empty cluster,
  * and counts as unreadable.
  */
-export const checkIdentity = async (state: PassState): Promise<void> => {
+export const checkClusterIdentity = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, records, cluster: view } = state;
-  const path = revision.quorum && foundingPath(runtime, revision);
+  const path = revision.quorum && foundedClusterPath(runtime, revision);
   state.identityDoubt = undefined;
   if (group.watch !== 'watched') return;
-  const known = path === undefined ? undefined : liveIdentity(state.identity, path, records);
+  const known = path === undefined ? undefined : liveClusterIdentity(state.identity, path, records);
   state.identity = known;
   if (path === undefined || (known === undefined && membersWithData(records).length === 0)) return;
   const compare = async () => {
@@ -23,12 +27,22 @@ export const checkIdentity = async (state: PassState): Promise<void> => {
     const { refounding } = (known && named !== known.id && (await runtime.store.read(group.id))) || group;
     const { configHash } = revision.spec;
     const now = runtime.clock.now();
-    state.identity = identityAfter(known, { path, named, view, records, configHash, refounding, now });
+    state.identity = clusterIdentityAfterCheck(known, {
+      path,
+      named,
+      view,
+      records,
+      configHash,
+      refounding,
+      now,
+    });
   };
-  const isRead = await orRetryLater(state, compare());
+  const isRead = await retryLaterIfCallFails(state, compare());
   const { identity } = state;
   if (isRead && identity?.conflict === undefined) return;
-  const reason = identity?.conflict ? conflictText(identity) : `the parameter ${path}/cluster cannot be read`;
+  const reason = identity?.conflict
+    ? identityConflictText(identity)
+    : `the parameter ${path}/cluster cannot be read`;
   state.identityDoubt = reason;
   // A node that finds another ID in the parameter answers as if its server were down.
   const mayServe = view?.kind !== 'unreadable' || view.mayServe || identity?.conflict !== undefined;
@@ -36,7 +50,11 @@ export const checkIdentity = async (state: PassState): Promise<void> => {
     state.cluster = { kind: 'unreadable', reason, hasMembers: true, ...(mayServe && { mayServe }) };
 };
 
-export const identityStatus = ({ group, revision, identity }: PassState): Pick<GroupStatus, 'identity'> => {
+export const clusterIdentityStatus = ({
+  group,
+  revision,
+  identity,
+}: PassState): Pick<GroupStatus, 'identity'> => {
   if (identity === undefined || revision.quorum === undefined) return {};
   if (group.watch === 'destroying' || group.watch === 'destroyed') return {};
   return { identity: group.watch === 'watched' ? identity : { ...identity, wasUnwatched: true } };

@@ -1,55 +1,61 @@
 import {
-  type CurrentMembers,
-  differsFromStored,
-  withRedundancy,
+  haveCurrentMembersChanged,
+  type MembersWithCurrentData,
+  withRedundancyHistory,
 } from '../../../core/cluster/current-members.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import { declaredSize } from '../../../core/spec/group-spec.js';
-import { recencyOf, volumeNameOf, withNewest } from '../../../core/volumes/newest-data.js';
-import { type PassState, publishEvent, saveEvents, saveGroup } from '../pass-state.js';
+import { dataRecencyOf, volumeNameOf, withNewestVolumes } from '../../../core/volumes/newest-data.js';
+import { applyMemberEvents, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 /**
  * Stores which members and volumes are current and which members are copying, by the member list that this pass has just read. The set is written before
  * the pass admits or terminates a member, so that a crash cannot leave a lost copy on record as current.
  */
-export const saveReplication = async (state: PassState): Promise<void> => {
+export const saveReplicationState = async (state: PassState): Promise<void> => {
   const { cluster, group } = state;
   if (cluster?.kind === 'lost' && cluster.allEnded && group.status.current !== undefined) {
     // A recovery founds a new cluster, to which the set does not apply.
     const { current: _, ...status } = group.status;
-    await saveGroup(state, { status }, false);
+    await saveGroupRecord(state, { status }, false);
   }
   if (cluster === undefined || cluster.kind === 'lost') return;
   if (cluster.kind === 'read' && cluster.current !== undefined) await saveCurrent(state, cluster.current);
   const copies = cluster.kind === 'read' ? (cluster.copies ?? {}) : cluster.copies;
   if (copies === undefined) return;
-  await saveEvents(state, (record) => isPresent(record) && { kind: 'copy-listed', state: copies[record.id] });
+  await applyMemberEvents(
+    state,
+    (record) => isLiveMember(record) && { kind: 'copy-listed', state: copies[record.id] },
+  );
 };
 
-const saveCurrent = async (state: PassState, listed: CurrentMembers): Promise<void> => {
+const saveCurrent = async (state: PassState, listed: MembersWithCurrentData): Promise<void> => {
   const { group, revision, records, runtime } = state;
   const { status, volumes: known = [], watch } = group;
   const now = runtime.clock.now();
   const hadSeveral =
-    known.filter((it) => recencyOf(it) > 0 && it.name === dataVolumeName(state)).length > 1 ||
-    records.filter((it) => isPresent(it) && it.everHealthy).length > 1;
+    known.filter((it) => dataRecencyOf(it) > 0 && it.name === dataVolumeName(state)).length > 1 ||
+    records.filter((it) => isLiveMember(it) && it.everHealthy).length > 1;
   const declared = declaredSize(revision.spec.allocation);
-  const current = withRedundancy(status.current, listed, { declared, hadSeveral }, now);
+  const current = withRedundancyHistory(status.current, listed, { declared, hadSeveral }, now);
   const isManaged = watch === 'watched' || watch === 'destroying';
-  const volumes = isManaged ? withNewest(known, volumesOf(state, current), now) : undefined;
+  const volumes = isManaged ? withNewestVolumes(known, volumesOf(state, current), now) : undefined;
   const isSame =
-    !differsFromStored(current, status.current) && current.aloneSince === status.current?.aloneSince;
+    !haveCurrentMembersChanged(current, status.current) && current.aloneSince === status.current?.aloneSince;
   if (isSame && volumes === undefined) return;
   await publishLeaderChange(state, current);
-  await saveGroup(state, { status: { ...status, current }, ...(volumes && { volumes }) }, false);
+  await saveGroupRecord(state, { status: { ...status, current }, ...(volumes && { volumes }) }, false);
 };
 
 /** A destroy terminates the leader too, which is no failover. */
-const publishLeaderChange = async (state: PassState, { leader, members }: CurrentMembers): Promise<void> => {
+const publishLeaderChange = async (
+  state: PassState,
+  { leader, members }: MembersWithCurrentData,
+): Promise<void> => {
   const former = state.group.status.current?.leader;
   if (state.group.watch !== 'watched' || former === undefined || leader === undefined || leader === former)
     return;
-  await publishEvent(state, 'cluster.leader-changed', `the leader is ${leader}, and was ${former}`, {
+  await publishPassEvent(state, 'cluster.leader-changed', `the leader is ${leader}, and was ${former}`, {
     instance: members[leader],
   });
 };
@@ -60,7 +66,7 @@ const dataVolumeName = ({ runtime, revision }: PassState): string | undefined =>
 };
 
 /** The volumes on which these members keep their data. */
-const volumesOf = (state: PassState, { members }: CurrentMembers) => {
+const volumesOf = (state: PassState, { members }: MembersWithCurrentData) => {
   const attached = state.records.flatMap(({ id, logicalId = '', disks }) =>
     members[logicalId] === id && disks?.since !== undefined ? (disks.volumes ?? []) : [],
   );

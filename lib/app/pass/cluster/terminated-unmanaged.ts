@@ -1,8 +1,8 @@
 import { isJsonObject } from '../../../core/base/json.js';
-import { silentUnmanaged } from '../../../core/cluster/cluster.js';
-import { isLive, isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
+import { unreachableUnmanagedVoters } from '../../../core/cluster/cluster.js';
+import { isLiveMember, isLiveState, MAX_READ_LAG_MS } from '../../../core/member/instance.js';
 import type { Allocation } from '../../../core/spec/group-spec.js';
-import { type PassState, saveGroup } from '../pass-state.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
  * Finds cluster members that were terminated while the group was unwatched, and so have no record. EC2 shows a terminated instance
@@ -10,15 +10,15 @@ import { type PassState, saveGroup } from '../pass-state.js';
  * read can lag. Where a cluster lists no instance ID, the address is looked up.
  * @returns instance IDs and addresses.
  */
-export const terminatedUnmanaged = async (state: PassState): Promise<ReadonlySet<string>> => {
+export const findTerminatedUnmanaged = async (state: PassState): Promise<ReadonlySet<string>> => {
   const { runtime, revision, group } = state;
   const before = group.strangers ?? [];
-  const isAsked =
+  const hasMemberList =
     revision.quorum !== undefined && group.watch === 'watched' && state.cluster?.kind === 'read';
   // A plugin that omits a member may omit any instance.
-  const isBlind = state.records.some((it) => it.provider && isPresent(it) && it.absentSince !== undefined);
-  if (!isAsked || isBlind) return new Set();
-  const silent = silentUnmanaged(state.cluster, state.records);
+  const isBlind = state.records.some((it) => it.provider && isLiveMember(it) && it.absentSince !== undefined);
+  if (!hasMemberList || isBlind) return new Set();
+  const silent = unreachableUnmanagedVoters(state.cluster, state.records);
   const instances = silent.flatMap(({ instance }) => instance ?? []);
   const addresses = await everDeclared(
     state,
@@ -31,14 +31,16 @@ export const terminatedUnmanaged = async (state: PassState): Promise<ReadonlySet
     ...holders.map(({ privateIp }) => privateIp),
   ]);
   const now = runtime.clock.now();
-  const strangers = [...instances, ...addresses]
+  const absentMembers = [...instances, ...addresses]
     .filter((name) => !seen.has(name))
     .map((name) => before.find((known) => known.name === name) ?? { name, absentSince: now });
-  if (strangers.length !== before.length || strangers.some((one) => !before.includes(one)))
-    await saveGroup(state, { strangers: strangers.length > 0 ? strangers : undefined }, false);
+  if (absentMembers.length !== before.length || absentMembers.some((one) => !before.includes(one)))
+    await saveGroupRecord(state, { strangers: absentMembers.length > 0 ? absentMembers : undefined }, false);
   return new Set([
-    ...shown.filter(({ state: seen }) => !isLive(seen)).map(({ id }) => id),
-    ...strangers.filter(({ absentSince }) => now - absentSince >= OLDEST_READ_MS).map(({ name }) => name),
+    ...shown.filter(({ state: seen }) => !isLiveState(seen)).map(({ id }) => id),
+    ...absentMembers
+      .filter(({ absentSince }) => now - absentSince >= MAX_READ_LAG_MS)
+      .map(({ name }) => name),
   ]);
 };
 

@@ -6,7 +6,7 @@
 import { membersWithData } from '../../../core/cluster/without-list.js';
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { AWAITS_PARTNERS, type DrainOrder } from '../../../core/order.js';
+import { type DrainOrder, PARTNER_MAJORITY_TEXT } from '../../../core/order.js';
 import { hasHealthyPartners } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
 import { hasLostPeer } from './last-copy.js';
@@ -27,7 +27,7 @@ export const mayAwaitPartners = (state: PassState, order: DrainOrder): boolean =
 };
 
 /** The next step of a waiting order. If the member answers again or is stopped, the planner decides anew. */
-export const partnersVerdict = async (
+export const partnerWaitVerdict = async (
   state: PassState,
   order: DrainOrder,
 ): Promise<'wait' | 'proceed' | 'withdraw'> => {
@@ -42,7 +42,7 @@ export const partnersVerdict = async (
 };
 
 /** The event for an order that begins to wait. */
-export const partnersEvents = (
+export const partnerWaitEvents = (
   { runtime, group }: PassState,
   before: DrainOrder,
   { awaitsPartnersSince, instance, id }: DrainOrder,
@@ -50,7 +50,7 @@ export const partnersEvents = (
   before.awaitsPartnersSince !== undefined || awaitsPartnersSince === undefined
     ? []
     : [
-        groupEvent(runtime.clock.now(), 'instance.kept', group.id, `it waits for ${AWAITS_PARTNERS}`, {
+        groupEvent(runtime.clock.now(), 'instance.kept', group.id, `it waits for ${PARTNER_MAJORITY_TEXT}`, {
           instance,
           what: `${id}-partners`,
         }),

@@ -1,12 +1,12 @@
 import { NotFoundError, RefusedError } from '../../../core/base/errors.js';
 import type { DrainOrder } from '../../../core/order.js';
-import type { PluginTask } from '../../../ports/flavor.js';
-import { isNoAnswer } from '../../health/start-command.js';
+import type { PluginDrainTask } from '../../../ports/flavor.js';
+import { isInconclusiveError } from '../../health/start-command.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
-import { failedCallOf } from './refused-drain.js';
+import { failedDrainCallOf } from './refused-drain.js';
 
 /** A plugin that has not answered for this long has failed, so that an outage blocks no termination. */
-const MOST_SILENCE_MS = 60_000;
+const MAX_PLUGIN_SILENCE_MS = 60_000;
 /** The time for one call, plus what the pass needs after it. */
 const CALL_MS = 20_000;
 
@@ -14,7 +14,7 @@ const CALL_MS = 20_000;
 export const drainByPlugin = async (
   state: PassState,
   order: DrainOrder,
-  { flavor, instance }: PluginTask,
+  { flavor, instance }: PluginDrainTask,
 ): Promise<DrainOrder | { readonly how: string; readonly failed: boolean }> => {
   const { plugins, clock } = state.runtime;
   if (!hasTimeFor(state, CALL_MS)) return order;
@@ -23,11 +23,11 @@ export const drainByPlugin = async (
     const { silentSince, ...answered } = order;
     return silentSince === undefined ? order : answered;
   } catch (error) {
-    if (!isNoAnswer(error) || failedCallOf(state, error)) throw error;
+    if (!isInconclusiveError(error) || failedDrainCallOf(state, error)) throw error;
     const now = clock.now();
     const { silentSince = now } = order;
     const isFinal = error instanceof RefusedError || error instanceof NotFoundError;
-    if (isFinal || now - silentSince >= MOST_SILENCE_MS)
+    if (isFinal || now - silentSince >= MAX_PLUGIN_SILENCE_MS)
       return { how: `its drain failed: ${error instanceof Error ? error.message : error}`, failed: true };
     return order.silentSince === undefined ? { ...order, silentSince } : order;
   }

@@ -4,39 +4,46 @@ import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
 /** A pass needs up to this long from one part of a drain to the next. A longer gap was a freeze or an outage. */
-const PROMPT_MS = 10_000;
+const MAX_DRAIN_GAP_MS = 10_000;
 
 /** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol/rollouts.md#deadlines). */
-export const withLateStart = (state: PassState, order: DrainOrder): DrainOrder => {
+export const withLateDrainStart = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   const { begunAt, deregisteredAt, refusal, hook, commandId, step, attempted } = order;
   const hasBegun = [begunAt, deregisteredAt, refusal, hook?.at, commandId, step, attempted].some(
     (it) => it !== undefined,
   );
-  return hasBegun || now - order.at <= PROMPT_MS ? order : begunNow(state, order);
+  return hasBegun || now - order.at <= MAX_DRAIN_GAP_MS ? order : withDrainTimeRestarted(state, order);
 };
 
 /** Gives the drain its whole time from now on. */
-export const begunNow = (state: PassState, order: DrainOrder): DrainOrder => {
+export const withDrainTimeRestarted = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
-  return { ...until(state, order, order.deadline + now - (order.begunAt ?? order.at)), begunAt: now };
+  return {
+    ...withExtendedDeadline(state, order, order.deadline + now - (order.begunAt ?? order.at)),
+    begunAt: now,
+  };
 };
 
 /** Gives the flavor's drain `DrainTimeout` from its first attempt. A later step gets that only if no time is left for it. */
-export const withFirstAttempt = (state: PassState, order: DrainOrder): DrainOrder => {
+export const withFirstDrainAttempt = (state: PassState, order: DrainOrder): DrainOrder => {
   if (order.attempted) return order;
   const now = state.runtime.clock.now();
   const full = now + state.revision.spec.updating.drainTimeoutSeconds * 1000;
-  const isShort = order.step === undefined ? full - order.deadline > PROMPT_MS : now >= order.deadline;
-  return { ...(isShort ? until(state, order, full) : order), attempted: true };
+  const isShort = order.step === undefined ? full - order.deadline > MAX_DRAIN_GAP_MS : now >= order.deadline;
+  return { ...(isShort ? withExtendedDeadline(state, order, full) : order), attempted: true };
 };
 
 /** Gives a step `DrainTimeout` again, for the command that replaces a late one. */
-export const withFullTime = (state: PassState, order: DrainOrder): DrainOrder =>
-  until(state, order, state.runtime.clock.now() + state.revision.spec.updating.drainTimeoutSeconds * 1000);
+export const withFullDrainTimeout = (state: PassState, order: DrainOrder): DrainOrder =>
+  withExtendedDeadline(
+    state,
+    order,
+    state.runtime.clock.now() + state.revision.spec.updating.drainTimeoutSeconds * 1000,
+  );
 
 /** EC2's interruption waits for no drain. */
-const until = ({ records }: PassState, order: DrainOrder, deadline: Instant): DrainOrder => {
+const withExtendedDeadline = ({ records }: PassState, order: DrainOrder, deadline: Instant): DrainOrder => {
   const taken = interruptionAt(records.find(({ id }) => id === order.instance)) ?? deadline;
   return { ...order, deadline: Math.max(order.deadline, Math.min(deadline, taken)) };
 };

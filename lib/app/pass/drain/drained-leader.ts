@@ -1,12 +1,15 @@
-import { runsOn } from '../../../core/cluster/cluster.js';
+import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
 /** The order drains the leader of a cluster with `Quorum: leader`. Without a member list, the last health check decides. */
-export const isLeader = ({ revision, cluster, records }: PassState, { instance }: DrainOrder): boolean => {
+export const isDrainOfLeader = (
+  { revision, cluster, records }: PassState,
+  { instance }: DrainOrder,
+): boolean => {
   const member = records.find(({ id }) => id === instance);
   if (revision.quorum?.leader === undefined || member === undefined) return false;
   return cluster?.kind === 'read'
-    ? cluster.members.some((listed) => listed.leader && runsOn(member, listed))
+    ? cluster.members.some((listed) => listed.leader && memberRunsOnInstance(member, listed))
     : member.leader === true;
 };

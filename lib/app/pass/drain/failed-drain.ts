@@ -1,12 +1,12 @@
 /** Decides what a failed drain means for its member and for the rollout (docs/internals/protocol/members.md#failed-drains). */
 
 import type { InstanceId } from '../../../core/base/ids.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { withFailedDrains, withUndrained } from '../../../core/rollout/rollout-failures.js';
-import { isHeld, isRolling, type Rollout } from '../../../core/rollout.js';
+import { withFailedDrains, withUndrainedMembers } from '../../../core/rollout/rollout-failures.js';
+import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
 import type { PassState } from '../pass-state.js';
-import { canWait } from './refused-drain.js';
+import { canTerminationWait } from './refused-drain.js';
 
 interface FailedDrain {
   readonly order: DrainOrder;
@@ -15,7 +15,7 @@ interface FailedDrain {
   readonly agent?: InstanceId | undefined;
 }
 
-interface Verdict {
+interface FailedDrainVerdict {
   /** The changed rollout. */
   readonly rollout?: Rollout;
   /** The members that are not terminated. */
@@ -26,26 +26,34 @@ interface Verdict {
  * As in InfraKit, a member stays when its failed drain ends the rolling update. It also stays if the rollout has kept it before, is
  * held by now, or did not order this drain and has yet to make its own attempt.
  */
-export const judgeFailedDrains = (state: PassState, drains: readonly FailedDrain[]): Verdict => {
+export const judgeFailedDrains = (state: PassState, drains: readonly FailedDrain[]): FailedDrainVerdict => {
   const { rollout: before, watch } = state.group;
-  if (watch !== 'watched' || before === undefined || !(isRolling(before) || isHeld(before)))
+  if (
+    watch !== 'watched' ||
+    before === undefined ||
+    !(isRolloutRunning(before) || isRolloutSuspended(before))
+  )
     return { staying: [] };
-  const wasKept = (order: DrainOrder) => before.undrained?.includes(order.instance) && canWait(state, order);
+  const wasSpared = (order: DrainOrder) =>
+    before.undrained?.includes(order.instance) && canTerminationWait(state, order);
   const isOfEarlier = (order: DrainOrder) => order.at < before.startedAt;
-  const failed = drains.filter(({ order }) => order.context === 'rolling_update' || wasKept(order));
+  const failed = drains.filter(({ order }) => order.context === 'rolling_update' || wasSpared(order));
   if (failed.length === 0) return { staying: [] };
-  const rollout = counted(before, isRolling(before) ? failed.filter(({ order }) => !isOfEarlier(order)) : []);
+  const rollout = withDrainFailuresCounted(
+    before,
+    isRolloutRunning(before) ? failed.filter(({ order }) => !isOfEarlier(order)) : [],
+  );
   const { maxFailures, onFailure } = state.revision.spec.updating;
   const mayStop = onFailure !== 'continue' || rollout.isRollback;
-  const hasStopped = rollout.failures > maxFailures || isHeld(rollout);
+  const hasStopped = rollout.failures > maxFailures || isRolloutSuspended(rollout);
   const staying = failed
-    .filter(({ order }) => isOfEarlier(order) || (mayStop && (hasStopped || wasKept(order))))
+    .filter(({ order }) => isOfEarlier(order) || (mayStop && (hasStopped || wasSpared(order))))
     .map(({ order }) => order.instance);
-  const present = new Set(state.records.filter(isPresent).map(({ id }) => id));
-  return { rollout: withUndrained(rollout, staying, present), staying };
+  const present = new Set(state.records.filter(isLiveMember).map(({ id }) => id));
+  return { rollout: withUndrainedMembers(rollout, staying, present), staying };
 };
 
-const counted = (rollout: Rollout, failed: readonly FailedDrain[]): Rollout => {
+const withDrainFailuresCounted = (rollout: Rollout, failed: readonly FailedDrain[]): Rollout => {
   const last = failed.at(-1);
   if (last === undefined) return rollout;
   const {

@@ -1,28 +1,28 @@
 import type { Instant } from '../../../core/base/ids.js';
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import {
-  answerTo,
-  type BegunWait,
-  endHookEnd,
+  answerToHookWait,
+  type BegunHookWait,
+  beforeEndHookTimesOutAt,
+  DRAIN_BEFORE_INTERRUPTION_MS,
   hasHookWaitBegun,
-  hookEnd,
+  hookTimesOutAt,
   interruptionAt,
-  isWaiting,
-  LEFT_FOR_DRAIN_MS,
+  isHookWaitOpen,
 } from '../../../core/member/hooks.js';
 import type { HookWait } from '../../../core/member/instance.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { askHooks, isAskedAlike, isUnasked } from '../../ask-hook.js';
-import { type PassState, saveGroup } from '../pass-state.js';
-import { drainTask } from './drain-task.js';
+import { deliverHookEvents, isHookDeliveryUnchanged, needsHookDelivery } from '../../ask-hook.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
+import { currentDrainStep } from './drain-task.js';
 import { afterFailedHook } from './retain.js';
 
 /**
  * Returns the order with its hook begun, finished or unchanged. The start is stored before the hook is invoked, so a pass that
  * takes over does not restart the timeout. A failed or unanswered hook is recorded, and the drain continues.
  */
-export const followHook = (state: PassState, order: DrainOrder): DrainOrder => {
+export const followBeforeEndHook = (state: PassState, order: DrainOrder): DrainOrder => {
   const { hook } = order;
   if (hook === undefined || hook.over !== undefined) return order;
   const now = state.runtime.clock.now();
@@ -54,16 +54,16 @@ const outcomeOf = (
   const member = memberOf(state, order);
   if (state.group.skipsHooks) return { over: 'skipped by a user' };
   if (state.revision.spec.hooks?.beforeEnd === undefined) return { over: 'is not declared any more' };
-  if (member === undefined || !isPresent(member) || member.state !== 'running')
+  if (member === undefined || !isLiveMember(member) || member.state !== 'running')
     return { over: 'skipped: it does not run' };
-  const answer = answerTo(hook, member.endAnswer);
+  const answer = answerToHookWait(hook, member.endAnswer);
   const words = answer?.reason === undefined ? '' : `: ${answer.reason}`;
   if (answer?.result === 'done') return { over: `done${words}` };
   if (answer?.result === 'fail') return { over: `failed${words}`, failed: true };
-  if (hasHookWaitBegun(hook) && now >= hookEnd(hook, member.endAnswer))
+  if (hasHookWaitBegun(hook) && now >= hookTimesOutAt(hook, member.endAnswer))
     return { over: 'was not answered in time', failed: true };
   const taken = interruptionAt(member);
-  const left = drainTask(state, order) === undefined ? 0 : LEFT_FOR_DRAIN_MS;
+  const left = currentDrainStep(state, order) === undefined ? 0 : DRAIN_BEFORE_INTERRUPTION_MS;
   return taken !== undefined && now >= taken - left
     ? { over: 'was not answered before EC2 reclaims it' }
     : undefined;
@@ -82,35 +82,35 @@ export const hookWaitEvents = (
     instance,
     what: id,
   });
-  const { by } = answerTo(hook, memberOf(state, after)?.endAnswer) ?? {};
+  const { by } = answerToHookWait(hook, memberOf(state, after)?.endAnswer) ?? {};
   return [by === undefined ? event : { ...event, by }];
 };
 
 /** Invokes the hooks that have not been invoked yet. If the pass crashes before recording that, the next one invokes them again. */
-export const askBeforeEnd = async (state: PassState): Promise<void> => {
+export const invokeBeforeEndHooks = async (state: PassState): Promise<void> => {
   const { group, runtime, revision } = state;
   const named = revision.spec.hooks?.beforeEnd?.function;
   const waiting = group.orders.flatMap((order) =>
-    order.kind === 'drain' && isWaiting(order.hook) && isUnasked(order.hook, named)
+    order.kind === 'drain' && isHookWaitOpen(order.hook) && needsHookDelivery(order.hook, named)
       ? [{ order, wait: order.hook }]
       : [],
   );
   if (waiting.length === 0) return;
-  const asked = await askHooks(
+  const delivered = await deliverHookEvents(
     runtime,
     waiting.map(({ order, wait }) => ({ event: waitingEvent(state, order, wait), wait, function: named })),
   );
-  const hooks = new Map(waiting.map(({ order }, index) => [order.id, asked[index]]));
-  if (waiting.every(({ wait }, index) => isAskedAlike(wait, asked[index]))) return;
+  const hooks = new Map(waiting.map(({ order }, index) => [order.id, delivered[index]]));
+  if (waiting.every(({ wait }, index) => isHookDeliveryUnchanged(wait, delivered[index]))) return;
   const orders = group.orders.map((order) => {
     const hook = hooks.get(order.id);
     return order.kind === 'drain' && hook !== undefined ? { ...order, hook } : order;
   });
-  await saveGroup(state, { orders }, false);
+  await saveGroupRecord(state, { orders }, false);
 };
 
-const waitingEvent = (state: PassState, order: DrainOrder, hook: BegunWait): GroupEvent => {
-  const until = endHookEnd(hook, memberOf(state, order));
+const waitingEvent = (state: PassState, order: DrainOrder, hook: BegunHookWait): GroupEvent => {
+  const until = beforeEndHookTimesOutAt(hook, memberOf(state, order));
   const reason = `BeforeEnd waits for an answer until ${new Date(until).toISOString()}`;
   return {
     ...groupEvent(hook.at, 'instance.waiting', state.group.id, reason, {

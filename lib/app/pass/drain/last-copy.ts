@@ -1,7 +1,11 @@
-import { runsOn } from '../../../core/cluster/cluster.js';
-import { losesData, mayGoWithoutList, membersWithData } from '../../../core/cluster/without-list.js';
+import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
+import {
+  mayTerminateWithoutList,
+  membersWithData,
+  terminationLosesData,
+} from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { type InstanceRecord, isPresent, wasHealthy } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
 import { hasHealthyPartners } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
@@ -16,7 +20,8 @@ export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promis
   if (revision.quorum === undefined || group.watch !== 'watched') return false;
   const members = membersWithData(records);
   const member = members.find(({ id }) => id === instance);
-  if (member === undefined || !losesData(state, member) || mayGoWithoutList(state, member)) return false;
+  if (member === undefined || !terminationLosesData(state, member) || mayTerminateWithoutList(state, member))
+    return false;
   const needsCopy = !(named && revision.spec.updating.allowQuorumLoss);
   // After a drain command, the member may have left its cluster, and then gives no list.
   const isAlone =
@@ -28,7 +33,9 @@ export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promis
 
 /** A member of this group has ended without a drain since the order was given. */
 export const hasLostPeer = ({ records }: PassState, { at }: DrainOrder): boolean =>
-  records.some((it) => wasHealthy(it) && !isPresent(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at);
+  records.some(
+    (it) => wasEverHealthy(it) && !isLiveMember(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at,
+  );
 
 /** The copies of other groups have no record in this one, so the member list shows their loss. A named member needs no copy. */
 const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promise<boolean> => {
@@ -38,6 +45,7 @@ const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promis
   // The member's hook may have stopped its software, and the group has no other member to give a list.
   if (cluster.kind === 'unreadable') return !(await hasHealthyPartners(state));
   return (
-    cluster.kind !== 'read' || !cluster.members.some((it) => it.votes && it.reachable && !runsOn(member, it))
+    cluster.kind !== 'read' ||
+    !cluster.members.some((it) => it.votes && it.reachable && !memberRunsOnInstance(member, it))
   );
 };

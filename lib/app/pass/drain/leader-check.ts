@@ -1,17 +1,20 @@
-import { runsOn } from '../../../core/cluster/cluster.js';
-import { mayGoWithoutLeader, mayLoseLeader } from '../../../core/cluster/leader-exceptions.js';
-import { mayGoWithoutList } from '../../../core/cluster/without-list.js';
+import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
+import {
+  mayTerminateOnlyLeader,
+  mayTerminateWithoutLeader,
+} from '../../../core/cluster/leader-exceptions.js';
+import { mayTerminateWithoutList } from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { INTERRUPTED_WITHIN_MS } from '../../../core/member/standing.js';
 import type { DrainOrder } from '../../../core/order.js';
 import { checkAllHealth } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
-import { isComingBack } from './drain-task.js';
-import { isLeader } from './drained-leader.js';
+import { successorResumesData } from './drain-task.js';
+import { isDrainOfLeader } from './drained-leader.js';
 
 /** Why a member of a cluster with a leader is not terminated. `mayPass`: a handover may still be under way. */
-export interface Stay {
+export interface TerminationRefusal {
   readonly why: string;
   readonly mayPass?: true;
 }
@@ -21,22 +24,23 @@ const guardedMember = (state: PassState, order: DrainOrder): InstanceRecord | un
   const { group, revision, records } = state;
   const member = records.find(({ id }) => id === order.instance);
   if (revision.quorum?.leader === undefined || group.watch === 'destroying') return undefined;
-  if (member === undefined || !isPresent(member) || mayGoWithoutList(state, member)) return undefined;
+  if (member === undefined || !isLiveMember(member) || mayTerminateWithoutList(state, member))
+    return undefined;
   const takenAt = interruptionAt(member);
   if (takenAt !== undefined && state.runtime.clock.now() < takenAt + INTERRUPTED_WITHIN_MS) return undefined;
-  const isAlone = !records.some((other) => other !== member && isPresent(other));
-  return isAlone && mayLoseLeader(revision, member) ? undefined : member;
+  const isAlone = !records.some((other) => other !== member && isLiveMember(other));
+  return isAlone && mayTerminateOnlyLeader(revision, member) ? undefined : member;
 };
 
-const withoutLeader = (state: PassState, member: InstanceRecord): Stay | undefined => {
+const withoutLeader = (state: PassState, member: InstanceRecord): TerminationRefusal | undefined => {
   const { group, revision, volumes, cluster } = state;
   if (
     cluster?.kind === 'read' ||
-    mayGoWithoutLeader(group, revision, volumes, member, state.runtime.clock.now())
+    mayTerminateWithoutLeader(group, revision, volumes, member, state.runtime.clock.now())
   )
     return undefined;
   if (cluster?.failedAlone === member.id) return undefined;
-  if (cluster?.withdrawn === member.id && isComingBack(state, member)) return undefined;
+  if (cluster?.withdrawn === member.id && successorResumesData(state, member)) return undefined;
   // There is no view before the founding, when no member has data.
   if (cluster === undefined && !member.everHealthy) return undefined;
   return { why: `no leader is confirmed: ${cluster?.reason ?? 'no member answered'}`, mayPass: true };
@@ -46,32 +50,34 @@ const withoutLeader = (state: PassState, member: InstanceRecord): Stay | undefin
  * Connection draining and hooks can take minutes. A replica is not stopped if the leader was lost meanwhile, nor the only member of a
  * cluster if it has become the leader.
  */
-export const whyNotStopped = (state: PassState, order: DrainOrder): string | undefined => {
+export const whyLeaderRulesBarStop = (state: PassState, order: DrainOrder): string | undefined => {
   const member = order.step === undefined ? guardedMember(state, order) : undefined;
   if (member === undefined) return undefined;
   const { revision, cluster } = state;
   const leadsAlone =
     revision.quorum?.majorityOf === 1 &&
     cluster?.kind === 'read' &&
-    cluster.members.every((it) => runsOn(member, it));
+    cluster.members.every((it) => memberRunsOnInstance(member, it));
   return leadsAlone
     ? 'it is the leader, and no other member could take over'
     : withoutLeader(state, member)?.why;
 };
 
 /** Runs a new health check after a drain. The member may be terminated only if that confirms another member as the leader. */
-export const whyItStays = async (
+export const whyLeaderRulesKeepMember = async (
   state: PassState,
   order: DrainOrder,
   failed: boolean,
-): Promise<Stay | undefined> => {
+): Promise<TerminationRefusal | undefined> => {
   if (guardedMember(state, order) === undefined) return undefined;
   await checkAllHealth(state, `after ${order.id}`);
   const member = guardedMember(state, order);
   if (member === undefined) return undefined;
   if (state.cluster?.kind !== 'read') return withoutLeader(state, member);
-  if (isLeader(state, order)) return { why: 'it is still the leader' };
-  const isListedHealthy = state.cluster.members.some((it) => it.reachable && runsOn(member, it));
+  if (isDrainOfLeader(state, order)) return { why: 'it is still the leader' };
+  const isListedHealthy = state.cluster.members.some(
+    (it) => it.reachable && memberRunsOnInstance(member, it),
+  );
   const isHealthy = member.proving === undefined ? member.health === 'healthy' : isListedHealthy;
   return failed && isHealthy ? { why: 'it is healthy, so the drain is retried' } : undefined;
 };

@@ -2,38 +2,38 @@
 
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';
-import { FAR_AWAY } from '../../../core/group/group-record.js';
+import { FAR_FUTURE } from '../../../core/group/group-record.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { classify } from '../../../core/member/classify.js';
+import { classifyMembers } from '../../../core/member/classify.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
-import { outOfServiceNow } from '../../../core/member/set-aside.js';
+import { outOfServiceEntries } from '../../../core/member/set-aside.js';
 import type { DeregistrationRefusal, DrainOrder } from '../../../core/order.js';
 import { causeResource } from '../../../core/problem/cause.js';
-import { findingOf } from '../../../core/problem/lasting-problems.js';
-import { type Problem, worstFirst } from '../../../core/problem/problem.js';
+import { findingByName } from '../../../core/problem/lasting-problems.js';
+import { type Problem, sortProblemsWorstFirst } from '../../../core/problem/problem.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
-import { registerMissing } from '../../health/register-targets.js';
+import { registerMissingTargets } from '../../health/register-targets.js';
 import { publishEvents } from '../../publish-events.js';
-import { type PassState, saveEvents, saveGroup } from '../pass-state.js';
+import { applyMemberEvents, type PassState, saveGroupRecord } from '../pass-state.js';
 
-const NAME = 'deregistration refused';
+const DEREGISTRATION_PROBLEM = 'deregistration refused';
 /** The pause before the next attempt. A member that was registered again passes its target groups' checks meanwhile. */
-export const RETRY_MS = 120_000;
+export const REFUSAL_RETRY_MS = 120_000;
 /** A refusal is reported once it has lasted this long, since throttling is usually brief. */
-export const BRIEF_MS = 60_000;
+export const REFUSAL_REPORT_DELAY_MS = 60_000;
 
-export const refusalText = ({ targetGroup, why }: DeregistrationRefusal): string =>
+export const deregistrationRefusalText = ({ targetGroup, why }: DeregistrationRefusal): string =>
   `target group ${targetGroupName(targetGroup)} refuses the deregistration: ${why}`;
 
 /** The members that are in service, and whose termination can wait. */
-export const keepableMembers = (
+export const membersThatCanStay = (
   { group, revision, runtime }: PassState,
   members: readonly InstanceRecord[],
 ): ReadonlySet<InstanceId> => {
   if (group.watch === 'destroying') return new Set();
   const named = new Set(group.destroying.map(({ instance }) => instance));
-  const standings = classify(members, { ...group, orders: [] }, revision, runtime.clock.now());
+  const standings = classifyMembers(members, { ...group, orders: [] }, revision, runtime.clock.now());
   return new Set(
     standings
       .filter(({ service, member }) => service !== 'no' && member.leavingBy?.kind !== 'interruption')
@@ -44,30 +44,32 @@ export const keepableMembers = (
 
 /** The reported refusal, unless its target group is no longer declared. */
 const knownRefusal = ({ group, revision }: PassState): Problem | undefined => {
-  const problem = findingOf(group.status, NAME);
+  const problem = findingByName(group.status, DEREGISTRATION_PROBLEM);
   return revision.targetGroups?.includes(causeResource(problem?.cause) ?? '') ? problem : undefined;
 };
 
-const pause = (state: PassState): Problem | undefined => {
+const deregistrationPause = (state: PassState): Problem | undefined => {
   const problem = knownRefusal(state);
   return state.runtime.clock.now() < (problem?.cause?.retryAt ?? 0) ? problem : undefined;
 };
 
 /** The target group that has refused last comes first, so that a retry takes the member out of no other. */
-export const refusingFirst = (state: PassState, arns: readonly string[]): readonly string[] => {
+export const refusingTargetGroupFirst = (state: PassState, arns: readonly string[]): readonly string[] => {
   const last = causeResource(knownRefusal(state)?.cause);
   return [...arns.filter((arn) => arn === last), ...arns.filter((arn) => arn !== last)];
 };
 
 /** The members that are not terminated until the next attempt, with the reason. A refusal concerns all of them. */
-export const keptForTargetGroup = (state: PassState): ReadonlyMap<InstanceId, string> => {
-  const why = pause(state)?.why;
-  return new Map(why === undefined ? [] : [...keepableMembers(state, state.records)].map((id) => [id, why]));
+export const blockedByTargetGroup = (state: PassState): ReadonlyMap<InstanceId, string> => {
+  const why = deregistrationPause(state)?.why;
+  return new Map(
+    why === undefined ? [] : [...membersThatCanStay(state, state.records)].map((id) => [id, why]),
+  );
 };
 
 const problemOf = (state: PassState, refusal: DeregistrationRefusal, retryAt?: Instant): Problem => ({
-  name: NAME,
-  why: refusalText(refusal),
+  name: DEREGISTRATION_PROBLEM,
+  why: deregistrationRefusalText(refusal),
   cause: {
     kind: 'deregistration-refused',
     resource: refusal.targetGroup,
@@ -79,30 +81,38 @@ const problemOf = (state: PassState, refusal: DeregistrationRefusal, retryAt?: I
 
 const statusWith = (state: PassState, refusal: DeregistrationRefusal): GroupStatus => {
   const { status } = state.group;
-  const problem = problemOf(state, refusal, state.runtime.clock.now() + RETRY_MS);
-  return { ...status, problems: worstFirst([problem, ...(status.problems ?? [])]) };
+  const problem = problemOf(state, refusal, state.runtime.clock.now() + REFUSAL_RETRY_MS);
+  return { ...status, problems: sortProblemsWorstFirst([problem, ...(status.problems ?? [])]) };
 };
 
 /** Reports the refusal for a member in standby, which has no order that could hold it. */
-export const reportRefusal = async (state: PassState, refusal: DeregistrationRefusal): Promise<void> => {
-  if (pause(state) === undefined) await saveGroup(state, { status: statusWith(state, refusal) }, false);
+export const reportStandbyRefusal = async (
+  state: PassState,
+  refusal: DeregistrationRefusal,
+): Promise<void> => {
+  if (deregistrationPause(state) === undefined)
+    await saveGroupRecord(state, { status: statusWith(state, refusal) }, false);
 };
 
 /**
  * Closes these orders, and returns their members to the target groups that had accepted. The pause is stored in the same write.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const keepMembers = async (
+export const withdrawRefusedDrains = async (
   state: PassState,
-  kept: readonly (DrainOrder & { readonly refusal: DeregistrationRefusal })[],
+  staying: readonly (DrainOrder & { readonly refusal: DeregistrationRefusal })[],
 ): Promise<void> => {
-  const [first] = kept;
+  const [first] = staying;
   if (first === undefined) return;
-  const members = kept.map(({ id, instance, refusal }) => ({ id, instance, why: refusalText(refusal) }));
+  const members = staying.map(({ id, instance, refusal }) => ({
+    id,
+    instance,
+    why: deregistrationRefusalText(refusal),
+  }));
   await returnToService(state, members, statusWith(state, first.refusal));
 };
 
-interface Kept extends Pick<DrainOrder, 'id' | 'instance'> {
+interface StayingMember extends Pick<DrainOrder, 'id' | 'instance'> {
   readonly why: string;
   /** A command of the drain may have run. */
   readonly mayBeDrained?: boolean;
@@ -111,37 +121,37 @@ interface Kept extends Pick<DrainOrder, 'id' | 'instance'> {
 /** Closes the orders of members that stay, stores `status` with that, and registers the members where they had left. */
 export const returnToService = async (
   state: PassState,
-  kept: readonly Kept[],
+  staying: readonly StayingMember[],
   status: GroupStatus,
 ): Promise<void> => {
   const { runtime, revision, group } = state;
   const now = runtime.clock.now();
-  const events = kept.map(({ id, instance, why }) =>
+  const events = staying.map(({ id, instance, why }) =>
     groupEvent(now, 'instance.kept', group.id, `${why}; it stays in service`, {
       instance,
       what: id,
     }),
   );
   await publishEvents(runtime, events);
-  const ids = new Set(kept.map(({ instance }) => instance));
+  const ids = new Set(staying.map(({ instance }) => instance));
   const members = state.records.filter(({ id }) => ids.has(id));
-  const sights = await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []);
+  const readings = await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []);
   // The budget must not count a member that a target group has yet to check.
   const isOut = (id: InstanceId) =>
-    [...sights.values()].some(
+    [...readings.values()].some(
       (it) => it.kind === 'read' && (it.health.get(id)?.state ?? 'draining') === 'draining',
     );
   const unknown = (reason: string) =>
     ({ kind: 'health-answer', report: { health: 'unknown', reason, unanswered: true } }) as const;
-  await saveEvents(state, ({ id }) =>
-    kept.some(({ instance, mayBeDrained }) => instance === id && mayBeDrained)
+  await applyMemberEvents(state, ({ id }) =>
+    staying.some(({ instance, mayBeDrained }) => instance === id && mayBeDrained)
       ? unknown('its drain may have run')
       : ids.has(id) && isOut(id) && unknown('returns to its target groups'),
   );
-  const closed = new Set(kept.map(({ id }) => id));
+  const closed = new Set(staying.map(({ id }) => id));
   const orders = group.orders.filter(({ id }) => !closed.has(id));
-  await saveGroup(state, { orders, status }, true);
-  await registerMissing(runtime, revision, members, sights, now, 'freeing');
+  await saveGroupRecord(state, { orders, status }, true);
+  await registerMissingTargets(runtime, revision, members, readings, now, 'freeing');
 };
 
 /** The problem for the next status. It lasts while an attempt is being refused, or something waits for the next one. */
@@ -151,15 +161,16 @@ export const deregistrationProblem = (
   now: Instant,
 ): Problem | undefined => {
   const { group } = state;
-  const isAwaited = !converged || reasons.length > 0 || outOfServiceNow(group.aside, now).size > 0;
-  const paused = isAwaited ? pause(state) : undefined;
+  const isAwaited = !converged || reasons.length > 0 || outOfServiceEntries(group.aside, now).size > 0;
+  const paused = isAwaited ? deregistrationPause(state) : undefined;
   const [refusal] = group.orders.flatMap((order) =>
     order.kind === 'drain' && !order.cuts ? (order.refusal ?? []) : [],
   );
-  const isLasting = refusal !== undefined && (now >= refusal.since + BRIEF_MS || knownRefusal(state));
+  const isLasting =
+    refusal !== undefined && (now >= refusal.since + REFUSAL_REPORT_DELAY_MS || knownRefusal(state));
   return paused ?? (isLasting ? problemOf(state, refusal) : undefined);
 };
 
 /** When the pause ends. */
 export const deregistrationRetryAt = (status: GroupStatus): Instant =>
-  findingOf(status, NAME)?.cause?.retryAt ?? FAR_AWAY;
+  findingByName(status, DEREGISTRATION_PROBLEM)?.cause?.retryAt ?? FAR_FUTURE;

@@ -2,27 +2,35 @@
 
 import { NodesRefusedError } from '../../../core/base/errors.js';
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
-import { FAR_AWAY } from '../../../core/group/group-record.js';
+import { FAR_FUTURE } from '../../../core/group/group-record.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { findingOf } from '../../../core/problem/lasting-problems.js';
-import { type Problem, worstFirst } from '../../../core/problem/problem.js';
-import { type Failure, isTableAction } from '../../../core/state/failure.js';
-import { clipped } from '../../../core/text/issue-path.js';
+import { findingByName } from '../../../core/problem/lasting-problems.js';
+import { type Problem, sortProblemsWorstFirst } from '../../../core/problem/problem.js';
+import { type ControlPlaneFailure, isDynamoDbAction } from '../../../core/state/failure.js';
+import { truncateText } from '../../../core/text/issue-path.js';
 import type { PassState } from '../pass-state.js';
-import { withFullTime } from './drain-clock.js';
-import { BRIEF_MS, keepableMembers, RETRY_MS, returnToService } from './refused-deregistration.js';
+import { withFullDrainTimeout } from './drain-clock.js';
+import {
+  membersThatCanStay,
+  REFUSAL_REPORT_DELAY_MS,
+  REFUSAL_RETRY_MS,
+  returnToService,
+} from './refused-deregistration.js';
 
-type CallFailure = NonNullable<DrainOrder['callFailure']>;
+type DrainCallFailure = NonNullable<DrainOrder['callFailure']>;
 
-const NAME = 'drain refused';
+const DRAIN_REFUSED_PROBLEM = 'drain refused';
 /** Each order holds the text. The entry `call failing` has all of it. */
 const LONGEST_TEXT = 160;
 
 /** The failed call behind a drain's error; `undefined` if the node or a plugin's function is at fault. */
-export const failedCallOf = ({ runtime }: PassState, error: unknown): Failure | undefined => {
+export const failedDrainCallOf = (
+  { runtime }: PassState,
+  error: unknown,
+): ControlPlaneFailure | undefined => {
   const call = runtime.failures.callOf(error);
-  if (call === undefined || isTableAction(call.action)) return undefined;
+  if (call === undefined || isDynamoDbAction(call.action)) return undefined;
   if (error instanceof NodesRefusedError) return error.denied ? call : undefined;
   return !call.action.startsWith('lambda:') || call.kind === 'denied' || call.kind === 'throttled'
     ? call
@@ -39,14 +47,14 @@ const resendAt = ({ runtime, revision }: PassState, { callFailure }: DrainOrder)
 };
 
 /** The stored text stays as it is, so that a repeated refusal costs no write. */
-export const withCallFailure = (
+export const withDrainCallFailure = (
   state: PassState,
   order: DrainOrder,
-  { action, kind, message }: Failure,
+  { action, kind, message }: ControlPlaneFailure,
 ): DrainOrder => {
   const mayHaveRun = kind === 'unanswered' && action === 'ssm:SendCommand';
   if (order.callFailure !== undefined && !mayHaveRun) return order;
-  const why = clipped(`${action} is ${kind}: ${message}`, LONGEST_TEXT);
+  const why = truncateText(`${action} is ${kind}: ${message}`, LONGEST_TEXT);
   return {
     ...order,
     callFailure: {
@@ -60,27 +68,30 @@ export const withCallFailure = (
 };
 
 /** The order for the next attempt. If a step that was never sent gets through, a member that could have stayed gets its whole time. */
-export const withoutCallFailure = (state: PassState, order: DrainOrder): DrainOrder => {
+export const withoutDrainCallFailure = (state: PassState, order: DrainOrder): DrainOrder => {
   const { callFailure, ...rest } = order;
   if (callFailure === undefined) return order;
-  return order.commandId === undefined && canWait(state, order) ? withFullTime(state, rest) : rest;
+  return order.commandId === undefined && canTerminationWait(state, order)
+    ? withFullDrainTimeout(state, rest)
+    : rest;
 };
 
 /** Whether the member is in service, and its termination can wait. */
-export const canWait = (state: PassState, { instance, forced }: DrainOrder): boolean => {
+export const canTerminationWait = (state: PassState, { instance, forced }: DrainOrder): boolean => {
   const running = state.records.filter((it) => it.id === instance && it.state === 'running');
-  return !forced && keepableMembers(state, running).size > 0;
+  return !forced && membersThatCanStay(state, running).size > 0;
 };
 
-export const callFailureText = ({ why }: CallFailure): string => `AWS does not let the drain through: ${why}`;
+export const drainCallFailureText = ({ why }: DrainCallFailure): string =>
+  `AWS does not let the drain through: ${why}`;
 
-const problemOf = ({ group }: PassState, failure: CallFailure, retryAt?: Instant): Problem => ({
-  name: NAME,
-  why: callFailureText(failure),
+const problemOf = ({ group }: PassState, failure: DrainCallFailure, retryAt?: Instant): Problem => ({
+  name: DRAIN_REFUSED_PROBLEM,
+  why: drainCallFailureText(failure),
   cause: {
     kind: 'drain-refused',
     ...(failure.call && { calls: failure.call }),
-    since: findingOf(group.status, NAME)?.cause?.since ?? failure.since,
+    since: findingByName(group.status, DRAIN_REFUSED_PROBLEM)?.cause?.since ?? failure.since,
     ...(retryAt !== undefined && { retryAt }),
   },
 });
@@ -89,51 +100,54 @@ const problemOf = ({ group }: PassState, failure: CallFailure, retryAt?: Instant
  * Closes these orders, whose calls still fail at their deadline, and begins the pause.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const keepUndrained = async (state: PassState, orders: readonly DrainOrder[]): Promise<void> => {
+export const withdrawUndeliveredDrains = async (
+  state: PassState,
+  orders: readonly DrainOrder[],
+): Promise<void> => {
   const failure = orders[0]?.callFailure;
   if (failure === undefined) return;
   const { status } = state.group;
-  const problem = problemOf(state, failure, state.runtime.clock.now() + RETRY_MS);
-  const kept = orders.map(({ id, instance, commandId, step, callFailure = failure }) => ({
+  const problem = problemOf(state, failure, state.runtime.clock.now() + REFUSAL_RETRY_MS);
+  const staying = orders.map(({ id, instance, commandId, step, callFailure = failure }) => ({
     id,
     instance,
-    why: callFailureText(callFailure),
+    why: drainCallFailureText(callFailure),
     mayBeDrained: (commandId ?? step ?? callFailure.mayHaveRun) !== undefined,
   }));
-  await returnToService(state, kept, {
+  await returnToService(state, staying, {
     ...status,
-    problems: worstFirst([problem, ...(status.problems ?? [])]),
+    problems: sortProblemsWorstFirst([problem, ...(status.problems ?? [])]),
   });
 };
 
 /** When the pause ends. */
 export const drainRetryAt = (status: GroupStatus): Instant =>
-  findingOf(status, NAME)?.cause?.retryAt ?? FAR_AWAY;
+  findingByName(status, DRAIN_REFUSED_PROBLEM)?.cause?.retryAt ?? FAR_FUTURE;
 
-const pause = ({ group, runtime }: PassState): Problem | undefined => {
-  const problem = findingOf(group.status, NAME);
+const refusedDrainPause = ({ group, runtime }: PassState): Problem | undefined => {
+  const problem = findingByName(group.status, DRAIN_REFUSED_PROBLEM);
   return runtime.clock.now() < (problem?.cause?.retryAt ?? 0) ? problem : undefined;
 };
 
 /** The members that are not drained until the pause ends, with the reason. */
-export const keptForRefusedDrain = (state: PassState): readonly (readonly [InstanceId, string])[] => {
-  const why = pause(state)?.why;
-  return why === undefined ? [] : [...keepableMembers(state, state.records)].map((id) => [id, why]);
+export const blockedByRefusedDrain = (state: PassState): readonly (readonly [InstanceId, string])[] => {
+  const why = refusedDrainPause(state)?.why;
+  return why === undefined ? [] : [...membersThatCanStay(state, state.records)].map((id) => [id, why]);
 };
 
 /** The problem for the next status. It lasts through the pause, and until the next attempt gets through. */
-export const drainProblem = (
+export const refusedDrainProblem = (
   state: PassState,
   { converged, reasons }: GroupStatus,
   now: Instant,
 ): Problem | undefined => {
-  const paused = !converged || reasons.length > 0 ? pause(state) : undefined;
+  const paused = !converged || reasons.length > 0 ? refusedDrainPause(state) : undefined;
   if (paused !== undefined) return paused;
-  const known = findingOf(state.group.status, NAME);
+  const known = findingByName(state.group.status, DRAIN_REFUSED_PROBLEM);
   const drains = state.group.orders.filter((order) => order.kind === 'drain');
   const [failure] = drains.flatMap(({ callFailure }) => callFailure ?? []);
   if (failure !== undefined)
-    return known || now >= failure.since + BRIEF_MS ? problemOf(state, failure) : undefined;
+    return known || now >= failure.since + REFUSAL_REPORT_DELAY_MS ? problemOf(state, failure) : undefined;
   if (known?.cause?.kind !== 'drain-refused' || drains.every(({ attempted }) => attempted)) return undefined;
   const { retryAt: _, ...cause } = known.cause;
   return { ...known, cause };

@@ -1,11 +1,11 @@
 /** Keeps a member whose drain has failed in a move between zones (docs/internals/protocol/stand-ins.md#moves). */
 
 import type { DrainOrder } from '../../../core/order.js';
-import { clipped } from '../../../core/text/issue-path.js';
-import { type PassState, saveEvents } from '../pass-state.js';
-import { drainTask } from './drain-task.js';
+import { truncateText } from '../../../core/text/issue-path.js';
+import { applyMemberEvents, type PassState } from '../pass-state.js';
+import { currentDrainStep } from './drain-task.js';
 import { returnToService } from './refused-deregistration.js';
-import { canWait } from './refused-drain.js';
+import { canTerminationWait } from './refused-drain.js';
 
 interface EndedStep {
   readonly order: DrainOrder;
@@ -16,28 +16,28 @@ interface EndedStep {
 const LONGEST_TEXT = 300;
 
 /** Nothing requires a move, so it is undone if it can be. In a `combo`, an earlier step may have stopped other software for good. */
-export const undoesMove = (state: PassState, { order, failed }: EndedStep): boolean =>
+export const failedDrainUndoesMove = (state: PassState, { order, failed }: EndedStep): boolean =>
   failed &&
   order.step === undefined &&
   state.records.some(({ id, standIn, movedTo }) => id === order.instance && standIn && movedTo) &&
-  drainTask(state, order)?.isReversible === true &&
-  canWait(state, order);
+  currentDrainStep(state, order)?.isReversible === true &&
+  canTerminationWait(state, order);
 
 /**
  * Records the failures, closes the orders, and returns the members to service. The next plan gives them their places back.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const keepUnmoved = async (state: PassState, ends: readonly EndedStep[]): Promise<void> => {
+export const undoFailedMoves = async (state: PassState, ends: readonly EndedStep[]): Promise<void> => {
   if (ends.length === 0) return;
-  const kept = ends.map(({ order: { id, instance }, how }) => ({
+  const staying = ends.map(({ order: { id, instance }, how }) => ({
     id,
     instance,
     why: how,
     mayBeDrained: true,
   }));
-  await saveEvents(state, ({ id }) => {
-    const why = kept.find(({ instance }) => instance === id)?.why;
-    return why !== undefined && { kind: 'move-refused', why: clipped(why, LONGEST_TEXT) };
+  await applyMemberEvents(state, ({ id }) => {
+    const why = staying.find(({ instance }) => instance === id)?.why;
+    return why !== undefined && { kind: 'move-refused', why: truncateText(why, LONGEST_TEXT) };
   });
-  await returnToService(state, kept, state.group.status);
+  await returnToService(state, staying, state.group.status);
 };

@@ -1,11 +1,15 @@
 import type { GroupChange } from '../../../core/group/group-change.js';
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
-import { FAR_AWAY } from '../../../core/group/group-record.js';
-import { namedAfterOrders } from '../../../core/group/named-instances.js';
+import { FAR_FUTURE } from '../../../core/group/group-record.js';
+import { destroyRequestsAfterOrders } from '../../../core/group/named-instances.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { isPresent } from '../../../core/member/instance.js';
-import { MAX_RETAINED, retainedOf, undecidedDrains } from '../../../core/member/retained.js';
-import type { SetAside } from '../../../core/member/set-aside.js';
+import { isLiveMember } from '../../../core/member/instance.js';
+import {
+  drainsThatMayRetain,
+  MAX_RETAINED_INSTANCES,
+  retainedMembersOf,
+} from '../../../core/member/retained.js';
+import type { SetAsideEntry } from '../../../core/member/set-aside.js';
 import { isUnusedStandIn } from '../../../core/member/stand-in.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
@@ -17,7 +21,7 @@ const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainO
     revision.spec.hooks?.beforeEnd?.retains === true &&
     group.watch !== 'destroying' &&
     member !== undefined &&
-    isPresent(member) &&
+    isLiveMember(member) &&
     !isUnusedStandIn(member) &&
     interruptionAt(member) === undefined
   );
@@ -26,14 +30,17 @@ const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainO
 /** Marks an order whose hook has just failed, so that its instance is retained, or says why it is not. */
 export const afterFailedHook = (state: PassState, order: DrainOrder): DrainOrder => {
   if (!mayRetain(state, order)) return order;
-  const ahead = undecidedDrains(state.group.orders).findIndex(({ id }) => id === order.id);
-  return retainedOf(state.group).length + ahead < MAX_RETAINED
+  const ahead = drainsThatMayRetain(state.group.orders).findIndex(({ id }) => id === order.id);
+  return retainedMembersOf(state.group).length + ahead < MAX_RETAINED_INSTANCES
     ? { ...order, retains: `BeforeEnd ${order.hook?.over}` }
-    : { ...order, reason: `${order.reason}; not retained, because the limit is ${MAX_RETAINED} instances` };
+    : {
+        ...order,
+        reason: `${order.reason}; not retained, because the limit is ${MAX_RETAINED_INSTANCES} instances`,
+      };
 };
 
 /** Whether a finished drain ends in a retention instead of a termination. */
-export const isRetained = (state: PassState, order: DrainOrder): boolean =>
+export const drainEndsInRetention = (state: PassState, order: DrainOrder): boolean =>
   order.retains !== undefined && mayRetain(state, order);
 
 export const retainedEvent = (state: PassState, { instance, id, reason }: DrainOrder): GroupEvent =>
@@ -46,7 +53,7 @@ export const retainedEvent = (state: PassState, { instance, id, reason }: DrainO
   );
 
 /** The change that sets these instances aside. It ends users' earlier requests about them, which would terminate them after all. */
-export const retention = (
+export const retentionChange = (
   { group, records, runtime }: PassState,
   orders: readonly DrainOrder[],
 ): GroupChange => {
@@ -54,19 +61,19 @@ export const retention = (
   const now = runtime.clock.now();
   const ids = new Set(orders.map(({ instance }) => instance));
   const entries = orders.map(
-    ({ instance, retains = '' }): SetAside => ({
+    ({ instance, retains = '' }): SetAsideEntry => ({
       instance,
       as: 'standby',
       retained: true,
       reason: retains,
       at: now,
       since: now,
-      until: FAR_AWAY,
+      until: FAR_FUTURE,
     }),
   );
   const present = new Set(records.filter(({ goneAt }) => goneAt === undefined).map(({ id }) => id));
   return {
     aside: [...(group.aside ?? []).filter(({ instance }) => !ids.has(instance)), ...entries],
-    ...namedAfterOrders(group, present, ids),
+    ...destroyRequestsAfterOrders(group, present, ids),
   };
 };

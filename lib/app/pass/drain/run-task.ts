@@ -1,22 +1,22 @@
 import type { InstanceId } from '../../../core/base/ids.js';
-import { type InstanceRecord, isPresent, isUp } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember, isPendingOrRunning } from '../../../core/member/instance.js';
 import type { NodeTask } from '../../../ports/flavor.js';
 import type { NodeAnswer } from '../../../ports/node-shell.js';
 import type { PassState } from '../pass-state.js';
-import { drainingSurvivors } from './survivors.js';
+import { partnersThatCanDrain } from './survivors.js';
 
-type Nodes = Pick<PassState, 'runtime' | 'records' | 'survivors'>;
+type TaskNodeFacts = Pick<PassState, 'runtime' | 'records' | 'survivors'>;
 
 /**
  * Picks the node to run a task about this member: Online in Systems Manager, and the healthiest first. Equal candidates take
  * turns, since one may be unable to run it. `undefined` when there is none.
  */
-export const nodeFor = async (
-  state: Nodes,
+export const pickNodeForTask = async (
+  state: TaskNodeFacts,
   { on }: NodeTask,
   about: InstanceId | undefined,
 ): Promise<InstanceId | undefined> => {
-  const wanted = await candidates(state, on, about);
+  const wanted = await candidateNodesFor(state, on, about);
   if (wanted.length === 0) return undefined;
   const online = await state.runtime.shell.online(wanted);
   return wanted.find((id) => online.has(id));
@@ -26,14 +26,18 @@ export const nodeFor = async (
  * Nodes that were sent another member's drain and have since stopped or terminated. Systems Manager may report such a command as
  * in progress until it times out (an assumption). Nodes of other groups are looked up in EC2.
  */
-export const lostNodes = async ({ runtime, group, records }: PassState): Promise<ReadonlySet<InstanceId>> => {
+export const findLostDrainNodes = async ({
+  runtime,
+  group,
+  records,
+}: PassState): Promise<ReadonlySet<InstanceId>> => {
   const nodes = new Set(group.orders.flatMap((order) => (order.kind === 'drain' ? (order.node ?? []) : [])));
   const own = records.filter(({ id }) => nodes.has(id));
   const others = [...nodes].filter((node) => !own.some(({ id }) => id === node));
   const shown = others.length === 0 ? [] : await runtime.instances.byIds(others);
   const lost = [
-    ...own.filter((it) => !isPresent(it)),
-    ...[...own, ...shown].filter(({ state }) => !isUp(state)),
+    ...own.filter((it) => !isLiveMember(it)),
+    ...[...own, ...shown].filter(({ state }) => !isPendingOrRunning(state)),
   ];
   return new Set(lost.map(({ id }) => id));
 };
@@ -41,17 +45,17 @@ export const lostNodes = async ({ runtime, group, records }: PassState): Promise
 const POLL_MS = 500;
 
 /** Runs a task on one node and waits for its answer; `undefined` when no node can be reached, or none answered in time. */
-export const runTask = async (
-  state: Nodes,
+export const runNodeTask = async (
+  state: TaskNodeFacts,
   task: NodeTask,
   about: InstanceId | undefined,
-  mostMs: number,
+  maxWaitMs: number,
 ): Promise<NodeAnswer | undefined> => {
   const { shell, clock } = state.runtime;
-  const node = await nodeFor(state, task, about);
+  const node = await pickNodeForTask(state, task, about);
   if (node === undefined) return undefined;
   const command = await shell.start([node], task.command);
-  for (const start = clock.now(); clock.now() < start + mostMs; ) {
+  for (const start = clock.now(); clock.now() < start + maxWaitMs; ) {
     const answer = await shell.read(command, node);
     if (answer.kind !== 'running') return answer;
     await clock.sleep(POLL_MS);
@@ -59,14 +63,14 @@ export const runTask = async (
   return undefined;
 };
 
-const candidates = async (
-  { runtime, records, survivors }: Nodes,
+const candidateNodesFor = async (
+  { runtime, records, survivors }: TaskNodeFacts,
   on: NodeTask['on'],
   about: InstanceId | undefined,
 ): Promise<readonly InstanceId[]> => {
   if (on === 'itself') return about === undefined ? [] : [about];
   const turn = Math.floor(runtime.clock.now() / TURN_MS);
-  if (survivors !== undefined) return inTurn(drainingSurvivors(survivors), turn);
+  if (survivors !== undefined) return inTurn(partnersThatCanDrain(survivors), turn);
   if (on !== 'others') {
     const speakers = await runtime.clusters.speakers(on.path);
     return inTurn(
@@ -78,7 +82,7 @@ const candidates = async (
     .filter((record) => record.id !== about && record.goneAt === undefined && record.state === 'running')
     .sort((one, other) => (one.id < other.id ? -1 : 1));
   return inTurn(others, turn)
-    .sort((one, other) => rank(one) - rank(other))
+    .sort((one, other) => healthRankOf(one) - healthRankOf(other))
     .map(({ id }) => id);
 };
 
@@ -89,6 +93,6 @@ const inTurn = <Item>(items: readonly Item[], turn: number): Item[] => {
   return [...items.slice(first), ...items.slice(0, first)];
 };
 
-const rank = ({ health }: InstanceRecord): number => RANKS.indexOf(health);
+const healthRankOf = ({ health }: InstanceRecord): number => HEALTH_RANKS.indexOf(health);
 
-const RANKS: readonly InstanceRecord['health'][] = ['healthy', 'unknown', 'unhealthy'];
+const HEALTH_RANKS: readonly InstanceRecord['health'][] = ['healthy', 'unknown', 'unhealthy'];

@@ -1,9 +1,13 @@
 /** Decides whether a member of a sharded store is terminated after its drain (docs/internals/protocol/clusters.md#sharded-stores). */
 
-import { MAY_BE_LAST_SHARD, takesPart, takesShardsAlong } from '../../../core/cluster/shards.js';
-import { mayGoWithoutList } from '../../../core/cluster/without-list.js';
+import {
+  MAY_BE_LAST_SHARD_TEXT,
+  mayLoseShardsWith,
+  takesPartInCluster,
+} from '../../../core/cluster/shards.js';
+import { mayTerminateWithoutList } from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { INTERRUPTED_WITHIN_MS } from '../../../core/member/standing.js';
 import type { DrainOrder } from '../../../core/order.js';
 import { checkAllHealth } from '../look/look-at-group.js';
@@ -11,9 +15,9 @@ import type { PassState } from '../pass-state.js';
 
 /** The drained member, if its termination could lose shards and Holdfast can prevent that. */
 export const memberWithShards = (state: PassState, { instance }: DrainOrder): InstanceRecord | undefined => {
-  const member = state.records.find((it) => it.id === instance && isPresent(it));
+  const member = state.records.find((it) => it.id === instance && isLiveMember(it));
   if (member === undefined || state.group.watch === 'destroying') return undefined;
-  if (!takesShardsAlong(state, member) || mayGoWithoutList(state, member)) return undefined;
+  if (!mayLoseShardsWith(state, member) || mayTerminateWithoutList(state, member)) return undefined;
   const takenAt = interruptionAt(member);
   return takenAt !== undefined && state.runtime.clock.now() < takenAt + INTERRUPTED_WITHIN_MS
     ? undefined
@@ -24,7 +28,7 @@ export const memberWithShards = (state: PassState, { instance }: DrainOrder): In
  * A live member goes only after its `Leave` has succeeded. A failed one needs a new list that is complete without it, because the
  * list that permitted the drain may be an hour old.
  */
-export const whyShardsKeepIt = async (
+export const whyShardsNeedMember = async (
   state: PassState,
   order: DrainOrder,
   failed: boolean,
@@ -37,7 +41,7 @@ export const whyShardsKeepIt = async (
   const isNamed = state.group.destroying.some(({ instance }) => instance === member.id);
   if (cluster?.kind !== 'read')
     return isNamed && !failed ? undefined : 'no member list shows that its shards have another copy';
-  if (takesPart(cluster, member))
+  if (takesPartInCluster(cluster, member))
     return failed || member.state !== 'running' ? 'it stays until its Leave succeeds' : undefined;
-  return isNamed || cluster.isComplete ? undefined : MAY_BE_LAST_SHARD;
+  return isNamed || cluster.isComplete ? undefined : MAY_BE_LAST_SHARD_TEXT;
 };

@@ -5,22 +5,22 @@
 
 import type { InstanceId } from '../../../core/base/ids.js';
 import type { VoterGroup } from '../../../core/cluster/shared-cluster.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isLiveMember } from '../../../core/member/instance.js';
 import { STACK_TAG } from '../../../core/member/tags.js';
-import { oldMembers } from '../../health/ended-cluster.js';
+import { joinAddresses } from '../../health/ended-cluster.js';
 import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
 import type { Runtime } from '../../runtime.js';
-import type { PassState, Survivor } from '../pass-state.js';
+import type { PassState, RemainingPartnerMember } from '../pass-state.js';
 
 /** Call it before a drain is ordered or polled: a destroy can begin, in this group or in another, at any time of a pass. */
-export const readSurvivors = async (state: PassState): Promise<void> => {
+export const readRemainingPartners = async (state: PassState): Promise<void> => {
   const { runtime, group, revision } = state;
   state.survivors = undefined;
   // A member that was removed from the list would clear its volume when it returns, and could found an empty cluster.
   if (group.watch !== 'destroying' || revision.quorum === undefined || revision.volumes?.length) return;
   if (!mayBeInMemberList(runtime, state)) return;
-  const survivors: Survivor[] = [];
-  const own = new Set(state.records.filter(isPresent).flatMap(({ privateIp }) => privateIp ?? []));
+  const survivors: RemainingPartnerMember[] = [];
+  const own = new Set(state.records.filter(isLiveMember).flatMap(({ privateIp }) => privateIp ?? []));
   for (const other of await otherVoterGroups(runtime, revision)) {
     if (other.group.watch === 'destroying' || !runSameSoftware(runtime, revision, other.revision)) continue;
     if (!mayBeInMemberList(runtime, other)) continue;
@@ -29,17 +29,20 @@ export const readSurvivors = async (state: PassState): Promise<void> => {
     if (!running.some(({ address }) => address !== undefined && own.has(address))) survivors.push(...running);
   }
   // With `Join`, the members leave through the old ones by themselves.
-  const isJoined = oldMembers(runtime, revision.spec).some((old) =>
+  const isJoined = joinAddresses(runtime, revision.spec).some((old) =>
     survivors.some((it) => it.address === old),
   );
   if (survivors.length > 0 && !isJoined) state.survivors = survivors;
 };
 
 /** A member that is not healthy counts too, because it may be about to vote. */
-const runningIn = async (runtime: Runtime, { group, records }: VoterGroup): Promise<readonly Survivor[]> => {
+const runningIn = async (
+  runtime: Runtime,
+  { group, records }: VoterGroup,
+): Promise<readonly RemainingPartnerMember[]> => {
   if (group.watch === 'watched')
     return records
-      .filter((it) => isPresent(it) && it.state === 'running' && !it.untagged)
+      .filter((it) => isLiveMember(it) && it.state === 'running' && !it.untagged)
       .map(({ id, privateIp, health }) => ({ id, address: privateIp, isHealthy: health === 'healthy' }));
   return (await runtime.instances.candidates([group.id]))
     .filter(({ state, tags }) => state === 'running' && tags[STACK_TAG] !== undefined)
@@ -47,7 +50,7 @@ const runningIn = async (runtime: Runtime, { group, records }: VoterGroup): Prom
 };
 
 /** The survivors that can best remove a member. */
-export const drainingSurvivors = (survivors: readonly Survivor[]): readonly InstanceId[] => {
+export const partnersThatCanDrain = (survivors: readonly RemainingPartnerMember[]): readonly InstanceId[] => {
   const healthy = survivors.filter(({ isHealthy }) => isHealthy);
   return (healthy.length > 0 ? healthy : survivors).map(({ id }) => id).sort();
 };

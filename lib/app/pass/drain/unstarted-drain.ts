@@ -2,19 +2,19 @@ import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js'
 import type { DrainOrder } from '../../../core/order.js';
 import type { NodeAnswer } from '../../../ports/node-shell.js';
 import type { PassState } from '../pass-state.js';
-import { withFullTime } from './drain-clock.js';
-import { drainSteps } from './drain-task.js';
+import { withFullDrainTimeout } from './drain-clock.js';
+import { memberDrainSteps } from './drain-task.js';
 
 /** Each command leaves files on its node, so one that keeps failing is not sent every second. */
 const RETRY_MS = 15_000;
 
 /** Notes that the order's command expired, or that the agent failed. The first retry is immediate, and gets its full time after a late command. */
-export const withUnstarted = (
+export const withUnstartedCommand = (
   state: PassState,
   { commandId: _, node, ...order }: DrainOrder,
   { reason, unstarted }: Extract<NodeAnswer, { kind: 'failed' }>,
 ): DrainOrder => ({
-  ...(unstarted === 'late' && order.unstarted === undefined ? withFullTime(state, order) : order),
+  ...(unstarted === 'late' && order.unstarted === undefined ? withFullDrainTimeout(state, order) : order),
   unstarted: {
     reason: node === undefined ? reason : `on ${node}, ${reason}`,
     retryAt: state.runtime.clock.now() + (order.unstarted === undefined ? 0 : RETRY_MS),
@@ -24,7 +24,7 @@ export const withUnstarted = (
 });
 
 /** Notes why the order's command could not be sent. It is tried again until the order's deadline. */
-export const withRetry = ({ runtime }: PassState, order: DrainOrder, reason: string): DrainOrder => ({
+export const withDrainRetry = ({ runtime }: PassState, order: DrainOrder, reason: string): DrainOrder => ({
   ...order,
   unstarted: { reason, retryAt: runtime.clock.now() + RETRY_MS },
 });
@@ -33,7 +33,7 @@ export const withRetry = ({ runtime }: PassState, order: DrainOrder, reason: str
 const STARTED_MS = 60_000;
 
 /** The order of a command that still runs. Its agent is no longer to blame if it then takes too long. */
-export const whileRunning = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
+export const orderWhileCommandRuns = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
   const { unstarted, ...rest } = order;
   return unstarted?.agent !== undefined && runtime.clock.now() >= unstarted.retryAt + STARTED_MS
     ? rest
@@ -44,12 +44,12 @@ export const whileRunning = ({ runtime }: PassState, order: DrainOrder): DrainOr
 export const yieldsToNextStep = (state: PassState, order: DrainOrder): boolean =>
   order.node === undefined &&
   order.deadline - state.runtime.clock.now() <= state.revision.spec.updating.drainTimeoutSeconds * 500 &&
-  drainSteps(state, order)
+  memberDrainSteps(state, order)
     .slice((order.step ?? 0) + 1)
     .some((step) => step !== undefined && step.on !== 'itself');
 
 /** The event for the first command of a step that did not start. */
-export const retryEvents = (
+export const drainRetryEvents = (
   { runtime, group }: PassState,
   before: DrainOrder,
   after: DrainOrder,

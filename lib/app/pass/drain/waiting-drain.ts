@@ -4,12 +4,12 @@ import type { InstanceId } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { ownLastMessage } from '../../../core/text/last-line.js';
-import type { DrainTime, NodeCommand, NodeTask } from '../../../ports/flavor.js';
+import { lastHoldfastMessage } from '../../../core/text/last-line.js';
+import type { DrainDeadline, NodeCommand, NodeTask } from '../../../ports/flavor.js';
 import { publishEvents } from '../../publish-events.js';
 import type { PassState } from '../pass-state.js';
-import { withFullTime } from './drain-clock.js';
-import { drainSteps } from './drain-task.js';
+import { withFullDrainTimeout } from './drain-clock.js';
+import { memberDrainSteps } from './drain-task.js';
 
 const mayWait = ({ group, records }: PassState, { instance }: DrainOrder): boolean => {
   const member = records.find(({ id }) => id === instance);
@@ -17,14 +17,14 @@ const mayWait = ({ group, records }: PassState, { instance }: DrainOrder): boole
 };
 
 /** Whether the running command must be replaced by one that does not wait. */
-export const mustStopWaiting = (state: PassState, order: DrainOrder): boolean =>
+export const mustDrainStopWaiting = (state: PassState, order: DrainOrder): boolean =>
   order.waits === true && !mayWait(state, order);
 
 /** A step leaves half of the time to the steps after it. */
-const timeOf = (state: PassState, order: DrainOrder): DrainTime => {
+const timeOf = (state: PassState, order: DrainOrder): DrainDeadline => {
   const now = state.runtime.clock.now();
   const timeoutSeconds = state.revision.spec.updating.drainTimeoutSeconds;
-  const isLast = (order.step ?? 0) + 1 >= drainSteps(state, order).length;
+  const isLast = (order.step ?? 0) + 1 >= memberDrainSteps(state, order).length;
   const forOthers = isLast ? 0 : Math.min(timeoutSeconds * 1000, order.deadline - now) / 2;
   return { now, until: order.deadline - forOthers, timeoutSeconds };
 };
@@ -54,28 +54,28 @@ export const sendDrain = async (
     return { ...(await send(task.waiting(timeOf(state, order)))), waits: true };
   } catch (error) {
     if (!lacksDocument(error)) throw error;
-    await report(state, order, `drained without waiting: ${error.message}`);
+    await publishForcedDrain(state, order, `drained without waiting: ${error.message}`);
     return send(task.command);
   }
 };
 
 /** A script asks to be sent again while it has 90 s or more. With less than this left, a freeze or an outage came between. */
-const LEAST_MS = 45_000;
+const MIN_DRAIN_TIME_MS = 45_000;
 
 export const withTimeToFinish = (state: PassState, order: DrainOrder): DrainOrder =>
-  order.deadline - state.runtime.clock.now() < LEAST_MS ? withFullTime(state, order) : order;
+  order.deadline - state.runtime.clock.now() < MIN_DRAIN_TIME_MS ? withFullDrainTimeout(state, order) : order;
 
 /** Publishes the work that a successful drain could not move first, if there was any. */
-export const reportInterrupted = async (
+export const reportInterruptedWork = async (
   state: PassState,
   order: DrainOrder,
   stderr: string,
 ): Promise<void> => {
-  const message = ownLastMessage(stderr);
-  if (message !== '') await report(state, order, message);
+  const message = lastHoldfastMessage(stderr);
+  if (message !== '') await publishForcedDrain(state, order, message);
 };
 
-const report = ({ runtime, group }: PassState, { instance, id }: DrainOrder, reason: string) =>
+const publishForcedDrain = ({ runtime, group }: PassState, { instance, id }: DrainOrder, reason: string) =>
   publishEvents(runtime, [
     groupEvent(runtime.clock.now(), 'instance.drain-forced', group.id, reason, { instance, what: id }),
   ]);

@@ -1,47 +1,47 @@
-import type { LaunchVerdict } from '../../../core/group/launch-check.js';
-import { launchCheckAfter } from '../../../core/group/launch-check.js';
+import type { LaunchCheckVerdict } from '../../../core/group/launch-check.js';
+import { launchCheckAfterVerdict } from '../../../core/group/launch-check.js';
 import type { Plan } from '../../../core/plan.js';
 import { revisionToCheck } from '../../../core/revision/checked-revision.js';
-import type { Wait } from '../../../core/wait.js';
-import { checkPlaces } from '../../launch-check/check-places.js';
+import type { WaitingWork } from '../../../core/wait.js';
+import { checkLaunchesForPlaces } from '../../launch-check/check-places.js';
 import type { PassState } from '../pass-state.js';
-import { hasTimeFor, saveGroup } from '../pass-state.js';
-import { steadyRevision } from './observation-of.js';
+import { hasTimeFor, saveGroupRecord } from '../pass-state.js';
+import { loadSteadyRevision } from './observation-of.js';
 
 /** The time that a pass keeps for its orders. */
 const ORDERS_MS = 30_000;
 
-export const saveVerdict = async (
+export const saveLaunchVerdict = async (
   state: PassState,
-  verdict: LaunchVerdict,
+  verdict: LaunchCheckVerdict,
   isAwaited: boolean,
 ): Promise<void> => {
-  const launchCheck = launchCheckAfter(
+  const launchCheck = launchCheckAfterVerdict(
     state.group.launchCheck,
     verdict,
     isAwaited,
     state.runtime.clock.now(),
   );
-  if (launchCheck !== state.group.launchCheck) await saveGroup(state, { launchCheck }, false);
+  if (launchCheck !== state.group.launchCheck) await saveGroupRecord(state, { launchCheck }, false);
 };
 
 /** A rollout repeats a refused check at each step, because a confirmed refusal is its failure. Other causes leave that to the sweep. */
-const needsCheck = ({ reason, work }: Wait): boolean =>
+const needsCheck = ({ reason, work }: WaitingWork): boolean =>
   reason === 'launch-check' || (reason === 'launch-refused' && work.cause === 'rollout');
 
 /** Runs the launch check that a plan waits for, once in a pass and after its repairs. @returns whether it ran. */
-export const checkLaunchFor = async (
+export const runAwaitedLaunchCheck = async (
   state: PassState,
   { waits, actions, divergence }: Plan,
 ): Promise<boolean> => {
   const awaited = state.launchChecked ? undefined : waits.find(needsCheck);
   if (awaited === undefined) return false;
   if ((divergence > 0 && actions.length > 0) || !hasTimeFor(state, ORDERS_MS)) return false;
-  const revision = revisionToCheck(state.group, state.revision, await steadyRevision(state));
+  const revision = revisionToCheck(state.group, state.revision, await loadSteadyRevision(state));
   const slot = state.records.find(({ id }) => id === awaited.work.instances?.[0])?.logicalId;
-  await saveVerdict(
+  await saveLaunchVerdict(
     state,
-    await checkPlaces(state, revision, state.invocation.deadline - ORDERS_MS, slot),
+    await checkLaunchesForPlaces(state, revision, state.invocation.deadline - ORDERS_MS, slot),
     true,
   );
   state.launchChecked = true;

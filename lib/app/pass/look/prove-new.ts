@@ -1,19 +1,19 @@
 import { groupEvent } from '../../../core/group/group-event.js';
-import { proveMembers } from '../../../core/rollout/prove.js';
-import type { Metric } from '../../../ports/outbox.js';
+import { markProvedMembers } from '../../../core/rollout/prove.js';
+import type { MetricDatum } from '../../../ports/outbox.js';
 import { publishEvents } from '../../publish-events.js';
-import { type PassState, rollingOf, saveRecords } from '../pass-state.js';
+import { type PassState, runningRolloutOf, saveMemberRecords } from '../pass-state.js';
 
 /** Records the new instances that have passed the rollout's health checks. */
-export const proveNew = async (state: PassState): Promise<void> => {
-  const rollout = rollingOf(state);
+export const recordVerifiedInstances = async (state: PassState): Promise<void> => {
+  const rollout = runningRolloutOf(state);
   if (rollout === undefined) return;
   const now = state.runtime.clock.now();
-  const proved = proveMembers(state.records, rollout, state.revision.spec.updating, now);
+  const proved = markProvedMembers(state.records, rollout, state.revision.spec.updating, now);
   state.records = proved.records;
   if (proved.changed.length === 0) return;
   if (proved.boot !== undefined) state.group = { ...state.group, rollout: { ...rollout, boot: proved.boot } };
-  await saveRecords(state, proved.changed);
+  await saveMemberRecords(state, proved.changed);
   // An instance that an earlier pass found healthy already had its event.
   const fresh = proved.changed.flatMap(({ id, healthReason }) => {
     const took = proved.times.get(id);
@@ -29,7 +29,7 @@ export const proveNew = async (state: PassState): Promise<void> => {
     ),
   );
   const metrics = fresh.map(
-    ({ seconds }): Metric => ({ name: 'TimeToHealthySeconds', value: seconds, unit: 'Seconds' }),
+    ({ seconds }): MetricDatum => ({ name: 'TimeToHealthySeconds', value: seconds, unit: 'Seconds' }),
   );
   state.runtime.metrics.publish(metrics, now);
 };

@@ -1,31 +1,32 @@
-import { isTransient } from '../../../core/base/errors.js';
-import { withSample } from '../../../core/scaling/cpu-load.js';
-import { forecastGroup } from '../../load/forecast-group.js';
+import { isTransientError } from '../../../core/base/errors.js';
+import { withCpuSample } from '../../../core/scaling/cpu-load.js';
+import { forecastGroupLoad } from '../../load/forecast-group.js';
 import { readLoad, readRuleAlarms } from '../../load/read-load.js';
 import type { PassState } from '../pass-state.js';
 
 /** Reads the loads and alarms that the current revision scales on. */
-export const readLoads = async (state: PassState): Promise<void> => {
+export const readScalingInputs = async (state: PassState): Promise<void> => {
   const { runtime, group, revision, records } = state;
   const { scaling } = revision.spec;
   const { track = [], rules = [] } = scaling ?? {};
   const forecast =
     group.watch === 'watched'
-      ? await forecastGroup(runtime, scaling, group, records, { renews: true })
+      ? await forecastGroupLoad(runtime, scaling, group, records, { renews: true })
       : undefined;
   state.learned = forecast?.learned;
-  state.load = forecast?.totals ?? (await readLoad(runtime, withSample(track, records, runtime.clock.now())));
+  state.load =
+    forecast?.totals ?? (await readLoad(runtime, withCpuSample(track, records, runtime.clock.now())));
   state.ruleAlarms = await readRuleAlarms(runtime, rules);
 };
 
 /** Reads the alarms that a rollout of this spec watches, if any. */
-export const readAlarms = async ({ runtime, revision }: PassState): Promise<PassState['alarms']> => {
+export const readRolloutAlarms = async ({ runtime, revision }: PassState): Promise<PassState['alarms']> => {
   const { alarms } = revision.spec.updating;
   if (alarms.length === 0) return undefined;
   try {
     return await runtime.alarmReader.states(alarms);
   } catch (error) {
-    if (!isTransient(error) && !runtime.failures.callOf(error)) throw error;
+    if (!isTransientError(error) && !runtime.failures.callOf(error)) throw error;
     return 'unreadable';
   }
 };

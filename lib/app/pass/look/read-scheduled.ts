@@ -1,10 +1,10 @@
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
-import { type PassState, saveEvents } from '../pass-state.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
+import { applyMemberEvents, type PassState } from '../pass-state.js';
 
-const isRead = (member: InstanceRecord): boolean => isPresent(member) && member.warm === undefined;
+const isRead = (member: InstanceRecord): boolean => isLiveMember(member) && member.warm === undefined;
 
 /** Puts EC2's scheduled events on the members' records. If the read fails, the pass goes on, and the sweep asks again in an hour. */
-export const readScheduled = async (state: PassState): Promise<void> => {
+export const recordScheduledEvents = async (state: PassState): Promise<void> => {
   const { runtime, records, group } = state;
   const found = await runtime.instances
     .scheduledEvents(records.filter(isRead).map(({ id }) => id))
@@ -13,7 +13,7 @@ export const readScheduled = async (state: PassState): Promise<void> => {
         void runtime.failures.report(error, { step: 'read scheduled events', group: group.id }),
     );
   if (found !== undefined)
-    await saveEvents(
+    await applyMemberEvents(
       state,
       (member) => isRead(member) && { kind: 'scheduled', events: found.get(member.id) },
     );

@@ -1,18 +1,18 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupChange } from '../../../core/group/group-change.js';
 import type { LaunchCredit } from '../../../core/group/group-record.js';
-import type { Action, Plan } from '../../../core/plan.js';
+import type { Plan, PlanAction } from '../../../core/plan.js';
 import type { LaunchPacer } from '../../../ports/instance-provider.js';
 import type { PassState } from '../pass-state.js';
 
-type Launch = Extract<Action, { kind: 'launch' }>;
+type PacedLaunchAction = Extract<PlanAction, { kind: 'launch' }>;
 
 /** A group reserves at most one full order at a time, so that a large group takes turns with the others. */
 const MAX_RESERVED = 100;
 /** Credit that its group has not tried to use for this long lapses, so that groups cannot save it up for one burst. */
 const CREDIT_LASTS_MS = 600_000;
 
-export interface Admitted {
+export interface AdmittedLaunches {
   /** The plan without the launches that have to wait. */
   readonly plan: Plan;
   /** When each remaining launch may call, in the plan's order; empty where launches are not paced. */
@@ -23,23 +23,23 @@ export interface Admitted {
  * Takes a turn for each launch of a plan, before its order is written. An order is sent as it is stored, so one that waited in the
  * ledger would miss what becomes known meanwhile, such as a zone without capacity (docs/internals/protocol/orders.md#launches).
  */
-export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admitted> => {
+export const admitLaunches = async (state: PassState, plan: Plan): Promise<AdmittedLaunches> => {
   const { pacer } = state.runtime.instances;
   if (pacer === undefined) return { plan, turns: [] };
   const launches = plan.actions.filter((action) => action.kind === 'launch');
   let wanted = launches.reduce((sum, { count }) => sum + count, 0);
-  const admitted = new Map<Action, Launch>();
+  const admitted = new Map<PlanAction, PacedLaunchAction>();
   const turns: Instant[] = [];
   for (const launch of launches) {
     const queues = turns.length === 0 && launch.slot === undefined;
     // For one instance the call is the tighter limit. Groups that queued with a reservation would keep it from those that have a turn.
-    const isTurnFirst = queues && wanted === 1 && creditOf(state).instances === 0;
+    const isTurnFirst = queues && wanted === 1 && launchCreditOf(state).instances === 0;
     const early = isTurnFirst ? await takeTurn(state, pacer, queues) : undefined;
     if (isTurnFirst && early === undefined) break;
-    const count = await reserve(state, pacer, launch, wanted);
+    const count = await reserveLaunchCredit(state, pacer, launch, wanted);
     const turn = count === 0 ? undefined : (early ?? (await takeTurn(state, pacer, queues)));
     if (turn === undefined) {
-      returnCredit(state, count);
+      returnLaunchCredit(state, count);
       break;
     }
     admitted.set(launch, { ...launch, count });
@@ -48,7 +48,7 @@ export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admit
     if (count < launch.count) break;
   }
   if (wanted === 0) return { plan, turns };
-  const actions = plan.actions.flatMap((action): Action | readonly Action[] =>
+  const actions = plan.actions.flatMap((action): PlanAction | readonly PlanAction[] =>
     action.kind === 'launch' ? (admitted.get(action) ?? []) : action,
   );
   return { plan: { ...plan, actions }, turns };
@@ -61,7 +61,7 @@ const takeTurn = async (
   queues: boolean,
 ): Promise<Instant | undefined> => {
   const turn = await pacer.turn();
-  const credit = creditOf(state);
+  const credit = launchCreditOf(state);
   const joins = turn === undefined && queues && credit.from <= state.runtime.clock.now();
   const from = joins ? await pacer.queue() : undefined;
   if (from !== undefined) state.credit = { ...credit, from, queuedUntil: from };
@@ -72,14 +72,14 @@ const takeTurn = async (
  * Takes a launch's instances from the group's credit, and reserves more if that is too small. `wanted`: the instances of this launch
  * and of the plan's later ones. @returns how many may be launched now.
  */
-const reserve = async (
+const reserveLaunchCredit = async (
   state: PassState,
   pacer: LaunchPacer,
-  { count, slot }: Launch,
+  { count, slot }: PacedLaunchAction,
   wanted: number,
 ): Promise<number> => {
   const { clock } = state.runtime;
-  const before = creditOf(state);
+  const before = launchCreditOf(state);
   const missing =
     before.instances < count ? Math.max(count, Math.min(MAX_RESERVED, wanted)) - before.instances : 0;
   const from = missing === 0 ? before.from : await pacer.reserve(missing);
@@ -92,7 +92,7 @@ const reserve = async (
   return taken;
 };
 
-export const creditOf = ({ credit, group, runtime }: PassState): LaunchCredit => {
+export const launchCreditOf = ({ credit, group, runtime }: PassState): LaunchCredit => {
   const now = runtime.clock.now();
   const known = credit ?? group.launchCredit;
   const since = known?.instances === 0 ? known.queuedUntil : known?.from;
@@ -102,15 +102,15 @@ export const creditOf = ({ credit, group, runtime }: PassState): LaunchCredit =>
 };
 
 /** Instances that EC2 did not launch have not used its limit, so the group's next order has their credit. */
-export const returnCredit = (state: PassState, instances: number): void => {
+export const returnLaunchCredit = (state: PassState, instances: number): void => {
   if (instances <= 0 || state.runtime.instances.pacer === undefined) return;
-  const credit = creditOf(state);
+  const credit = launchCreditOf(state);
   state.credit = { ...credit, instances: credit.instances + instances };
 };
 
 /** The group's credit as a change; empty for a group that has none and had none. */
-export const creditChange = (state: PassState): GroupChange => {
-  const credit = creditOf(state);
+export const launchCreditChange = (state: PassState): GroupChange => {
+  const credit = launchCreditOf(state);
   if (credit.instances > 0 || credit.queuedUntil !== undefined) return { launchCredit: credit };
   return state.group.launchCredit === undefined ? {} : { launchCredit: undefined };
 };

@@ -1,13 +1,13 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { groupEvent } from '../../../core/group/group-event.js';
-import { type Haste, hasteFor } from '../../../core/member/overdue-shutdown.js';
+import { type ForcedShutdownMode, forcedShutdownFor } from '../../../core/member/overdue-shutdown.js';
 import { publishEvents } from '../../publish-events.js';
-import { drainSteps } from '../drain/drain-task.js';
-import { hasTimeFor, type PassState, saveEvents } from '../pass-state.js';
+import { memberDrainSteps } from '../drain/drain-task.js';
+import { applyMemberEvents, hasTimeFor, type PassState } from '../pass-state.js';
 import { TERMINATE_CALL_MS } from './terminate.js';
 
-const REASONS: Readonly<Record<Haste, string>> = {
+const FORCED_TERMINATION_REASONS: Readonly<Record<ForcedShutdownMode, string>> = {
   'power-off': 'its power is cut, because it showed no sign of life and has not shut down within a minute',
   force: 'its termination is forced, because its successor waits for it',
 };
@@ -17,9 +17,14 @@ export const forceTerminations = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   const now = runtime.clock.now();
   if (group.watch !== 'watched' || freezeInForce(group, now) !== undefined) return;
-  const due: Record<Haste, InstanceId[]> = { 'power-off': [], force: [] };
+  const due: Record<ForcedShutdownMode, InstanceId[]> = { 'power-off': [], force: [] };
   for (const member of records) {
-    const haste = hasteFor(member, state, () => drainSteps(state, { instance: member.id }).length > 0, now);
+    const haste = forcedShutdownFor(
+      member,
+      state,
+      () => memberDrainSteps(state, { instance: member.id }).length > 0,
+      now,
+    );
     if (haste !== undefined) due[haste].push(member.id);
   }
   const unskipped = await terminateAgain(state, due['power-off'], 'power-off');
@@ -31,7 +36,7 @@ export const forceTerminations = async (state: PassState): Promise<void> => {
 const terminateAgain = async (
   state: PassState,
   ids: readonly InstanceId[],
-  haste: Haste,
+  haste: ForcedShutdownMode,
 ): Promise<readonly InstanceId[]> => {
   if (ids.length === 0 || !hasTimeFor(state, TERMINATE_CALL_MS)) return [];
   const { runtime, group } = state;
@@ -40,12 +45,15 @@ const terminateAgain = async (
   const now = runtime.clock.now();
   await publishEvents(
     runtime,
-    accepted.map((instance) => groupEvent(now, 'instance.forced', group.id, REASONS[haste], { instance })),
+    accepted.map((instance) =>
+      groupEvent(now, 'instance.forced', group.id, FORCED_TERMINATION_REASONS[haste], { instance }),
+    ),
   );
   await markForced(state, accepted);
   return outcomes.flatMap(({ id, kind }) => (kind === 'blocked' ? id : []));
 };
 
 const markForced = async (state: PassState, ids: readonly InstanceId[]): Promise<void> => {
-  if (ids.length > 0) await saveEvents(state, ({ id }) => ids.includes(id) && { kind: 'termination-forced' });
+  if (ids.length > 0)
+    await applyMemberEvents(state, ({ id }) => ids.includes(id) && { kind: 'termination-forced' });
 };

@@ -1,8 +1,8 @@
-import type { Refusal } from '../../../core/base/errors.js';
+import type { LaunchRefusalDetails } from '../../../core/base/errors.js';
 import type { InstanceDescription } from '../../../core/member/instance.js';
 
 /** The provider's answer to one launch order. `open`: the answer does not close the order. */
-export type Answer =
+export type LaunchOrderAnswer =
   /** `isListed`: a plugin's list has shown the instances, so their IDs are no longer trusted without it. */
   | {
       readonly kind: 'launched';
@@ -14,7 +14,7 @@ export type Answer =
       readonly reason: string;
       /** `no-quota`: this market's quota is used up; the other market has its own. */
       readonly why: 'no-room' | 'no-quota' | 'refused' | 'unwanted';
-      readonly refusal?: Refusal;
+      readonly refusal?: LaunchRefusalDetails;
     }
   | {
       readonly kind: 'open';

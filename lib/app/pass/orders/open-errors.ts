@@ -1,11 +1,11 @@
 import type { OrderId } from '../../../core/base/ids.js';
 import type { StatusReport } from '../../../core/group/group-status.js';
 import type { Cause } from '../../../core/problem/cause.js';
-import { clipped } from '../../../core/text/issue-path.js';
+import { truncateText } from '../../../core/text/issue-path.js';
 import type { PassState } from '../pass-state.js';
 
-const LONGEST = 300;
-const CALLS = {
+const MAX_OPEN_ERROR_LENGTH = 300;
+const CALL_BY_ORDER_KIND = {
   launch: 'ec2:RunInstances',
   start: 'ec2:StartInstances',
   terminate: 'ec2:TerminateInstances',
@@ -16,19 +16,19 @@ const CALLS = {
  * Logs the provider's answer that leaves an order open, and keeps it for this pass's status. It is not stored with the order:
  * each pass sends the open orders again, and gets a current answer.
  */
-export const noteOpenError = (
+export const noteOpenOrderError = (
   state: PassState,
   order: OrderId,
-  action: keyof typeof CALLS,
+  action: keyof typeof CALL_BY_ORDER_KIND,
   error: string,
 ): void => {
   state.runtime.log.warn(`${action} order stays open`, { group: state.group.id, order, error });
-  const text = `a ${action} order is open and will be sent again: ${clipped(error, LONGEST)}`;
-  state.openErrors = new Map(state.openErrors).set(order, { text, call: CALLS[action] });
+  const text = `a ${action} order is open and will be sent again: ${truncateText(error, MAX_OPEN_ERROR_LENGTH)}`;
+  state.openErrors = new Map(state.openErrors).set(order, { text, call: CALL_BY_ORDER_KIND[action] });
 };
 
 /** The status's lines, after one for the orders that an error keeps open. It comes first, because short views show only that line. */
-export const withOpenErrors = (
+export const withOpenOrderErrors = (
   { group, openErrors }: Pick<PassState, 'group' | 'openErrors'>,
   { reasons, reasonTags = [] }: StatusReport,
 ): Partial<StatusReport> => {

@@ -1,11 +1,11 @@
-import { isTransient } from '../../../core/base/errors.js';
+import { isTransientError } from '../../../core/base/errors.js';
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
-import { memberIdOf } from '../../../core/member/plugin-listing.js';
+import { memberIdOfOrderToken } from '../../../core/member/plugin-listing.js';
 import type { DestroyContext, DestroyOrder } from '../../../core/order.js';
-import type { Capabilities } from '../../../core/spec/capabilities.js';
+import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
 import type { TerminateOutcome } from '../../../ports/instance-provider.js';
-import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
+import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 /** The calls start within four seconds, and each may take twenty. */
 const DESTROY_CALLS_MS = 25_000;
@@ -19,12 +19,12 @@ const REPEAT_MS = 60_000;
 export const destroyByPlugin = async (
   state: PassState,
   orders: readonly DestroyOrder[],
-  capabilities: Capabilities,
+  capabilities: PluginCapabilities,
 ): Promise<void> => {
   const now = state.runtime.clock.now();
   // A token stops a second instance only while the first exists.
   const launching = new Set(
-    state.group.orders.flatMap(({ kind, id }) => (kind === 'launch' ? memberIdOf(id) : [])),
+    state.group.orders.flatMap(({ kind, id }) => (kind === 'launch' ? memberIdOfOrderToken(id) : [])),
   );
   const due = orders.filter(
     ({ instance, accepted }) =>
@@ -34,31 +34,31 @@ export const destroyByPlugin = async (
   for (const context of new Set(due.map((order) => order.context))) {
     const some = due.filter((order) => order.context === context);
     const ids = some.map(({ instance }) => instance);
-    const outcomes = new Map((await terminate(state, ids, context)).map((it) => [it.id, it]));
+    const outcomes = new Map((await terminateByPlugin(state, ids, context)).map((it) => [it.id, it]));
     for (const order of some) {
-      const next = answered(state, order, outcomes.get(order.instance), capabilities, now);
+      const next = orderAfterDestroyAnswer(state, order, outcomes.get(order.instance), capabilities, now);
       if (next === order) continue;
       changed.set(order.id, next);
       if (next.blocked !== undefined && next.blocked !== order.blocked)
-        await publishEvent(state, 'instance.blocked', next.blocked, {
+        await publishPassEvent(state, 'instance.blocked', next.blocked, {
           instance: order.instance,
           what: order.id,
         });
     }
   }
   if (changed.size === 0) return;
-  await saveGroup(
+  await saveGroupRecord(
     state,
     { orders: state.group.orders.map((order) => changed.get(order.id) ?? order) },
     false,
   );
 };
 
-const answered = (
+const orderAfterDestroyAnswer = (
   { revision }: PassState,
   order: DestroyOrder,
   outcome: TerminateOutcome | undefined,
-  { provisionSeconds }: Capabilities,
+  { provisionSeconds }: PluginCapabilities,
   now: Instant,
 ): DestroyOrder => {
   if (outcome?.kind === 'blocked')
@@ -72,20 +72,20 @@ const answered = (
 };
 
 /** Destroys again the instances that the plugin lists after their end. Their records show that the termination was ordered. */
-export const destroyReturned = async (state: PassState): Promise<void> => {
+export const destroyReappearedInstances = async (state: PassState): Promise<void> => {
   const ids = (state.duplicates?.returned ?? []).map(({ id }) => id);
   if (ids.length > 0 && !freezeInForce(state.group, state.runtime.clock.now()))
-    await terminate(state, ids, 'terminate');
+    await terminateByPlugin(state, ids, 'terminate');
 };
 
-const terminate = async (
+const terminateByPlugin = async (
   state: PassState,
   ids: readonly InstanceId[],
   context: DestroyContext,
 ): Promise<readonly TerminateOutcome[]> => {
   if (!hasTimeFor(state, DESTROY_CALLS_MS)) return [];
   return state.runtime.instances.terminate(ids, context).catch((error: unknown) => {
-    if (isTransient(error)) return [];
+    if (isTransientError(error)) return [];
     throw error;
   });
 };

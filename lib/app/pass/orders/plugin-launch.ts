@@ -4,13 +4,13 @@ import {
   PluginError,
   ThrottledError,
 } from '../../../core/base/errors.js';
-import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
+import { isLiveMember, MAX_READ_LAG_MS } from '../../../core/member/instance.js';
 import { ABSENT_TO_GONE_MS } from '../../../core/member/stale-reads.js';
-import type { LaunchOrder, SentLaunch } from '../../../core/order.js';
-import type { Capabilities } from '../../../core/spec/capabilities.js';
-import { isNoAnswer } from '../../health/start-command.js';
-import { type PassState, saveGroup } from '../pass-state.js';
-import type { Answer } from './launch-answer.js';
+import type { LaunchOrder, SentPluginLaunch } from '../../../core/order.js';
+import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
+import { isInconclusiveError } from '../../health/start-command.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
+import type { LaunchOrderAnswer } from './launch-answer.js';
 
 /** For how long an unanswered order is sent again to a plugin that honours tokens. */
 const RESEND_MS = 5 * 60_000;
@@ -19,25 +19,25 @@ const RESEND_MS = 5 * 60_000;
  * Sends a launch order to an instance plugin. The order is marked as sent before the call, so without the capability `Token` there is
  * at most one call that can create an instance. A marked order is settled by the observation, which records an instance with its tag.
  */
-export const sendToPlugin = async (
+export const sendLaunchToPlugin = async (
   state: PassState,
   order: LaunchOrder,
-  capabilities: Capabilities,
-): Promise<Answer> => {
+  capabilities: PluginCapabilities,
+): Promise<LaunchOrderAnswer> => {
   const { runtime, group, invocation } = state;
   const { sent } = order;
   if (state.records.some(({ token }) => token === order.id)) return { kind: 'launched', instances: [] };
   const now = runtime.clock.now();
   const resends = capabilities.token && group.watch === 'watched' && now < (sent?.resendsUntil ?? 0);
-  if (sent !== undefined && !resends) return inDoubt(state, order, sent);
+  if (sent !== undefined && !resends) return settleUnansweredLaunch(state, order, sent);
   const request = await runtime.store.launch(group.id, order.launch);
-  if (request === undefined) return open(`request ${order.launch} is not stored`);
-  const marked: SentLaunch = {
+  if (request === undefined) return openLaunchAnswer(`request ${order.launch} is not stored`);
+  const marked: SentPluginLaunch = {
     ...(sent ?? { at: now, ...(capabilities.token ? { resendsUntil: now + RESEND_MS } : {}) }),
-    failsAt: invocation.deadline + capabilities.provisionSeconds * 1000 + OLDEST_READ_MS,
+    failsAt: invocation.deadline + capabilities.provisionSeconds * 1000 + MAX_READ_LAG_MS,
     why: `${state.revision.spec.instance.plugin} has not answered`,
   };
-  await mark(state, order, marked);
+  await markOrderSent(state, order, marked);
   try {
     const call = { token: order.id, request, count: 1, orderedAt: marked.at };
     return { kind: 'launched', instances: await runtime.instances.launch(call) };
@@ -52,9 +52,9 @@ export const sendToPlugin = async (
 const answerToFirstCall = async (
   state: PassState,
   order: LaunchOrder,
-  marked: SentLaunch,
+  marked: SentPluginLaunch,
   error: Error,
-): Promise<Answer> => {
+): Promise<LaunchOrderAnswer> => {
   const reason = error.message;
   if (error instanceof InsufficientCapacityError) return { kind: 'refused', reason, why: 'no-room' };
   if (error instanceof LaunchRefusedError) return { kind: 'refused', reason, why: 'refused' };
@@ -62,42 +62,53 @@ const answerToFirstCall = async (
     // The plugin may have failed after it created the instance. Two lists a minute apart decide.
     const instances = await state.runtime.instances.byTokens([order.id]);
     if (instances.length > 0) return { kind: 'launched', instances, isListed: true };
-    await mark(state, order, {
+    await markOrderSent(state, order, {
       at: marked.at,
       failsAt: state.runtime.clock.now() + ABSENT_TO_GONE_MS,
       why: reason,
     });
-  } else await mark(state, order, error instanceof ThrottledError ? undefined : { ...marked, why: reason });
+  } else
+    await markOrderSent(
+      state,
+      order,
+      error instanceof ThrottledError ? undefined : { ...marked, why: reason },
+    );
   return staysOpen(error);
 };
 
 /** A list that lacks a member proves nothing about an order either. */
-const inDoubt = async (
+const settleUnansweredLaunch = async (
   state: PassState,
   order: LaunchOrder,
-  { failsAt, why }: SentLaunch,
-): Promise<Answer> => {
-  const isIncomplete = state.records.some((record) => isPresent(record) && record.absentSince !== undefined);
-  if (isIncomplete || state.runtime.clock.now() < failsAt) return open(why);
+  { failsAt, why }: SentPluginLaunch,
+): Promise<LaunchOrderAnswer> => {
+  const isIncomplete = state.records.some(
+    (record) => isLiveMember(record) && record.absentSince !== undefined,
+  );
+  if (isIncomplete || state.runtime.clock.now() < failsAt) return openLaunchAnswer(why);
   const instances = await state.runtime.instances.byTokens([order.id]);
   if (instances.length > 0) return { kind: 'launched', instances, isListed: true };
   return { kind: 'refused', reason: `${why}; no instance has appeared`, why: 'refused' };
 };
 
-const open = (reason: string): Answer => ({ kind: 'open', reason, throttled: false });
+const openLaunchAnswer = (reason: string): LaunchOrderAnswer => ({ kind: 'open', reason, throttled: false });
 
-const staysOpen = (error: Error): Answer => {
+const staysOpen = (error: Error): LaunchOrderAnswer => {
   const isRefusal = error instanceof InsufficientCapacityError || error instanceof LaunchRefusedError;
-  if (!isRefusal && !isNoAnswer(error)) throw error;
+  if (!isRefusal && !isInconclusiveError(error)) throw error;
   // A throttled pass takes no other action, so a rollout would step again at once. The order's own timer backs off instead.
-  return open(error.message);
+  return openLaunchAnswer(error.message);
 };
 
-const mark = (state: PassState, { id }: LaunchOrder, sent: SentLaunch | undefined): Promise<void> => {
+const markOrderSent = (
+  state: PassState,
+  { id }: LaunchOrder,
+  sent: SentPluginLaunch | undefined,
+): Promise<void> => {
   const orders = state.group.orders.map((order) => {
     if (order.id !== id || order.kind !== 'launch') return order;
     const { sent: _, ...unsent } = order;
     return sent === undefined ? unsent : { ...unsent, sent };
   });
-  return saveGroup(state, { orders }, false);
+  return saveGroupRecord(state, { orders }, false);
 };

@@ -1,5 +1,5 @@
-import { isTransient } from '../../../core/base/errors.js';
-import { type Quota, withQuotaRefusal } from '../../../core/group/quota-refusal.js';
+import { isTransientError } from '../../../core/base/errors.js';
+import { type VcpuQuota, withQuotaRefusal } from '../../../core/group/quota-refusal.js';
 import type { LaunchOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
@@ -10,7 +10,7 @@ import type { PassState } from '../pass-state.js';
 export const shareQuotaRefusal = async (
   state: PassState,
   { standIn, warm }: Pick<LaunchOrder, 'standIn' | 'warm'>,
-  quota: Quota,
+  quota: VcpuQuota,
 ): Promise<void> => {
   if (standIn || warm || state.revision.pins.capabilities !== undefined) return;
   const { store, clock } = state.runtime;
@@ -19,6 +19,6 @@ export const shareQuotaRefusal = async (
     state.quotaRefusals = withQuotaRefusal(quotaRefusals, state.group.id, quota, clock.now());
     await store.putQuotaRefusals(state.quotaRefusals);
   } catch (failure) {
-    if (!isTransient(failure)) throw failure;
+    if (!isTransientError(failure)) throw failure;
   }
 };

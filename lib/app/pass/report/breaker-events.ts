@@ -1,10 +1,14 @@
-import type { Breaker } from '../../../core/group/group-record.js';
-import { type PassState, publishEvent } from '../pass-state.js';
+import type { RepairBreaker } from '../../../core/group/group-record.js';
+import { type PassState, publishPassEvent } from '../pass-state.js';
 
 /** Publishes that the breaker has opened or closed. Each write of the breaker needs this, since the next one no longer sees the change. */
-export const publishBreakerChange = async (state: PassState, was: Breaker, is: Breaker): Promise<void> => {
+export const publishBreakerChange = async (
+  state: PassState,
+  was: RepairBreaker,
+  is: RepairBreaker,
+): Promise<void> => {
   if (was.openSince === undefined && is.openSince !== undefined)
-    await publishEvent(state, 'breaker.tripped', is.reason ?? 'tripped');
+    await publishPassEvent(state, 'breaker.tripped', is.reason ?? 'tripped');
   if (was.openSince !== undefined && is.openSince === undefined)
-    await publishEvent(state, 'breaker.closed', 'few enough failures in the last 10 minutes');
+    await publishPassEvent(state, 'breaker.closed', 'few enough failures in the last 10 minutes');
 };

@@ -1,18 +1,18 @@
-import { type ClusterTraits, restoringMember, silentRestorer } from '../../../core/cluster/recovery.js';
-import { recencyOf } from '../../../core/volumes/newest-data.js';
-import { type Archive, recoveryOf } from '../../../ports/flavor.js';
-import { clusterPlace } from '../../health/ended-cluster.js';
+import { type ClusterTraits, findRestoringMember, silentRestorer } from '../../../core/cluster/recovery.js';
+import { dataRecencyOf } from '../../../core/volumes/newest-data.js';
+import { type LogArchive, recoveryMethodOf } from '../../../ports/flavor.js';
+import { clusterPlaceOf } from '../../health/ended-cluster.js';
 import { restoreSecondsIn } from '../../health/restore-notes.js';
 import type { PassState } from '../pass-state.js';
-import { movingMembers } from './shard-problems.js';
+import { membersMovingShards } from './shard-problems.js';
 
 /** A destroy resets `current`, but keeps the record of which volumes have had data. */
 const stageOf = (
   { group, revision }: PassState,
-  { restore }: Archive,
+  { restore }: LogArchive,
 ): NonNullable<ClusterTraits['archive']> => {
   const hasData = group.volumes?.some(
-    (it) => recencyOf(it) > 0 && revision.volumes?.some(({ name }) => name === it.name),
+    (it) => dataRecencyOf(it) > 0 && revision.volumes?.some(({ name }) => name === it.name),
   );
   if (hasData || group.status.current !== undefined) return 'founded';
   return restore === undefined ? 'new' : 'restoring';
@@ -23,21 +23,21 @@ export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
   const { runtime, revision } = state;
   const { plugin, properties } = revision.spec.flavor;
   const flavor = runtime.flavors.find(plugin);
-  const place = clusterPlace(runtime, revision);
+  const place = clusterPlaceOf(runtime, revision);
   const archive = flavor?.archive?.(properties);
   const known = state.group.status.cluster?.restoring;
   const secondsLeft = restoreSecondsIn(state.probed?.notes);
-  const restoring = restoringMember(state, secondsLeft, known, runtime.clock.now());
+  const restoring = findRestoringMember(state, secondsLeft, known, runtime.clock.now());
   const silent = silentRestorer(state.records, state.group.refounding, secondsLeft);
   return (
     place && {
       path: place.path,
-      recovery: recoveryOf(flavor, properties),
+      recovery: recoveryMethodOf(flavor, properties),
       restoresAlone: flavor?.restoresAlone?.(properties) ?? false,
       ...(restoring && { restoring }),
       ...(silent && { silentRestorer: silent }),
       ...(archive && { archive: stageOf(state, archive) }),
-      ...(revision.quorum?.sharded && { shards: { moving: movingMembers(state) } }),
+      ...(revision.quorum?.sharded && { shards: { moving: membersMovingShards(state) } }),
     }
   );
 };

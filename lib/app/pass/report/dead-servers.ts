@@ -1,22 +1,22 @@
 import { freezeInForce } from '../../../core/group/freeze.js';
-import { isPresent, wasHealthy } from '../../../core/member/instance.js';
+import { isLiveMember, wasEverHealthy } from '../../../core/member/instance.js';
 import { differsFromDeclared } from '../../../core/member/outdated.js';
 import { gaveNoAnswer } from '../../../core/member/unreached.js';
 import type { Cause } from '../../../core/problem/cause.js';
-import { isHeld, isRolling } from '../../../core/rollout.js';
-import { firstOf } from '../../../core/text/first-of.js';
+import { isRolloutRunning, isRolloutSuspended } from '../../../core/rollout.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
 import { volumeNameOf } from '../../../core/volumes/newest-data.js';
-import { returningPlaces } from '../../../core/volumes/returning.js';
+import { petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { PassState } from '../pass-state.js';
-import { mayRunUnseen } from './cluster-down.js';
+import { serversMayRunUnseen } from './cluster-down.js';
 
 /** Adds to a lost quorum's cause which members are silent, and whether the termination of the dead servers would lose no write. */
 export const withFailedMembers = (state: PassState, cause: Cause): Cause => {
   if (cause.kind !== 'quorum-lost' || state.revision.quorum?.leader) return cause;
-  const silent = state.records.filter((it) => isPresent(it) && wasHealthy(it) && gaveNoAnswer(it));
+  const silent = state.records.filter((it) => isLiveMember(it) && wasEverHealthy(it) && gaveNoAnswer(it));
   return {
     ...cause,
-    ...(silent.length > 0 && { unreached: firstOf(silent.map(({ id }) => id).sort(), 5) }),
+    ...(silent.length > 0 && { unreached: truncatedListText(silent.map(({ id }) => id).sort(), 5) }),
     ...(cause.instances !== undefined && canResume(state, cause.instances.split(' ')) && { canResume: true }),
   };
 };
@@ -26,11 +26,12 @@ const canResume = (state: PassState, dead: readonly string[]): boolean => {
   const { runtime, group, revision, records, volumes } = state;
   const { plugin, properties } = revision.spec.flavor;
   const folder = runtime.flavors.find(plugin)?.dataFolder?.(properties);
-  if (folder === undefined || volumeNameOf(revision, folder) === undefined || mayRunUnseen(state))
+  if (folder === undefined || volumeNameOf(revision, folder) === undefined || serversMayRunUnseen(state))
     return false;
   if (freezeInForce(group, runtime.clock.now()) !== undefined) return false;
-  if (isRolling(group.rollout) || isHeld(group.rollout) || state.identity?.conflict) return false;
-  const places = returningPlaces(group, revision, volumes);
+  if (isRolloutRunning(group.rollout) || isRolloutSuspended(group.rollout) || state.identity?.conflict)
+    return false;
+  const places = petsReturningWithData(group, revision, volumes);
   return records
     .filter(({ id }) => dead.includes(id))
     .every((it) => it.logicalId !== undefined && places.has(it.logicalId) && !differsFromDeclared(it, group));

@@ -1,6 +1,6 @@
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import type { Cause } from '../../../core/problem/cause.js';
-import { objectIn } from '../../../core/revision/candidate.js';
+import { jsonObjectOrEmpty } from '../../../core/revision/candidate.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
 
@@ -10,22 +10,22 @@ export const targetGroupCause = async (
   member: InstanceRecord | undefined,
 ): Promise<Cause | undefined> => {
   const { runtime, revision, records } = state;
-  const sights = [...(await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []))];
-  const [missing] = sights.find(([, { kind }]) => kind === 'missing') ?? [];
+  const readings = [...(await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []))];
+  const [missing] = readings.find(([, { kind }]) => kind === 'missing') ?? [];
   if (missing !== undefined) return { kind: 'target-group-missing', resource: missing };
   if (member === undefined) return undefined;
-  for (const [resource, sight] of sights) {
+  for (const [resource, reading] of readings) {
     const stateOf = ({ id }: InstanceRecord) =>
-      sight.kind === 'read' ? sight.health.get(id)?.state : 'unavailable';
+      reading.kind === 'read' ? reading.health.get(id)?.state : 'unavailable';
     const own = stateOf(member);
     const failing = { kind: 'target-group-failing', resource } as const;
-    if (own === 'unavailable') return sight.kind === 'read' ? failing : { ...failing, calls: sight.call };
+    if (own === 'unavailable') return reading.kind === 'read' ? failing : { ...failing, calls: reading.call };
     if (own === undefined && state.probed?.unregistered?.has(member.id))
       return { ...failing, calls: 'elasticloadbalancing:RegisterTargets' };
     if (own !== 'unused' || member.state !== 'running') continue;
     // A target in use shows that the target group has a listener, so only the zone is missing.
     const isInUse = records.some((other) => (stateOf(other) ?? 'unused') !== 'unused');
-    const hasSubnets = objectIn(revision.spec.instance.properties).Subnets !== undefined;
+    const hasSubnets = jsonObjectOrEmpty(revision.spec.instance.properties).Subnets !== undefined;
     const key = isInUse && hasSubnets ? { key: 'Instance.Properties.Subnets' } : {};
     return { kind: 'target-group-unused', resource, zone: member.zone, ...key };
   }

@@ -1,17 +1,20 @@
 import type { StatusReport } from '../../../core/group/group-status.js';
-import { imageOf } from '../../../core/revision/candidate.js';
-import { failureOf } from '../../../core/rollout.js';
-import { formerRevision } from '../look/observation-of.js';
+import { imageForPool } from '../../../core/revision/candidate.js';
+import { rolloutFailureOf } from '../../../core/rollout.js';
+import { loadFormerRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
 
 const failureText = ({ rollout, rolledBack }: StatusReport): string | undefined =>
   rollout?.problem?.name === 'rollout failed' ? rollout.problem.why : rolledBack?.details.why;
 
 /** The image that a failed revision has introduced. Groups that fail with the same new image are one incident. */
-export const failedImage = async (state: PassState, status: StatusReport): Promise<string | undefined> => {
+export const imageOfFailedRevision = async (
+  state: PassState,
+  status: StatusReport,
+): Promise<string | undefined> => {
   const { group, records } = state;
   const why = failureText(status);
-  const failure = group.rollout && failureOf(group.rollout);
+  const failure = group.rollout && rolloutFailureOf(group.rollout);
   if (why === undefined || failure === undefined || failure.agent !== undefined) return undefined;
   if (why === failureText(group.status)) return group.status.failedImage;
   const failed = group.history.find(({ number }) => number === failure.revision);
@@ -20,8 +23,8 @@ export const failedImage = async (state: PassState, status: StatusReport): Promi
   if (culprit !== undefined && culprit.configHash !== failed?.configHash) return undefined;
   const [next = [], before = []] = await Promise.all(
     [failed, group.steady].map(async (entry) => {
-      const revision = entry && (await formerRevision(state, entry));
-      return revision?.pools.flatMap((pool) => imageOf(revision, pool) ?? []);
+      const revision = entry && (await loadFormerRevision(state, entry));
+      return revision?.pools.flatMap((pool) => imageForPool(revision, pool) ?? []);
     }),
   );
   return next.find((image) => !before.includes(image));

@@ -1,20 +1,24 @@
 import type { Problem } from '../../../core/problem/problem.js';
 import { driftedPaths } from '../../../core/revision/compare-documents.js';
-import { keyNames } from '../../../core/text/key-names.js';
-import { plainText } from '../../../core/text/plain-text.js';
-import { appliedProperties, lastFile } from '../../commit/last-applied.js';
+import { keyPathsText } from '../../../core/text/key-names.js';
+import { sanitizedLine } from '../../../core/text/plain-text.js';
+import { appliedDocumentProperties, lastAppliedFile } from '../../commit/last-applied.js';
 import type { PassState } from '../pass-state.js';
 
 /** Names the keys at which a group differs from its last file, apart from its size. Only a group that differs costs a read. */
-export const fileDrift = async ({ runtime, group, revision }: PassState): Promise<Problem | undefined> => {
-  const last = lastFile(group);
+export const fileDriftProblem = async ({
+  runtime,
+  group,
+  revision,
+}: PassState): Promise<Problem | undefined> => {
+  const last = lastAppliedFile(group);
   if (last === undefined || last.specHash === revision.specHash) return undefined;
-  const document = await appliedProperties(runtime, group, last, revision.properties);
+  const document = await appliedDocumentProperties(runtime, group, last, revision.properties);
   const paths = document === undefined ? undefined : driftedPaths(document, revision.properties);
   if (paths?.length === 0) return undefined;
-  const file = plainText(last.file ?? 'its last document');
+  const file = sanitizedLine(last.file ?? 'its last document');
   return {
     name: 'differs from file',
-    why: `the group differs from ${file}${paths ? ` in ${keyNames(paths)}` : ''}`,
+    why: `the group differs from ${file}${paths ? ` in ${keyPathsText(paths)}` : ''}`,
   };
 };

@@ -1,16 +1,16 @@
 import type { InstanceId } from '../../../core/base/ids.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { instancePluginOf } from '../../../core/spec/instance-plugin.js';
-import { firstOf } from '../../../core/text/first-of.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
 import type { StatusChecks } from '../../../ports/instance-provider.js';
 import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 
 /** One call reads this many instances (EC2 API Reference, "DescribeInstanceStatus"). */
-const MOST_READ = 100;
+const MAX_STATUS_CHECK_IDS = 100;
 
 /** The members for which one of these status checks of EC2 fails. Without an answer there are none. */
-export const impairedAmong = async (
+export const membersFailingStatusChecks = async (
   state: PassState,
   members: readonly InstanceRecord[],
   checks: readonly ('instance' | 'system')[],
@@ -18,19 +18,21 @@ export const impairedAmong = async (
   const ids = members
     .flatMap(({ id, state }) => (state === 'running' ? id : []))
     .sort()
-    .slice(0, MOST_READ);
+    .slice(0, MAX_STATUS_CHECK_IDS);
   const found: ReadonlyMap<InstanceId, StatusChecks> | undefined =
     ids.length === 0 ? undefined : await unlessCallFails(state, state.runtime.instances.statusChecks(ids));
   return ids.filter((id) => checks.some((check) => found?.get(id)?.[check] === 'impaired'));
 };
 
 /** For an open breaker. Failed hosts share no cause that a user could fix, and most clusters' checks do not show them. */
-export const impairedHosts = async (state: PassState): Promise<{ readonly why: string } | undefined> => {
+export const impairedHostsNote = async (state: PassState): Promise<{ readonly why: string } | undefined> => {
   const { group, records, revision } = state;
   if (group.watch !== 'watched' || group.breaker.openSince === undefined) return undefined;
   if (instancePluginOf(revision.spec) !== undefined) return undefined;
-  const failing = records.filter((it) => isPresent(it) && it.everHealthy && it.health !== 'healthy');
-  const ids = await impairedAmong(state, failing, ['system']);
+  const failing = records.filter((it) => isLiveMember(it) && it.everHealthy && it.health !== 'healthy');
+  const ids = await membersFailingStatusChecks(state, failing, ['system']);
   const hosts = ids.length === 1 ? 'host' : 'hosts';
-  return ids.length === 0 ? undefined : { why: `EC2 reports the ${hosts} of ${firstOf(ids, 5)} as impaired` };
+  return ids.length === 0
+    ? undefined
+    : { why: `EC2 reports the ${hosts} of ${truncatedListText(ids, 5)} as impaired` };
 };

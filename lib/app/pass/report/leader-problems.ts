@@ -1,45 +1,47 @@
 import type { Instant } from '../../../core/base/ids.js';
-import { openCopy } from '../../../core/member/copy.js';
-import { isPresent } from '../../../core/member/instance.js';
-import { findingOf } from '../../../core/problem/lasting-problems.js';
+import { unfinishedDataCopy } from '../../../core/member/copy.js';
+import { isLiveMember } from '../../../core/member/instance.js';
+import { findingByName } from '../../../core/problem/lasting-problems.js';
 import type { Problem } from '../../../core/problem/problem.js';
 import {
-  copyProblems,
+  dataCopyProblems,
   FAILOVER_PROBLEMS,
   failoverProblem,
-  twoLeaders,
+  twoLeadersProblem,
 } from '../../../core/state/leader-problems.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { hasHealthyTarget, readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
-import { failedBesideLeader } from './failed-beside-leader.js';
-import { memberWaiting } from './stale-problems.js';
+import { unconfirmedLeaderProblem } from './failed-beside-leader.js';
+import { memberWaitingProblem } from './stale-problems.js';
 
 /** The problems of a cluster's leader and replicas. */
 export const leaderProblems = async (
   state: PassState,
   now: Instant,
 ): Promise<readonly (Problem | undefined)[]> => [
-  twoLeaders(state.cluster),
-  await failedBesideLeader(state),
+  twoLeadersProblem(state.cluster),
+  await unconfirmedLeaderProblem(state),
   ...failoverProblems(state),
-  memberWaiting(state, now),
-  ...copyProblems(state.records, state.revision, now).map((it) => withSharedCause(state, it)),
+  memberWaitingProblem(state, now),
+  ...dataCopyProblems(state.records, state.revision, now).map((it) => withSharedCause(state, it)),
   await noHealthyTarget(state),
 ];
 
 /** A pass without a health check keeps the last finding. */
 const failoverProblems = ({ cluster, group, records }: PassState): readonly (Problem | undefined)[] => {
-  if (!records.some(isPresent)) return [];
+  if (!records.some(isLiveMember)) return [];
   return cluster
     ? [failoverProblem(cluster)]
-    : FAILOVER_PROBLEMS.map((name) => findingOf(group.status, name));
+    : FAILOVER_PROBLEMS.map((name) => findingByName(group.status, name));
 };
 
 /** If several replicas have fallen behind and none is current, replacing one does not help. */
 const withSharedCause = ({ group, records }: PassState, problem: Problem): Problem => {
   const since = group.status.current?.aloneSince;
-  const behind = records.filter((it) => isPresent(it) && it.everHealthy && openCopy(it) !== undefined);
+  const behind = records.filter(
+    (it) => isLiveMember(it) && it.everHealthy && unfinishedDataCopy(it) !== undefined,
+  );
   return problem.name === 'copy slow' && since !== undefined && behind.length > 1
     ? { ...problem, cause: { kind: 'one-copy', since } }
     : problem;
@@ -53,12 +55,13 @@ const noHealthyTarget = async ({
   group,
 }: PassState): Promise<Problem | undefined> => {
   if (revision.quorum?.leader === undefined) return undefined;
-  const known = findingOf(group.status, 'no healthy target');
+  const known = findingByName(group.status, 'no healthy target');
   if (cluster?.kind !== 'read') return known;
-  const sights = [...(await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []))];
-  const [resource, sight] = sights.find(([, it]) => hasHealthyTarget(it) === false) ?? [];
-  if (resource === undefined) return sights.some(([, { kind }]) => kind === 'unreadable') ? known : undefined;
-  const isMissing = sight?.kind === 'missing';
+  const readings = [...(await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []))];
+  const [resource, reading] = readings.find(([, it]) => hasHealthyTarget(it) === false) ?? [];
+  if (resource === undefined)
+    return readings.some(([, { kind }]) => kind === 'unreadable') ? known : undefined;
+  const isMissing = reading?.kind === 'missing';
   return {
     name: 'no healthy target',
     why: `target group ${targetGroupName(resource)} ${isMissing ? 'does not exist' : 'has no healthy target, although the cluster has a leader'}`,

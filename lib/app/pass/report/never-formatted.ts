@@ -1,4 +1,4 @@
-import { stopCause, wasHealthy } from '../../../core/member/instance.js';
+import { stopCause, wasEverHealthy } from '../../../core/member/instance.js';
 import type { Cause } from '../../../core/problem/cause.js';
 import type { PassState } from '../pass-state.js';
 
@@ -6,11 +6,11 @@ import type { PassState } from '../pass-state.js';
  * The members of a cluster that has never worked turn themselves off, on volumes that they may not format. An earlier group may have left
  * those empty, if its first attachment failed. Lost data looks the same, so only a user may replace them.
  */
-export const neverFormatted = ({ group, revision, records }: PassState): Cause | undefined => {
+export const neverFormattedCause = ({ group, revision, records }: PassState): Cause | undefined => {
   const declared = (group.volumes ?? []).filter(({ name }) =>
     revision.volumes?.some((it) => it.name === name),
   );
-  if (group.steady !== undefined || records.some(wasHealthy)) return undefined;
+  if (group.steady !== undefined || records.some(wasEverHealthy)) return undefined;
   if (declared.some((it) => it.current || it.newest || it.restored)) return undefined;
   const used = declared.filter(({ blank }) => !blank);
   const [last] = records

@@ -1,25 +1,30 @@
 /** A fix for a cluster that is down (docs/internals/protocol/clusters.md#a-fix-for-a-cluster-that-is-down). */
 
 import type { Instant } from '../../../core/base/ids.js';
-import { mayBeDown } from '../../../core/cluster/servers-down.js';
-import type { DownRevision, WayForward } from '../../../core/cluster/way-back.js';
+import { mayClusterBeDown } from '../../../core/cluster/servers-down.js';
+import type { OutageRevision, QuorumReturnByFix } from '../../../core/cluster/way-back.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { differsFromDeclared } from '../../../core/member/outdated.js';
-import { hasAnswered } from '../../../core/member/unreached.js';
+import { hasAnsweredLastCheck } from '../../../core/member/unreached.js';
 import { currentRollback, rollbackTarget } from '../../../core/revision/rollback-target.js';
-import { fallbackOf, launchesLikeSteady } from '../../../core/revision/untried.js';
-import { isConfirmedFix, isHeld, isRolling, type Rollout } from '../../../core/rollout.js';
+import { fallbackRevisionOf, launchesLikeSteady } from '../../../core/revision/untried.js';
+import { isConfirmedFix, isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
-import { returningPlaces } from '../../../core/volumes/returning.js';
+import { petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { WaitReason } from '../../../core/wait.js';
-import { steadyRevision } from '../look/observation-of.js';
+import { loadSteadyRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
-import { mayRunUnseen } from './cluster-down.js';
-import { awaitsNoVolume, keepsData, mayHaveStarted, revisionOf } from './way-back.js';
+import { serversMayRunUnseen } from './cluster-down.js';
+import {
+  hasItsVolumesAttached,
+  mayHaveStartedServer,
+  revisionOfMember,
+  revisionsShareData,
+} from './way-back.js';
 
-export const diagnoseFix = async (
+export const diagnoseOutageFix = async (
   state: PassState,
   status: GroupStatus,
   now: Instant,
@@ -35,25 +40,29 @@ const wayForward = async (
   state: PassState,
   status: GroupStatus,
   now: Instant,
-): Promise<WayForward | undefined> => {
+): Promise<QuorumReturnByFix | undefined> => {
   const { group, revision, cluster } = state;
   const { rollout } = group;
-  const isDown = mayBeDown(state);
+  const isDown = mayClusterBeDown(state);
   if (revision.volumes === undefined || state.identity?.conflict || !(isDown || cluster?.kind === 'lost'))
     return undefined;
-  if (!(isRolling(rollout) || isHeld(rollout)) || currentRollback(group) !== undefined) return undefined;
-  const steady = await steadyRevision(state);
-  if (steady !== undefined && !keepsData(state, revision, steady)) return undefined;
+  if (!(isRolloutRunning(rollout) || isRolloutSuspended(rollout)) || currentRollback(group) !== undefined)
+    return undefined;
+  const steady = await loadSteadyRevision(state);
+  if (steady !== undefined && !revisionsShareData(state, revision, steady)) return undefined;
   const isConfirmed = isConfirmedFix(rollout);
   const needsConsent = !isConfirmed && isLimited(state, rollout, steady);
-  const dead = await deadMembers(state, isConfirmed ? awaitsNoVolume : mayHaveStarted(state, now));
+  const dead = await deadMembers(
+    state,
+    isConfirmed ? hasItsVolumesAttached : mayHaveStartedServer(state, now),
+  );
   if (dead.length === 0 && !(needsConsent && lacksFallback(state, status))) return undefined;
   return {
     revision: revision.number,
     ...(isConfirmed && { consent: 'given' }),
     ...(needsConsent && { consent: 'needed' }),
     ...(dead.length > 0 && { instances: dead.sort().join(' ') }),
-    ...(isDown && mayRunUnseen(state) && { mayRun: true }),
+    ...(isDown && serversMayRunUnseen(state) && { mayRun: true }),
   };
 };
 
@@ -64,7 +73,7 @@ const isLimited = (
   steady: Revision | undefined,
 ): boolean => {
   const { allocation, updating } = revision.spec;
-  if (launchesLikeSteady(group, revision.spec, fallbackOf(group, revision, steady))) return false;
+  if (launchesLikeSteady(group, revision.spec, fallbackRevisionOf(group, revision, steady))) return false;
   if (rollout.status !== 'running') return true;
   const hasLimit = rollout.phase.startsWith('canary') || rollout.checkpoints < updating.checkpoints.length;
   return hasLimit && declaredSize(allocation) > 1;
@@ -81,13 +90,13 @@ const deadMembers = async (
   const { group, revision, cluster, records, volumes, quorum } = state;
   const isLeaderless = revision.quorum?.leader !== undefined && quorum?.quorumLost !== undefined;
   const running = (!isLeaderless && cluster?.kind === 'lost' && cluster.reporters) || [];
-  const places = returningPlaces(group, revision, volumes);
+  const places = petsReturningWithData(group, revision, volumes);
   const dead: string[] = [];
-  for (const member of records.filter((it) => isPresent(it) && differsFromDeclared(it, group))) {
+  for (const member of records.filter((it) => isLiveMember(it) && differsFromDeclared(it, group))) {
     const { id, logicalId } = member;
-    if (running.includes(id) || !hasAnswered(member) || !hasStarted(member)) continue;
-    const own = logicalId !== undefined && places.has(logicalId) && (await revisionOf(state, member));
-    if (own && keepsData(state, revision, own)) dead.push(id);
+    if (running.includes(id) || !hasAnsweredLastCheck(member) || !hasStarted(member)) continue;
+    const own = logicalId !== undefined && places.has(logicalId) && (await revisionOfMember(state, member));
+    if (own && revisionsShareData(state, revision, own)) dead.push(id);
   }
   return dead;
 };
@@ -95,23 +104,31 @@ const deadMembers = async (
 /** With `Strategy: opportunistic` a commit begins no rollout, and the termination of all members completes the fix. */
 const deadWithoutRollout = async (state: PassState, now: Instant): Promise<string[]> => {
   const { rollout } = state.group;
-  const isDown = mayBeDown(state) || state.cluster?.kind === 'lost';
-  return isDown && !isRolling(rollout) && !isHeld(rollout)
-    ? deadMembers(state, mayHaveStarted(state, now))
+  const isDown = mayClusterBeDown(state) || state.cluster?.kind === 'lost';
+  return isDown && !isRolloutRunning(rollout) && !isRolloutSuspended(rollout)
+    ? deadMembers(state, mayHaveStartedServer(state, now))
     : [];
 };
 
 /** Another revision may end these waits. A volume or an address blocks every revision. */
-const OF_REVISION: readonly WaitReason[] = ['rollout', 'capacity', 'back-off', 'refusal', 'subnet', 'zone'];
+const REVISION_WAIT_REASONS: readonly WaitReason[] = [
+  'rollout',
+  'capacity',
+  'back-off',
+  'refusal',
+  'subnet',
+  'zone',
+];
 
 /** A place stays empty because of the steady revision, and the declared one has its canary or is held. */
 const lacksFallback = ({ group, revision, records }: PassState, { waits = [] }: GroupStatus): boolean => {
-  const present = records.filter(isPresent);
-  const isFull = isHeld(group.rollout) || present.some((it) => !differsFromDeclared(it, group));
+  const present = records.filter(isLiveMember);
+  const isFull = isRolloutSuspended(group.rollout) || present.some((it) => !differsFromDeclared(it, group));
   // A pass that retries the launch has an order instead of a wait.
   const isRetried = group.status.wayForward?.consent === 'needed' && group.orders.length > 0;
   const isBlocked =
-    isRetried || waits.some(({ kind, reason }) => kind === 'launch' && OF_REVISION.includes(reason));
+    isRetried ||
+    waits.some(({ kind, reason }) => kind === 'launch' && REVISION_WAIT_REASONS.includes(reason));
   return isFull && isBlocked && present.length < declaredSize(revision.spec.allocation);
 };
 
@@ -123,13 +140,13 @@ const downRevision = (
   { group, records }: PassState,
   { noQuorumSince, outage }: GroupStatus,
   dead: readonly string[],
-): DownRevision | undefined => {
+): OutageRevision | undefined => {
   const { rollout, configHash, status, history } = group;
   const target = rollbackTarget(group);
   if ('why' in target) return undefined;
   const found = { revision: target.number, configHash };
   if (isConfirmedFix(rollout)) return { ...found, isConfirmed: true };
-  const own = records.filter((it) => isPresent(it) && it.configHash === target.configHash);
+  const own = records.filter((it) => isLiveMember(it) && it.configHash === target.configHash);
   const { downRevision: known } = status;
   if (known?.revision === target.number && known.configHash === configHash)
     return known.isConfirmed || own.every(({ health }) => health !== 'healthy') ? known : undefined;
@@ -138,7 +155,7 @@ const downRevision = (
     outage?.since ?? Number.POSITIVE_INFINITY,
   );
   const committedAt =
-    isRolling(rollout) || isHeld(rollout)
+    isRolloutRunning(rollout) || isRolloutSuspended(rollout)
       ? rollout.startedAt
       : (history.find((entry, at) => entry.configHash !== history[at + 1]?.configHash)?.at ?? 0);
   return since <= committedAt && own.some(({ id }) => dead.includes(id)) ? found : undefined;

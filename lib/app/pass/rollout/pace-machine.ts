@@ -2,27 +2,27 @@ import { contentHash } from '../../../core/base/content-hash.js';
 import { groupEvent } from '../../../core/group/group-event.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import type { Plan } from '../../../core/plan.js';
-import { DEAD_AFTER_MS, isRolling, type Rollout } from '../../../core/rollout.js';
-import { CHECKS_LAST_MS } from '../../health/check-health.js';
+import { EXECUTION_DEAD_AFTER_MS, isRolloutRunning, type Rollout } from '../../../core/rollout.js';
+import { MAX_CHECK_LOOP_MS } from '../../health/check-health.js';
 import { publishEvents } from '../../publish-events.js';
 import type { Runtime } from '../../runtime.js';
 
 /** The state machine step that requested this pass. */
-export interface Step {
+export interface MachineStep {
   readonly execution: number;
   /** Counts the steps of this execution, from 1. */
   readonly turn: number;
 }
 
 /** A new execution takes over after this many steps: each adds up to about 25 of the 25,000 history events allowed. */
-export const MOST_TURNS = 700;
+export const MAX_EXECUTION_STEPS = 700;
 
 /** The time that an execution needs to start, to hand over or to wait. */
 const MARGIN_MS = 30_000;
 /** An execution that sleeps longer than this is replaced when new instances need health checks. */
 const ASLEEP_MS = 60_000;
 
-export interface Paced {
+export interface MachinePacing {
   readonly rollout: Rollout;
   /** An execution with the rollout's number is to be started once the rollout is written. */
   readonly starts: boolean;
@@ -32,22 +32,22 @@ export interface Paced {
  * Decides when the state machine's next heartbeat is due, and whether a new execution must take over: none was started, or the
  * last one is dead, has reached its last step, or sleeps for long while new instances await health checks.
  */
-export const paceMachine = (
+export const paceRolloutMachine = (
   group: GroupRecord,
   plan: Plan,
-  step: Step | undefined,
+  step: MachineStep | undefined,
   { clock, mostTurns }: Pick<Runtime, 'clock' | 'mostTurns'>,
-): Paced | undefined => {
+): MachinePacing | undefined => {
   const now = clock.now();
   const { rollout, pace } = plan;
   if (rollout === undefined || pace === undefined) return undefined;
-  if (!isRolling(rollout)) return { rollout, starts: false };
-  const lasts = pace.seconds * 1000 + (pace.next === 'check' ? CHECKS_LAST_MS : 0);
-  const told = { ...rollout, told: pace.next, beatBy: now + lasts + MARGIN_MS };
+  if (!isRolloutRunning(rollout)) return { rollout, starts: false };
+  const lasts = pace.seconds * 1000 + (pace.next === 'check' ? MAX_CHECK_LOOP_MS : 0);
+  const instructed = { ...rollout, told: pace.next, beatBy: now + lasts + MARGIN_MS };
   if (step !== undefined && step.execution === rollout.execution && step.turn < mostTurns)
-    return { rollout: told, starts: false };
+    return { rollout: instructed, starts: false };
   const isHandedOver = step !== undefined && step.execution === rollout.execution;
-  const isDead = now >= rollout.beatBy + DEAD_AFTER_MS;
+  const isDead = now >= rollout.beatBy + EXECUTION_DEAD_AFTER_MS;
   const sleepsOn =
     pace.next === 'check' && group.rollout?.told === 'wait' && rollout.beatBy - MARGIN_MS - now > ASLEEP_MS;
   if (!isHandedOver && rollout.execution > 0 && !isDead && !sleepsOn) return { rollout, starts: false };
@@ -59,20 +59,20 @@ export const paceMachine = (
 };
 
 /** Whether the state machine returned from its health check too early to have checked any instance. */
-export const isRushed = ({ told, beatBy }: Rollout, now: number): boolean =>
-  told === 'check' && now < beatBy - MARGIN_MS - CHECKS_LAST_MS;
+export const didCheckReturnEarly = ({ told, beatBy }: Rollout, now: number): boolean =>
+  told === 'check' && now < beatBy - MARGIN_MS - MAX_CHECK_LOOP_MS;
 
 /** Deterministic: the same execution is never started twice (names are unique for 90 days, 80 characters). */
-export const executionName = (stack: string, group: string, rollout: Rollout, about = ''): string =>
+export const rolloutExecutionName = (stack: string, group: string, rollout: Rollout, about = ''): string =>
   `${contentHash([stack, group, rollout.id, about]).slice(0, 48)}-${rollout.execution}`;
 
 /** Requests the execution. If it never starts, it counts as dead two minutes after it was due, and another is requested. */
-export const startExecution = async (
+export const requestRolloutExecution = async (
   runtime: Runtime,
   group: GroupRecord,
   rollout: Rollout,
 ): Promise<void> => {
-  const name = executionName(runtime.stack, group.id, rollout);
+  const name = rolloutExecutionName(runtime.stack, group.id, rollout);
   if (rollout.execution > 1) await publishHandOver(runtime, group, rollout);
   try {
     await runtime.executions.start({

@@ -1,14 +1,14 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { isWaiting } from '../../../core/member/hooks.js';
+import { isHookWaitOpen } from '../../../core/member/hooks.js';
 import { downPetsText } from '../../../core/plan/report/down-pets.js';
 import type { Plan } from '../../../core/plan.js';
-import { alarmObstacle } from '../../../core/rollout/rollout-trouble.js';
-import { isRolling, type Rollout } from '../../../core/rollout.js';
-import { type Obstacle, rolloutProgress } from '../../../core/state/rollout-progress.js';
-import { rolloutState } from '../../../core/state/rollout-state.js';
+import { rolloutAlarmObstacle } from '../../../core/rollout/rollout-trouble.js';
+import { isRolloutRunning, type Rollout } from '../../../core/rollout.js';
+import { nextRolloutProgress, type RolloutObstacle } from '../../../core/state/rollout-progress.js';
+import { rolloutStatusFields } from '../../../core/state/rollout-state.js';
 import type { PassState } from '../pass-state.js';
-import { movingInRollout } from '../report/shard-problems.js';
+import { memberMovingInRollout } from '../report/shard-problems.js';
 
 /** The part of the status that describes the rollout, with its progress and its obstacle. */
 export const rolloutStatus = (
@@ -18,10 +18,10 @@ export const rolloutStatus = (
 ): Pick<GroupStatus, 'rollout' | 'rolledBack' | 'rolloutProgress'> => {
   const { group, revision, records } = state;
   const { rollout } = plan;
-  if (!isRolling(rollout)) return rolloutState(group, rollout, undefined, now);
-  const alarm = alarmObstacle(rollout, revision.spec.updating.alarms, state.alarms);
-  const isMoving = alarm === undefined && movingInRollout(state) !== undefined;
-  const { obstacle: known, ...reached } = rolloutProgress(
+  if (!isRolloutRunning(rollout)) return rolloutStatusFields(group, rollout, undefined, now);
+  const alarm = rolloutAlarmObstacle(rollout, revision.spec.updating.alarms, state.alarms);
+  const isMoving = alarm === undefined && memberMovingInRollout(state) !== undefined;
+  const { obstacle: known, ...reached } = nextRolloutProgress(
     group,
     rollout,
     revision.spec,
@@ -32,7 +32,7 @@ export const rolloutStatus = (
   const obstacle =
     alarm ?? drainObstacle(state, known) ?? waitObstacle(state, plan) ?? failureObstacle(rollout);
   const progress = { ...reached, ...(obstacle && { obstacle }) };
-  const found = rolloutState(group, rollout, progress, now);
+  const found = rolloutStatusFields(group, rollout, progress, now);
   const down = downPetsText(plan.downPets ?? []);
   return {
     ...found,
@@ -43,21 +43,24 @@ export const rolloutStatus = (
 };
 
 /** A new attempt has no error yet, so the obstacle of the last one stays while drains are retried. */
-const drainObstacle = ({ group, kept }: PassState, known: Obstacle | undefined): Obstacle | undefined => {
+const drainObstacle = (
+  { group, refusedMembers }: PassState,
+  known: RolloutObstacle | undefined,
+): RolloutObstacle | undefined => {
   const drains = group.orders.filter((order) => order.kind === 'drain');
   for (const { unstarted, instance } of drains)
     if (unstarted !== undefined)
       return { stuckOn: unstarted.clock ? 'clock' : 'agent', resource: instance, why: unstarted.reason };
-  const [refused] = kept ?? [];
+  const [refused] = refusedMembers ?? [];
   const isAboutCommands = known?.stuckOn === 'clock' || known?.stuckOn === 'agent';
   if (refused !== undefined)
     return isAboutCommands ? known : { stuckOn: 'drain', resource: refused[0], why: refused[1] };
   if (drains.length > 0 && (isAboutCommands || known?.stuckOn === 'drain')) return known;
-  const hooked = drains.find(({ hook }) => isWaiting(hook));
+  const hooked = drains.find(({ hook }) => isHookWaitOpen(hook));
   return hooked && { stuckOn: 'hook', resource: hooked.instance };
 };
 
-const waitObstacle = ({ records }: PassState, { waits }: Plan): Obstacle | undefined => {
+const waitObstacle = ({ records }: PassState, { waits }: Plan): RolloutObstacle | undefined => {
   const own = waits.filter(({ work }) => work.cause === 'rollout');
   const memberOf = (reason: string) => own.find((it) => it.reason === reason)?.work.instances?.[0];
   if (memberOf('quorum') !== undefined) return { stuckOn: 'quorum' };
@@ -67,7 +70,7 @@ const waitObstacle = ({ records }: PassState, { waits }: Plan): Obstacle | undef
   return zone === undefined ? undefined : { stuckOn: 'evacuation', resource: zone };
 };
 
-const failureObstacle = ({ failures, lastFailure }: Rollout): Obstacle | undefined =>
+const failureObstacle = ({ failures, lastFailure }: Rollout): RolloutObstacle | undefined =>
   failures > 0 && lastFailure !== undefined
     ? {
         stuckOn: (lastFailure.agent && 'agent') || (lastFailure.drain ? 'drain' : 'failures'),

@@ -1,9 +1,14 @@
 import { type EventName, type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import type { Plan } from '../../../core/plan.js';
-import { failureOf, isRolling, type Rollout, type RolloutStatus } from '../../../core/rollout.js';
-import { repeats } from '../../../core/text/repeats.js';
+import {
+  isRolloutRunning,
+  type Rollout,
+  type RolloutStatus,
+  rolloutFailureOf,
+} from '../../../core/rollout.js';
+import { containsMessage } from '../../../core/text/repeats.js';
 import { publishEvents } from '../../publish-events.js';
-import { type PassState, saveGroup } from '../pass-state.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
  * Stores the plan's decision about the rollout and publishes its events, before any resulting order is written. A finished rollout
@@ -18,7 +23,7 @@ export const saveRollout = async (state: PassState, plan: Plan): Promise<void> =
   const now = clock.now();
   if (superseded !== undefined) await store.putRollout(state.group.id, superseded);
   if (isOver(rollout) && rollout.status !== before?.status) await store.putRollout(state.group.id, rollout);
-  await saveGroup(state, { rollout }, true);
+  await saveGroupRecord(state, { rollout }, true);
   const events = [
     ...(superseded === undefined ? [] : [eventOf(state, 'rollout.superseded', superseded, now)]),
     ...rolloutEvents(state, before, rollout, now),
@@ -38,11 +43,19 @@ const isOver = (rollout: Rollout): boolean => rollout.endedAt !== undefined;
 
 /** Ignores the fields that change with every pass, such as the wait and the next heartbeat: the pass's last write stores them. */
 const isSame = (before: Rollout | undefined, after: Rollout): boolean =>
-  before !== undefined && JSON.stringify(decided(before)) === JSON.stringify(decided(after));
+  before !== undefined &&
+  JSON.stringify(withoutVolatileFields(before)) === JSON.stringify(withoutVolatileFields(after));
 
-const decided = ({ waitsFor: _, until: __, beatBy: ___, told: ____, boot: _____, ...rest }: Rollout) => rest;
+const withoutVolatileFields = ({
+  waitsFor: _,
+  until: __,
+  beatBy: ___,
+  told: ____,
+  boot: _____,
+  ...rest
+}: Rollout) => rest;
 
-const EVENTS: Readonly<Record<RolloutStatus, EventName>> = {
+const ROLLOUT_STATUS_EVENTS: Readonly<Record<RolloutStatus, EventName>> = {
   running: 'rollout.started',
   paused: 'rollout.paused',
   succeeded: 'rollout.succeeded',
@@ -60,7 +73,7 @@ const rolloutEvents = (
   now: number,
 ): readonly GroupEvent[] => {
   if (before?.id !== rollout.id || before.status !== rollout.status)
-    return [eventOf(state, EVENTS[rollout.status], rollout, now)];
+    return [eventOf(state, ROLLOUT_STATUS_EVENTS[rollout.status], rollout, now)];
   const moved = before.phase !== rollout.phase || before.replaced !== rollout.replaced;
   const failed = before.failures !== rollout.failures;
   return moved || failed ? [eventOf(state, 'rollout.progressed', rollout, now)] : [];
@@ -69,11 +82,12 @@ const rolloutEvents = (
 const eventOf = (state: PassState, name: EventName, rollout: Rollout, now: number): GroupEvent => {
   const { from, to, replaced, total, failures, phase, reason } = rollout;
   const failed = failures > 0 ? `, ${failures} failed` : '';
-  const where = isRolling(rollout) ? `, ${phase}` : '';
+  const where = isRolloutRunning(rollout) ? `, ${phase}` : '';
   const why = name === 'rollout.progressed' ? '' : `: ${reason}`;
-  const failure = name === 'rollout.paused' || name === 'rollout.failed' ? failureOf(rollout) : undefined;
+  const failure =
+    name === 'rollout.paused' || name === 'rollout.failed' ? rolloutFailureOf(rollout) : undefined;
   const cause =
-    failure === undefined || repeats(reason, failure.why) ? '' : `; rollout failed: ${failure.why}`;
+    failure === undefined || containsMessage(reason, failure.why) ? '' : `; rollout failed: ${failure.why}`;
   const words = `revision ${from} to ${to}: ${replaced} of ${total} done${failed}${where}${why}${cause}`;
   return groupEvent(now, name, state.group.id, words, { what: `rollout-${rollout.number}` });
 };

@@ -1,7 +1,12 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { canSnapshot } from '../../../core/volumes/snapshot-schedule.js';
-import { hasTimeFor, type PassState, publishEvent } from '../pass-state.js';
-import { markSnapshots, requestSet, SNAPSHOT_CALL_MS, saveSnapshots } from './member-sets.js';
+import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
+import {
+  markSnapshotCoverage,
+  requestSnapshotSet,
+  SNAPSHOT_CALL_MS,
+  saveMemberSnapshots,
+} from './member-sets.js';
 
 /** EC2 can refuse a termination for days, while the member keeps writing. */
 const RETAKEN_AFTER_MS = 3_600_000;
@@ -11,36 +16,41 @@ const RETAKEN_AFTER_MS = 3_600_000;
  * @param reserveMs the time that the terminations need.
  * @returns the members that may be terminated now. The next pass has time for the others.
  */
-export const afterLastSnapshots = async (
+export const takeLastSnapshots = async (
   state: PassState,
   ids: readonly InstanceId[],
   reserveMs: number,
 ): Promise<readonly InstanceId[]> => {
   if (ids.length === 0) return ids;
-  await markSnapshots(state);
+  await markSnapshotCoverage(state);
   const now = state.runtime.clock.now();
   const members = state.records.filter((it) => {
     const { since, lastAt = 0 } = it.snapshots ?? {};
     return since !== undefined && now - lastAt >= RETAKEN_AFTER_MS && canSnapshot(it) && ids.includes(it.id);
   });
-  let unavailable: Awaited<ReturnType<typeof requestSet>> | undefined;
+  let unavailable: Awaited<ReturnType<typeof requestSnapshotSet>> | undefined;
   for (const [index, member] of members.entries()) {
     if (unavailable === undefined && !hasTimeFor(state, SNAPSHOT_CALL_MS + reserveMs)) {
       state.retryAt = now;
       const later = new Set(members.slice(index).map(({ id }) => id));
       return ids.filter((id) => !later.has(id));
     }
-    const answer = unavailable ?? (await requestSet(state, member, 'replacement'));
+    const answer = unavailable ?? (await requestSnapshotSet(state, member, 'replacement'));
     if (answer.kind === 'later') unavailable = answer;
-    await saveSnapshots(state, member.id, { lastAt: state.runtime.clock.now() });
+    await saveMemberSnapshots(state, member.id, { lastAt: state.runtime.clock.now() });
     const [event, outcome] =
       answer.kind === 'taken'
         ? (['snapshot.taken', answer.ids.join(', ')] as const)
         : (['snapshot.failed', answer.reason] as const);
-    await publishEvent(state, event, `last set of ${member.logicalId} before its termination: ${outcome}`, {
-      instance: member.id,
-      what: `last-${member.id}`,
-    });
+    await publishPassEvent(
+      state,
+      event,
+      `last set of ${member.logicalId} before its termination: ${outcome}`,
+      {
+        instance: member.id,
+        what: `last-${member.id}`,
+      },
+    );
   }
   return ids;
 };

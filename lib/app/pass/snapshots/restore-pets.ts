@@ -2,54 +2,54 @@
 
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { NO_BACKOFF } from '../../../core/group/group-record.js';
-import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
-import { ORDER_TAG, RESTORED_TAG } from '../../../core/member/tags.js';
-import { freeLetters } from '../../../core/volumes/device-letters.js';
+import { isLiveMember, MAX_READ_LAG_MS } from '../../../core/member/instance.js';
+import { ORDER_TAG, RESTORED_VOLUME_TAG } from '../../../core/member/tags.js';
+import { freeDeviceLetters } from '../../../core/volumes/device-letters.js';
 import {
   isPendingVolume,
+  nextRestoreRank,
   type PetRestore,
   type RestorePart,
-  rankAbove,
-  rankOf,
   rankTag,
+  restoreRankOf,
 } from '../../../core/volumes/pet-restore.js';
-import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../../core/volumes/volume.js';
-import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
+import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../../../core/volumes/volume.js';
+import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 const CALL_MS = 15_000;
 /** No event reports that a volume is available. */
-const LOOK_MS = 3_000;
+const RESTORE_POLL_MS = 3_000;
 /** A restore whose volumes are not available within this time ends, so that repairs go on. */
-const LONGEST_WAIT_MS = 2 * OLDEST_READ_MS;
+const LONGEST_WAIT_MS = 2 * MAX_READ_LAG_MS;
 
 /** Takes each open restore one step further, and tags the volumes of those that are closed. */
-export const restorePets = async (state: PassState): Promise<void> => {
+export const advancePetRestores = async (state: PassState): Promise<void> => {
   await endIgnored(state);
   const { group, runtime } = state;
   const { restores = [] } = group;
   if (freezeInForce(group, runtime.clock.now())) {
     if (restores.some(({ since }) => since !== undefined))
-      await saveGroup(
+      await saveGroupRecord(
         state,
         { restores: restores.map(({ slot, at, parts }) => ({ slot, at, parts })) },
         true,
       );
   } else if (group.watch === 'watched')
-    for (const restore of restores) if (hasTimeFor(state, CALL_MS)) await advance(state, restore);
+    for (const restore of restores) if (hasTimeFor(state, CALL_MS)) await advancePetRestore(state, restore);
   await rankVolumes(state);
 };
 
 const saveRestore = (state: PassState, { slot }: PetRestore, next: PetRestore | undefined, more = {}) => {
   const restores = (state.group.restores ?? []).flatMap((it) => (it.slot === slot ? (next ?? []) : it));
-  return saveGroup(state, { ...more, restores: restores.length > 0 ? restores : undefined }, true);
+  return saveGroupRecord(state, { ...more, restores: restores.length > 0 ? restores : undefined }, true);
 };
 
-const giveUp = async (state: PassState, restore: PetRestore, why: string): Promise<void> => {
+const abandonPetRestore = async (state: PassState, restore: PetRestore, why: string): Promise<void> => {
   const { slot, at, parts } = restore;
   await saveRestore(state, restore, undefined);
   const sources = parts.map(({ from }) => from).join(', ');
   const text = `the restore of ${slot} from ${sources} has ended, and its volumes stay as they were: ${why}`;
-  await publishEvent(state, 'volume.not-restored', text, { what: `restore-${slot}-${at}` });
+  await publishPassEvent(state, 'volume.not-restored', text, { what: `restore-${slot}-${at}` });
 };
 
 /** The rollback of an upgrade leaves a restore to a reconciler that ignores it. It must not surprise the pet at the next upgrade. */
@@ -57,30 +57,30 @@ const endIgnored = async (state: PassState): Promise<void> => {
   if (state.group.status.snapshots !== undefined) return;
   for (const restore of state.group.restores ?? [])
     if (state.runtime.clock.now() - restore.at > LONGEST_WAIT_MS)
-      await giveUp(state, restore, 'the control plane could not restore when it was due');
+      await abandonPetRestore(state, restore, 'the control plane could not restore when it was due');
 };
 
-const advance = async (state: PassState, restore: PetRestore): Promise<void> => {
+const advancePetRestore = async (state: PassState, restore: PetRestore): Promise<void> => {
   const { slot, parts, isReady } = restore;
   const now = state.runtime.clock.now();
   const dropped = parts.find(({ name }) => !state.revision.volumes?.some((it) => it.name === name));
   if (dropped !== undefined)
-    return giveUp(state, restore, `the volume "${dropped.name}" is no longer declared`);
+    return abandonPetRestore(state, restore, `the volume "${dropped.name}" is no longer declared`);
   const found: PartState[] = [];
   for (const part of parts) found.push(await stateOfPart(state, part));
   const missing = found.flatMap((it) => ('why' in it ? it : []));
   const isOverdue = now - (restore.since ?? now) > LONGEST_WAIT_MS;
   const failed = missing.find(({ isFinal }) => isFinal || isOverdue);
-  if (failed !== undefined) return giveUp(state, restore, failed.why);
+  if (failed !== undefined) return abandonPetRestore(state, restore, failed.why);
   if (missing.length > 0) {
     if (restore.since === undefined) await saveRestore(state, restore, { ...restore, since: now });
-    state.retryAt = now + Math.max(LOOK_MS, (now - (restore.since ?? now)) / 4);
+    state.retryAt = now + Math.max(RESTORE_POLL_MS, (now - (restore.since ?? now)) / 4);
     return;
   }
   const { group, records } = state;
   const isLaunching = group.orders.some((it) => it.kind === 'launch' && it.slot === slot);
-  if (!isLaunching && !records.some((it) => it.logicalId === slot && isPresent(it)))
-    return exchange(
+  if (!isLaunching && !records.some((it) => it.logicalId === slot && isLiveMember(it)))
+    return swapInRestoredVolumes(
       state,
       restore,
       found.flatMap((it) => ('volume' in it ? it : [])),
@@ -125,7 +125,7 @@ const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartSta
  * One write exchanges the records, closes the restore and clears the back-off, which the damaged data may have caused. It also closes the
  * orders for empty volumes in these places, which would be recorded as second ones.
  */
-const exchange = async (
+const swapInRestoredVolumes = async (
   state: PassState,
   restore: PetRestore,
   ready: readonly ReadyPart[],
@@ -139,7 +139,7 @@ const exchange = async (
   const volumes = (group.volumes ?? []).filter((it) => !isReplaced(it));
   for (const { name, volume } of ready) {
     const own = [...replaced, ...volumes.filter((it) => it.slot === slot)];
-    const [free = 'p'] = freeLetters(own, revision.volumes ?? []);
+    const [free = 'p'] = freeDeviceLetters(own, revision.volumes ?? []);
     const letter = replaced.find((it) => it.name === name)?.letter ?? free;
     volumes.push({ id: volume.id, slot, name, zone: volume.zone, letter, at, unranked: true });
   }
@@ -149,7 +149,7 @@ const exchange = async (
   const sources = parts.flatMap((it) => ('token' in it ? it.from : [])).join(', ');
   const before = replaced.map(({ id }) => id).join(', ');
   const text = `${slot} has ${ids}${sources && ` from ${sources}`}${before && `, in place of ${before}`}`;
-  await publishEvent(state, 'volume.restored', text, { what: `restore-${slot}-${at}` });
+  await publishPassEvent(state, 'volume.restored', text, { what: `restore-${slot}-${at}` });
 };
 
 /** One call tags all volumes of a pet. With two, the loss of the table between them would mix restored and replaced volumes. */
@@ -159,10 +159,10 @@ const rankVolumes = async (state: PassState): Promise<void> => {
     const own = unranked.filter((it) => it.slot === slot);
     if (!hasTimeFor(state, CALL_MS)) return;
     const claims = own.map(({ id, name }) => {
-      const all = claimsOf(state.volumes ?? [], slot, name);
+      const all = volumesTaggedFor(state.volumes ?? [], slot, name);
       return { seen: all.find((it) => it.id === id), namesakes: all.filter((it) => it.id !== id) };
     });
-    const rank = rankAbove(
+    const rank = nextRestoreRank(
       claims.flatMap(({ namesakes }) => namesakes),
       Math.max(...own.map(({ at }) => at)),
     );
@@ -170,7 +170,7 @@ const rankVolumes = async (state: PassState): Promise<void> => {
     const { kind } = await state.runtime.instances.changeTags(ids, {
       kind: 'set',
       tags: {
-        [RESTORED_TAG]: rankTag(
+        [RESTORED_VOLUME_TAG]: rankTag(
           rank,
           own.map(({ name }) => name),
         ),
@@ -179,12 +179,12 @@ const rankVolumes = async (state: PassState): Promise<void> => {
     // The return to volumes whose successors were never tagged needs no tag, so it works while EC2 refuses tags.
     const isAbove = claims.every(
       ({ seen, namesakes }) =>
-        seen && !isPendingVolume(seen) && namesakes.every((it) => rankOf(it) < rankOf(seen)),
+        seen && !isPendingVolume(seen) && namesakes.every((it) => restoreRankOf(it) < restoreRankOf(seen)),
     );
     if (kind !== 'done' && !(kind === 'refused' && isAbove)) continue;
     const volumes = state.group.volumes?.map((it) =>
       ids.includes(it.id) ? { ...it, unranked: undefined } : it,
     );
-    await saveGroup(state, { volumes }, false);
+    await saveGroupRecord(state, { volumes }, false);
   }
 };

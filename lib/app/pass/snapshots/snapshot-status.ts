@@ -3,7 +3,7 @@ import type { GroupStatus } from '../../../core/group/group-status.js';
 import { LOGICAL_ID_TAG } from '../../../core/member/tags.js';
 import { canSnapshot, snapshotsLateAt } from '../../../core/volumes/snapshot-schedule.js';
 import type { PassState } from '../pass-state.js';
-import { snapshotPolicy } from './member-sets.js';
+import { activeSnapshotPolicy } from './member-sets.js';
 
 /** Adds the pet whose snapshots are late first to the status of a group's other backups. The sweep raises the alarm by it. */
 export const withSnapshotStatus = (
@@ -14,7 +14,7 @@ export const withSnapshotStatus = (
   const hasPets =
     revision.spec.allocation.kind !== 'size' || listed.some(({ tags }) => LOGICAL_ID_TAG in tags);
   if (!hasPets) return backups;
-  const policy = group.watch === 'watched' ? snapshotPolicy(state) : undefined;
+  const policy = group.watch === 'watched' ? activeSnapshotPolicy(state) : undefined;
   const [first] = records
     .filter(canSnapshot)
     .flatMap(({ logicalId = '', snapshots = {} }) => {

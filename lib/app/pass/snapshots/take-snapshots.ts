@@ -1,22 +1,27 @@
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
-import { FAR_AWAY } from '../../../core/group/group-record.js';
+import { FAR_FUTURE } from '../../../core/group/group-record.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import type { Plan } from '../../../core/plan.js';
 import {
-  afterListing,
   canSnapshot,
-  type DueSet,
-  firstSetAt,
-  listingAt,
-  nextSet,
-  SET_READY_MS,
-  SET_REQUEST_MS,
+  type DueSnapshotSet,
+  firstSnapshotDueAt,
+  nextSnapshotListingAt,
+  nextSnapshotSet,
+  SNAPSHOT_FRESH_MS,
+  SNAPSHOT_REQUEST_TTL_MS,
+  snapshotsAfterListing,
 } from '../../../core/volumes/snapshot-schedule.js';
 import { expiredSnapshots, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
-import { hasTimeFor, type PassState, publishEvent } from '../pass-state.js';
+import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
-import { requestSet, SNAPSHOT_CALL_MS, saveSnapshots, snapshotPolicy } from './member-sets.js';
+import {
+  activeSnapshotPolicy,
+  requestSnapshotSet,
+  SNAPSHOT_CALL_MS,
+  saveMemberSnapshots,
+} from './member-sets.js';
 
 const MAX_SETS = 20;
 /** Hardly any set completes sooner, so the passes that follow a launch list none. */
@@ -39,16 +44,16 @@ const awaitedBy = ({ waits }: Plan): ReadonlySet<InstanceId> =>
 const nextSets = (
   state: PassState,
   plan: Plan,
-): readonly (DueSet & { readonly member: InstanceRecord })[] => {
+): readonly (DueSnapshotSet & { readonly member: InstanceRecord })[] => {
   const now = state.runtime.clock.now();
-  const requests = (state.group.setRequests ?? []).filter(({ at }) => now < at + SET_REQUEST_MS);
-  const [policy, awaited] = [snapshotPolicy(state), awaitedBy(plan)];
+  const requests = (state.group.setRequests ?? []).filter(({ at }) => now < at + SNAPSHOT_REQUEST_TTL_MS);
+  const [policy, awaited] = [activeSnapshotPolicy(state), awaitedBy(plan)];
   return state.records
     .filter(canSnapshot)
     .flatMap((member) => {
       // The plan is older than a set that this pass has seen completed.
-      const isAwaited = awaited.has(member.id) && now >= (member.snapshots?.readyAt ?? 0) + SET_READY_MS;
-      const set = nextSet(member, { policy, requests, isAwaited });
+      const isAwaited = awaited.has(member.id) && now >= (member.snapshots?.readyAt ?? 0) + SNAPSHOT_FRESH_MS;
+      const set = nextSnapshotSet(member, { policy, requests, isAwaited });
       return set ? { ...set, member } : [];
     })
     .sort((a, b) => Number(a.reason === 'scheduled') - Number(b.reason === 'scheduled') || a.at - b.at);
@@ -69,21 +74,21 @@ export const takeSnapshots = async (state: PassState, plan: Plan): Promise<void>
 const takeSet = async (
   state: PassState,
   member: InstanceRecord,
-  { reason, request }: DueSet,
+  { reason, request }: DueSnapshotSet,
 ): Promise<boolean> => {
   const { id, logicalId, snapshots: { pending = [], failure: known } = {} } = member;
   const at = state.runtime.clock.now();
-  await saveSnapshots(state, id, { triedAt: at });
-  const answer = await requestSet(state, member, reason, request?.set);
+  await saveMemberSnapshots(state, id, { triedAt: at });
+  const answer = await requestSnapshotSet(state, member, reason, request?.set);
   if (answer.kind === 'taken') {
     const { ids } = answer;
-    await saveSnapshots(state, id, {
+    await saveMemberSnapshots(state, id, {
       pending: [...pending, { at, reason, ids }],
       isDenied: undefined,
       ...(request && { manual: { at: request.at } }),
     });
     if (reason !== 'scheduled')
-      await publishEvent(state, 'snapshot.taken', `${reason} set of ${logicalId}: ${ids.join(', ')}`, {
+      await publishPassEvent(state, 'snapshot.taken', `${reason} set of ${logicalId}: ${ids.join(', ')}`, {
         instance: id,
       });
     return true;
@@ -91,13 +96,13 @@ const takeSet = async (
   const failure = answer.reason;
   const isTransient = answer.kind === 'later' || undefined;
   const isDenied = (!isTransient && wasDenied(state, 'ec2:CreateSnapshots')) || undefined;
-  await saveSnapshots(
+  await saveMemberSnapshots(
     state,
     id,
     request ? { manual: { at: request.at, failure } } : { failure, isTransient, isDenied },
   );
   if (request !== undefined || known === undefined)
-    await publishEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {
+    await publishPassEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {
       instance: id,
     });
   return answer.kind === 'refused';
@@ -113,7 +118,9 @@ interface Listing {
 const followPending = async (state: PassState): Promise<Listing | undefined> => {
   const { runtime, group } = state;
   const isOld = ({ at }: { readonly at: Instant }) => runtime.clock.now() - at >= FIRST_LISTING_MS;
-  const repeated = state.records.filter((it) => (it.snapshots?.expiryAt ?? FAR_AWAY) <= runtime.clock.now());
+  const repeated = state.records.filter(
+    (it) => (it.snapshots?.expiryAt ?? FAR_FUTURE) <= runtime.clock.now(),
+  );
   const open = state.records.filter((it) => it.snapshots?.pending?.some(isOld) || repeated.includes(it));
   if (open.length === 0 || !hasTimeFor(state, SNAPSHOT_CALL_MS)) return undefined;
   const slots = [...new Set(open.map(({ logicalId = '' }) => logicalId))];
@@ -122,12 +129,12 @@ const followPending = async (state: PassState): Promise<Listing | undefined> => 
   const expiring: InstanceRecord[] = [];
   for (const member of open) {
     const { id, logicalId = '', snapshots: before = {} } = member;
-    const after = afterListing(before, listed, now);
-    await saveSnapshots(state, id, after);
+    const after = snapshotsAfterListing(before, listed, now);
+    await saveMemberSnapshots(state, id, after);
     if (after.readyAt !== before.readyAt) state.retryAt = now;
     if (after.scheduledAt !== before.scheduledAt || repeated.includes(member)) expiring.push(member);
     if (after.failure !== undefined && before.failure === undefined)
-      await publishEvent(state, 'snapshot.failed', `a set of ${logicalId}: ${after.failure}`, {
+      await publishPassEvent(state, 'snapshot.failed', `a set of ${logicalId}: ${after.failure}`, {
         instance: id,
       });
   }
@@ -147,7 +154,7 @@ const expireSets = async (state: PassState, { listed, expiring }: Listing): Prom
   const expiryAt = state.runtime.clock.now() + EXPIRY_RETRY_MS;
   for (const { id, snapshots } of state.records)
     if (id === failed?.id || snapshots?.expiryAt !== undefined)
-      await saveSnapshots(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
+      await saveMemberSnapshots(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
 };
 
 /** A user's command ends the deletions at once. */
@@ -158,7 +165,7 @@ const deleteExpired = async (
   { wasFailing }: { readonly wasFailing: boolean },
 ): Promise<'done' | 'stopped' | 'failed'> => {
   const { group, revision, runtime } = state;
-  const policy = snapshotPolicy(state);
+  const policy = activeSnapshotPolicy(state);
   if (!policy || freezeInForce(group, runtime.clock.now()) || group.restores?.length) return 'stopped';
   // A new pet of the group needs the snapshot that its document names. Those that stay must not use up the limit of one expiry.
   const staying = new Set(revision.volumes?.flatMap(({ snapshot }) => snapshot ?? []));
@@ -178,7 +185,7 @@ const deleteExpired = async (
     if (answer.kind === 'later') return 'failed';
     const isDenied = wasDenied(state, 'ec2:DeleteSnapshot');
     if (!isDenied || !wasFailing)
-      await publishEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
+      await publishPassEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
         what: id,
       });
     if (isDenied) return 'failed';
@@ -187,16 +194,18 @@ const deleteExpired = async (
 };
 
 /** When a set is due, or a pending one has to be listed again. */
-export const snapshotLookAt = (state: PassState, plan: Plan, now: Instant): Instant => {
-  if (!takesSets(state)) return FAR_AWAY;
+export const snapshotPassDueAt = (state: PassState, plan: Plan, now: Instant): Instant => {
+  if (!takesSets(state)) return FAR_FUTURE;
   const awaited = awaitedBy(plan);
-  const firsts = snapshotPolicy(state)
-    ? state.records.filter((it) => canSnapshot(it) && it.snapshots?.since === undefined).map(firstSetAt)
+  const firsts = activeSnapshotPolicy(state)
+    ? state.records
+        .filter((it) => canSnapshot(it) && it.snapshots?.since === undefined)
+        .map(firstSnapshotDueAt)
     : [];
   const listings = state.records.flatMap(({ id, snapshots }) =>
-    (snapshots?.pending ?? []).map((set) => listingAt(set, awaited.has(id), now)),
+    (snapshots?.pending ?? []).map((set) => nextSnapshotListingAt(set, awaited.has(id), now)),
   );
   const expiries = state.records.flatMap(({ snapshots }) => snapshots?.expiryAt ?? []);
   const sets = [...firsts, ...expiries, ...nextSets(state, plan).map(({ at }) => at)];
-  return Math.min(FAR_AWAY, ...listings, ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)));
+  return Math.min(FAR_FUTURE, ...listings, ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)));
 };

@@ -2,31 +2,32 @@ import { contentHash } from '../../../core/base/content-hash.js';
 import type { Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import {
-  afterLaunch,
-  afterLaunchRefusal,
-  beforeLaunch,
-  isRefusedAtLaunch,
-  NO_TAGS,
-  type Tagging,
-  taggingFor,
+  EMPTY_TAG_SET,
+  isTagSetRefusedAtLaunch,
+  type TaggingState,
+  taggingAfterLaunch,
+  taggingAfterLaunchRefusal,
+  taggingBeforeLaunch,
+  taggingStateFor,
 } from '../../../core/tags/tagging.js';
-import { withLaunchSets } from '../../tag-sets.js';
-import { type PassState, saveGroup } from '../pass-state.js';
+import { revisionsWithTagSets } from '../../tag-sets.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /** The part of a launch order or a volume order that names its `Tags`. */
 interface TaggedOrder {
   readonly tags?: string;
 }
 
-const fingerprint = (tagging: Tagging | undefined): string => contentHash((tagging ?? null) as Json);
+const taggingFingerprint = (tagging: TaggingState | undefined): string =>
+  contentHash((tagging ?? null) as Json);
 
 export const saveTagging = async (
   state: PassState,
-  tagging: Tagging | undefined,
+  tagging: TaggingState | undefined,
   asIntended: boolean,
 ): Promise<void> => {
-  if (fingerprint(tagging) !== fingerprint(state.group.tagging))
-    await saveGroup(state, { tagging }, asIntended);
+  if (taggingFingerprint(tagging) !== taggingFingerprint(state.group.tagging))
+    await saveGroupRecord(state, { tagging }, asIntended);
 };
 
 /**
@@ -35,46 +36,46 @@ export const saveTagging = async (
  * @returns the revision to render the request from, and the fields for the order.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const chooseTags = async (
+export const chooseLaunchTags = async (
   state: PassState,
   revision: Revision,
 ): Promise<{ readonly tagged: Revision; readonly ofOrder: TaggedOrder }> => {
   const { runtime, group } = state;
-  const tagging = taggingFor(group, state.revision, runtime.clock.now());
-  const usable = tagging === undefined ? [] : await withLaunchSets(runtime, group, tagging, revision);
-  const chosen = tagging && (usable.find(({ set }) => !isRefusedAtLaunch(tagging, set)) ?? usable[0]);
+  const tagging = taggingStateFor(group, state.revision, runtime.clock.now());
+  const usable = tagging === undefined ? [] : await revisionsWithTagSets(runtime, group, tagging, revision);
+  const chosen = tagging && (usable.find(({ set }) => !isTagSetRefusedAtLaunch(tagging, set)) ?? usable[0]);
   if (tagging === undefined || chosen === undefined)
     return { tagged: { ...revision, spec: { ...revision.spec, tags: undefined } }, ofOrder: {} };
-  await saveTagging(state, beforeLaunch(tagging, chosen.set), true);
+  await saveTagging(state, taggingBeforeLaunch(tagging, chosen.set), true);
   return { tagged: chosen.revision, ofOrder: chosen.set.source === undefined ? {} : { tags: chosen.set.id } };
 };
 
 /** Records that EC2 has accepted the tags of an order. */
-export const acceptTags = async (
+export const recordAcceptedTags = async (
   state: PassState,
-  { tags = NO_TAGS.id }: TaggedOrder,
+  { tags = EMPTY_TAG_SET.id }: TaggedOrder,
   created: 'instance' | 'volume',
 ): Promise<void> => {
   const { tagging } = state.group;
-  if (tagging !== undefined) await saveTagging(state, afterLaunch(tagging, tags, created), false);
+  if (tagging !== undefined) await saveTagging(state, taggingAfterLaunch(tagging, tags, created), false);
 };
 
 /**
  * Whether a refusal is put down to the order's tags. It then holds nothing back, and the next order has another set. EC2's errors do
  * not show whether a policy objects to a tag, so only that order can tell.
  */
-export const blameTags = async (
+export const attributeRefusalToTags = async (
   state: PassState,
-  { tags: id = NO_TAGS.id }: TaggedOrder,
+  { tags: id = EMPTY_TAG_SET.id }: TaggedOrder,
   revision: Revision,
   why: string,
 ): Promise<boolean> => {
   const { runtime, group } = state;
   const now = runtime.clock.now();
-  const before = group.tagging && taggingFor(group, state.revision, now);
+  const before = group.tagging && taggingStateFor(group, state.revision, now);
   if (before === undefined) return false;
-  const usable = (await withLaunchSets(runtime, group, before, revision)).map(({ set }) => set);
-  const { tagging, blamed } = afterLaunchRefusal(before, usable, { id, why, now });
+  const usable = (await revisionsWithTagSets(runtime, group, before, revision)).map(({ set }) => set);
+  const { tagging, blamed } = taggingAfterLaunchRefusal(before, usable, { id, why, now });
   await saveTagging(state, tagging, false);
   return blamed;
 };

@@ -1,17 +1,17 @@
-import { chunks } from '../../../core/base/in-flight.js';
+import { splitIntoChunks } from '../../../core/base/in-flight.js';
 import type { TagBatch, TagChange } from '../../../core/tags/tag-changes.js';
 import type { TagOutcome } from '../../../ports/instance-provider.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
 
 /** Half the limit of a call. AWS recommends smaller batches than the limit (EC2 API Reference, CreateTags). */
-const AT_ONCE = 500;
+const TAGGED_RESOURCES_PER_CALL = 500;
 const CALL_MS = 15_000;
 /** The calls that one pass spends on finding the resources that fail their batch. */
 const SEARCH_CALLS = 30;
 /** When EC2 refuses this many single resources and accepts none, it refuses the change itself. */
-const PROBES = 2;
+const MAX_SINGLE_TAG_PROBES = 2;
 
-export interface Sent {
+export interface TagBatchResult {
   /** The resources that EC2 has changed. */
   readonly changed: Set<string>;
   /** The resources that EC2 has refused to change, with its reason. */
@@ -27,9 +27,12 @@ export interface Sent {
 }
 
 /** Sends the changes. One bad resource fails its whole call, so a failed call is divided, with a bounded number of calls. */
-export const sendBatches = async (state: PassState, batches: readonly TagBatch[]): Promise<Sent> => {
+export const sendTagBatches = async (
+  state: PassState,
+  batches: readonly TagBatch[],
+): Promise<TagBatchResult> => {
   const { instances, random } = state.runtime;
-  const sent: Sent = {
+  const sent: TagBatchResult = {
     changed: new Set(),
     refused: new Map(),
     hasSet: false,
@@ -57,7 +60,7 @@ export const sendBatches = async (state: PassState, batches: readonly TagBatch[]
     searches -= 1;
     if (searches < 0) sent.isPartial = true;
     else if (hasFailed(await call(ids, change)) && ids.length > 1)
-      for (const half of chunks(ids, Math.ceil(ids.length / 2))) await bisect(half, change);
+      for (const half of splitIntoChunks(ids, Math.ceil(ids.length / 2))) await bisect(half, change);
   };
 
   /** @returns EC2's reason if it refuses the change itself. */
@@ -68,14 +71,14 @@ export const sendBatches = async (state: PassState, batches: readonly TagBatch[]
     for (let refusals = 1; rest.length > 0; refusals += 1) {
       const outcome = await call(rest.splice(0, 1), change);
       if (outcome.kind !== 'refused') break;
-      if (refusals === PROBES) return outcome.reason;
+      if (refusals === MAX_SINGLE_TAG_PROBES) return outcome.reason;
     }
     await bisect(rest, change);
     return undefined;
   };
 
   for (const { change, resources } of batches) {
-    const parts = chunks(resources, AT_ONCE);
+    const parts = splitIntoChunks(resources, TAGGED_RESOURCES_PER_CALL);
     for (const [index, ids] of parts.entries()) {
       const outcome = await call(ids, change);
       if (!hasFailed(outcome)) continue;

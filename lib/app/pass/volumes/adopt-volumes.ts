@@ -1,16 +1,16 @@
 import type { LogicalId } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';
 import {
-  highestClaims,
+  highestRankedVolumes,
   isPendingVolume,
-  restoreOf,
+  openRestoreOf,
   unfinishedRestore,
 } from '../../../core/volumes/pet-restore.js';
-import { isSeed } from '../../../core/volumes/restore.js';
+import { isSeedVolume } from '../../../core/volumes/restore.js';
 import { companionVolumes, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
-import { claimsOf, isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
+import { isTaggedBlank, type VolumeRecord, volumesTaggedFor } from '../../../core/volumes/volume.js';
 import { publishEvents } from '../../publish-events.js';
-import { type PassState, saveGroup } from '../pass-state.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 import { fallbackVolumes } from './fallback-volumes.js';
 import { blankMarks, recordOf } from './volume-records.js';
@@ -23,7 +23,7 @@ export const adoptTagged = async (state: PassState): Promise<void> => {
   const needed = [...(revision.volumes ?? []), ...(await fallbackVolumes(state))];
   const names = [...new Set(needed.map(({ name }) => name))];
   const pets = allocation.logicalIds
-    .filter((slot) => !restoreOf(group, slot) && !unfinishedRestore(group, revision, seen, slot))
+    .filter((slot) => !openRestoreOf(group, slot) && !unfinishedRestore(group, revision, seen, slot))
     .map((slot) => ({ slot, ...claimedBy(state, slot, names) }))
     .filter(({ claimed }) => claimed.length > 0);
   const doubtful = pets.filter(({ lacking }) => lacking.length > 0).map(({ slot }) => slot);
@@ -37,7 +37,7 @@ export const adoptTagged = async (state: PassState): Promise<void> => {
     for (const { name, volume } of claimed)
       volumes.push({
         ...recordOf(soFar, slot, name, volume),
-        ...(isSeed(revision, name, volume.snapshot) && { restored: true }),
+        ...(isSeedVolume(revision, name, volume.snapshot) && { restored: true }),
         ...(isTaggedBlank(volume) && blankMarks(state)),
       });
     found.push(...volumes.slice(before));
@@ -47,7 +47,7 @@ export const adoptTagged = async (state: PassState): Promise<void> => {
       if (lacking.includes(name)) volumes.push({ ...recordOf(soFar, slot, name, volume), at });
   }
   if (found.length === 0) return;
-  await saveGroup(state, { volumes }, true);
+  await saveGroupRecord(state, { volumes }, true);
   const now = runtime.clock.now();
   await publishEvents(
     runtime,
@@ -66,7 +66,7 @@ const claimedBy = (
   const known = [...(group.volumes ?? []), ...(group.volumeOrders ?? [])].filter((it) => it.slot === slot);
   const claims = names
     .filter((name) => !known.some((it) => it.name === name))
-    .map((name) => ({ name, highest: highestClaims(claimsOf(seen, slot, name)) }));
+    .map((name) => ({ name, highest: highestRankedVolumes(volumesTaggedFor(seen, slot, name)) }));
   const mayHaveLost = known.length === 0 && revision.quorum === undefined;
   return {
     // A stale read may show a volume as `creating` that EC2 has deleted since.

@@ -1,6 +1,6 @@
-import { isHeld, isRolling } from '../../../core/rollout.js';
+import { isRolloutRunning, isRolloutSuspended } from '../../../core/rollout.js';
 import type { DeclaredVolume } from '../../../core/volumes/volume.js';
-import { earlierRevisions, steadyRevision } from '../look/observation-of.js';
+import { loadEarlierRevisions, loadSteadyRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
 
 /**
@@ -9,7 +9,8 @@ import type { PassState } from '../pass-state.js';
  */
 export const fallbackVolumes = async (state: PassState): Promise<readonly DeclaredVolume[]> => {
   const { rollout } = state.group;
-  if (state.revision.quorum !== undefined || !(isRolling(rollout) || isHeld(rollout))) return [];
-  const revisions = [await steadyRevision(state), ...(await earlierRevisions(state))];
+  if (state.revision.quorum !== undefined || !(isRolloutRunning(rollout) || isRolloutSuspended(rollout)))
+    return [];
+  const revisions = [await loadSteadyRevision(state), ...(await loadEarlierRevisions(state))];
   return revisions.some((it) => it?.quorum) ? [] : revisions.flatMap((it) => it?.volumes ?? []);
 };

@@ -1,9 +1,12 @@
-import { isTransient } from '../../../core/base/errors.js';
+import { isTransientError } from '../../../core/base/errors.js';
 import type { InstanceId } from '../../../core/base/ids.js';
-import { type DiskMapping, isPresent } from '../../../core/member/instance.js';
-import { clipped } from '../../../core/text/issue-path.js';
-import { atRiskText, mappingsAtRisk } from '../../../core/volumes/delete-on-termination.js';
-import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
+import { type DiskMapping, isLiveMember } from '../../../core/member/instance.js';
+import { truncateText } from '../../../core/text/issue-path.js';
+import {
+  deletedOnTerminationText,
+  mappingsDeletedOnTermination,
+} from '../../../core/volumes/delete-on-termination.js';
+import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 
 const PRESERVE_CALL_MS = 15_000;
@@ -16,28 +19,34 @@ const LONGEST_ERROR = 300;
 export const volumesAtRisk = (
   { attached, group, volumes = [] }: PassState,
   instance: InstanceId,
-): readonly DiskMapping[] => mappingsAtRisk(attached?.get(instance), [...(group.volumes ?? []), ...volumes]);
+): readonly DiskMapping[] =>
+  mappingsDeletedOnTermination(attached?.get(instance), [...(group.volumes ?? []), ...volumes]);
 
 /** Clears `DeleteOnTermination` of the members' volumes, also under a freeze, because EC2 or a user may terminate an instance at any time. */
 export const preserveVolumes = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   if (runtime.observes || (group.watch !== 'watched' && group.watch !== 'destroying')) return;
-  for (const { id } of records.filter((it) => isPresent(it) && !it.untagged))
+  for (const { id } of records.filter((it) => isLiveMember(it) && !it.untagged))
     for (const mapping of volumesAtRisk(state, id))
-      if (hasTimeFor(state, PRESERVE_CALL_MS)) await unlessCallFails(state, preserve(state, id, mapping));
+      if (hasTimeFor(state, PRESERVE_CALL_MS))
+        await unlessCallFails(state, clearDeleteOnTermination(state, id, mapping));
 };
 
-const preserve = async (state: PassState, instance: InstanceId, mapping: DiskMapping): Promise<void> => {
+const clearDeleteOnTermination = async (
+  state: PassState,
+  instance: InstanceId,
+  mapping: DiskMapping,
+): Promise<void> => {
   try {
     await state.runtime.volumes.preserve(instance, mapping);
   } catch (error) {
     const call = state.runtime.failures.callOf(error);
-    if (call !== undefined && !isTransient(error))
+    if (call !== undefined && !isTransientError(error))
       await blockTermination(state, instance, mapping, call.message);
     throw error;
   }
   const reason = `${mapping.volume} (DeleteOnTermination is cleared, so the volume outlives ${instance})`;
-  await publishEvent(state, 'volume.changed', reason, { what: mapping.volume, instance });
+  await publishPassEvent(state, 'volume.changed', reason, { what: mapping.volume, instance });
 };
 
 /** Marks the instance's destroy order, if it has one, as waiting for an operator. */
@@ -54,8 +63,8 @@ const blockTermination = async (
     volumesAtRisk(state, instance).some((it) => it.device === order.deletesDevice)
   )
     return;
-  const blocked = `${atRiskText(instance, mapping)}, and Holdfast cannot clear that: ${clipped(error, LONGEST_ERROR)}`;
-  await publishEvent(state, 'instance.blocked', blocked, { instance, what: order.id });
+  const blocked = `${deletedOnTerminationText(instance, mapping)}, and Holdfast cannot clear that: ${truncateText(error, LONGEST_ERROR)}`;
+  await publishPassEvent(state, 'instance.blocked', blocked, { instance, what: order.id });
   const marked = { ...order, blocked, deletesDevice: mapping.device };
-  await saveGroup(state, { orders: orders.map((it) => (it === order ? marked : it)) }, false);
+  await saveGroupRecord(state, { orders: orders.map((it) => (it === order ? marked : it)) }, false);
 };

@@ -1,8 +1,8 @@
 import type { VolumeId } from '../../../core/base/ids.js';
-import { BLANK_TAG } from '../../../core/member/tags.js';
+import { BLANK_VOLUME_TAG } from '../../../core/member/tags.js';
 import { isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
-import { sendBatches } from '../tags/send-batches.js';
+import { sendTagBatches } from '../tags/send-batches.js';
 
 /**
  * Copies the record's `blank` to a tag during a destroy, because the stack may delete the table next. The tag becomes `false` once the
@@ -15,10 +15,10 @@ export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   const isNew = ({ blank, neverAttached }: VolumeRecord) =>
     blank === true && (state.revision.quorum === undefined || neverAttached === true);
   const wanted = new Map(records.map((it) => [it.id, watch === 'destroying' && isNew(it)]));
-  await sendBatches(
+  await sendTagBatches(
     state,
     [true, false].map((isBlank) => ({
-      change: { kind: 'set', tags: { [BLANK_TAG]: String(isBlank) } },
+      change: { kind: 'set', tags: { [BLANK_VOLUME_TAG]: String(isBlank) } },
       resources: (state.volumes ?? [])
         .filter((volume) => wanted.get(volume.id) === isBlank && isTaggedBlank(volume) !== isBlank)
         .map(({ id }) => id),
@@ -32,10 +32,10 @@ export const clearBlankTags = async (
   ids: readonly VolumeId[],
 ): Promise<ReadonlyMap<VolumeId, string>> => {
   const resources = ids.filter((id) => state.volumes?.some((it) => it.id === id && isTaggedBlank(it)));
-  const { changed, refused } = await sendBatches(state, [
-    { change: { kind: 'set', tags: { [BLANK_TAG]: 'false' } }, resources },
+  const { changed, refused } = await sendTagBatches(state, [
+    { change: { kind: 'set', tags: { [BLANK_VOLUME_TAG]: 'false' } }, resources },
   ]);
   const why = (id: VolumeId) =>
-    `cannot set its tag ${BLANK_TAG} to false: ${refused.get(id) ?? 'EC2 has not accepted CreateTags yet'}`;
+    `cannot set its tag ${BLANK_VOLUME_TAG} to false: ${refused.get(id) ?? 'EC2 has not accepted CreateTags yet'}`;
   return new Map(resources.filter((id) => !changed.has(id)).map((id) => [id, why(id)]));
 };

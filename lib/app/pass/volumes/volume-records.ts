@@ -1,6 +1,6 @@
 /** The records of the volumes that a pass creates or adopts. */
 
-import { freeLetters } from '../../../core/volumes/device-letters.js';
+import { freeDeviceLetters } from '../../../core/volumes/device-letters.js';
 import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
 
@@ -16,6 +16,6 @@ export const recordOf = (
   { id, zone }: Pick<VolumeDescription, 'id' | 'zone'>,
 ): VolumeRecord => {
   const own = (group.volumes ?? []).filter((volume) => volume.slot === slot);
-  const [letter = 'p'] = freeLetters(own, revision.volumes ?? []);
+  const [letter = 'p'] = freeDeviceLetters(own, revision.volumes ?? []);
   return { id, slot, name, zone, letter, at: runtime.clock.now() };
 };

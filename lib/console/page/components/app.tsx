@@ -1,55 +1,55 @@
-import { dialog, opening } from '../state/dialogs.js';
-import { groups, isStale, selected } from '../state/store.js';
+import { currentDialog, dialogOpenCount } from '../state/dialogs.js';
+import { groupSummaries, isDataStale, selectedGroupId } from '../state/store.js';
 import { CompareDialog } from './compare-dialog.js';
-import { StaleNote } from './connection-badge.js';
-import { DropTarget } from './drop-target.js';
+import { StaleDataWarning } from './connection-badge.js';
+import { ConfigDropTarget } from './drop-target.js';
 import { FaultPanel } from './fault-panel.js';
-import { Fleet } from './fleet.js';
+import { FleetPage } from './fleet.js';
 import { GroupPage } from './group-page.js';
 import { HelpDialog } from './help-dialog.js';
-import { NoteBar } from './note-bar.js';
+import { NotificationBar } from './note-bar.js';
 import { PlanDialog } from './plan-dialog.js';
-import { QuestionDialog } from './question-dialog.js';
-import { Rail } from './rail.js';
+import { ConfirmationDialog } from './question-dialog.js';
+import { GroupSidebar } from './rail.js';
 import { ScaleDialog } from './scale-dialog.js';
 import { Skeleton } from './skeleton.js';
-import { Tip } from './tip.js';
+import { CellTooltip } from './tip.js';
 import { TopBar } from './top-bar.js';
 
 export const App = () => (
-  <div class={isStale.value ? 'page is-stale' : 'page'}>
+  <div class={isDataStale.value ? 'page is-stale' : 'page'}>
     <button type="button" class="skip" onClick={() => document.getElementById('main')?.focus()}>
       Skip to the main content
     </button>
     <TopBar />
-    <StaleNote />
+    <StaleDataWarning />
     <FaultPanel />
     <Place />
-    <Tip />
-    {dialog.value === undefined ? <NoteBar /> : null}
-    <DropTarget />
-    <OpenDialog key={opening.value} />
+    <CellTooltip />
+    {currentDialog.value === undefined ? <NotificationBar /> : null}
+    <ConfigDropTarget />
+    <OpenDialog key={dialogOpenCount.value} />
   </div>
 );
 
 const Place = () => {
-  if (groups.value === undefined) {
+  if (groupSummaries.value === undefined) {
     return (
       <main id="main" tabIndex={-1}>
         <Skeleton label="Loading" />
       </main>
     );
   }
-  if (selected.value === undefined) {
+  if (selectedGroupId.value === undefined) {
     return (
       <main id="main" tabIndex={-1}>
-        <Fleet />
+        <FleetPage />
       </main>
     );
   }
   return (
     <div class="split">
-      <Rail />
+      <GroupSidebar />
       <main id="main" tabIndex={-1}>
         <GroupPage />
       </main>
@@ -58,11 +58,11 @@ const Place = () => {
 };
 
 const OpenDialog = () => {
-  const open = dialog.value;
+  const open = currentDialog.value;
   if (open === undefined) return null;
   if (open === 'help') return <HelpDialog />;
   if ('editor' in open) return <PlanDialog {...open.editor} />;
   if ('scale' in open) return <ScaleDialog id={open.scale} given={open.size} />;
   if ('compare' in open) return <CompareDialog {...open.compare} />;
-  return <QuestionDialog question={open.question} />;
+  return <ConfirmationDialog question={open.question} />;
 };

@@ -1,11 +1,11 @@
-import type { AsideAs, Cell, GroupDetail } from '../../protocol.js';
-import { offers } from '../format/offers.js';
-import { actAndTell } from '../state/act.js';
-import { ask } from '../state/dialogs.js';
-import { readOnly } from '../state/store.js';
+import type { GroupDetail, InstanceCell, SetAsideMode } from '../../protocol.js';
+import { isActionOffered } from '../format/offers.js';
+import { runActionAndReport } from '../state/act.js';
+import { openConfirmation } from '../state/dialogs.js';
+import { readOnlyReason } from '../state/store.js';
 
 interface Way {
-  readonly as: AsideAs;
+  readonly as: SetAsideMode;
   readonly verb: string;
   readonly title: (instance: string) => string;
   readonly lines: readonly string[];
@@ -52,16 +52,16 @@ const WAYS: readonly Way[] = [
 interface AsideActionsProps {
   readonly group: GroupDetail;
   readonly instance: string;
-  readonly cell: Cell;
+  readonly cell: InstanceCell;
 }
 
 /** Protect, standby and detach, or the buttons that end them. */
-export const AsideActions = ({ group, instance, cell }: AsideActionsProps) => {
+export const SetAsideButtons = ({ group, instance, cell }: AsideActionsProps) => {
   if (['leaving', 'terminating', 'warm'].includes(cell.bucket)) return null;
   // The control plane also refuses to detach a declared pet, and to protect a retained instance or take it back.
   const isDeclaredPet = cell.logicalId !== undefined && cell.bucket !== 'surplus';
   const offered = WAYS.filter(
-    ({ as }) => offers(group, as) && (as === 'detached' ? !isDeclaredPet : !cell.retained),
+    ({ as }) => isActionOffered(group, as) && (as === 'detached' ? !isDeclaredPet : !cell.retained),
   );
   return (
     <>
@@ -72,10 +72,10 @@ export const AsideActions = ({ group, instance, cell }: AsideActionsProps) => {
             key={way.as}
             type="button"
             class="button"
-            disabled={readOnly.value !== undefined}
+            disabled={readOnlyReason.value !== undefined}
             onClick={() =>
               isSet
-                ? actAndTell({ kind: 'take-back', group: group.id, instance, as: way.as })
+                ? runActionAndReport({ kind: 'take-back', group: group.id, instance, as: way.as })
                 : askAside(group.id, instance, way)
             }
           >
@@ -88,7 +88,7 @@ export const AsideActions = ({ group, instance, cell }: AsideActionsProps) => {
 };
 
 const askAside = (group: string, instance: string, { as, verb, title, lines, duration }: Way): void =>
-  ask({
+  openConfirmation({
     title: title(instance),
     lines,
     verb,
@@ -98,5 +98,5 @@ const askAside = (group: string, instance: string, { as, verb, title, lines, dur
       { label: duration, value: '24h', hint: 'For example 30m or 4h; at most 168h' },
     ],
     run: ([reason = '', lasts = '']) =>
-      actAndTell({ kind: 'set-aside', group, instance, as, reason, for: lasts }),
+      runActionAndReport({ kind: 'set-aside', group, instance, as, reason, for: lasts }),
   });

@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
 import type { AttentionItem } from '../../protocol.js';
-import { statusLook } from '../format/group-status.js';
-import { untilText } from '../format/time.js';
-import { hashOf } from '../state/place.js';
-import { groups as fleet, now } from '../state/store.js';
+import { statusBadgeOf } from '../format/group-status.js';
+import { timeUntilText } from '../format/time.js';
+import { hashOfRoute } from '../state/place.js';
+import { controlPlaneTime, groupSummaries as fleet } from '../state/store.js';
 import { CommitMessage } from './commit-message.js';
 import { NextSteps } from './next-steps.js';
 import { ProblemText } from './problem-text.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** A longer list shows this many items until the reader asks for all. */
 const FIRST_ITEMS = 6;
@@ -36,7 +36,7 @@ export const AttentionList = ({ items }: { readonly items: readonly AttentionIte
 
 const Item = ({ item }: { readonly item: AttentionItem }) => {
   const { level, name, stack, group, groups, zone, file, until, next } = item;
-  const look = statusLook(name, level);
+  const look = statusBadgeOf(name, level);
   const isFailure =
     group !== undefined && groups === undefined && ['rollout failed', 'rolled back'].includes(name);
   return (
@@ -48,16 +48,18 @@ const Item = ({ item }: { readonly item: AttentionItem }) => {
           ) : group === undefined || file !== undefined ? (
             `${file === undefined ? (zone ?? 'All groups') : 'Config bucket'}${stack === undefined ? '' : ` in ${stack}`}`
           ) : (
-            <a href={hashOf({ group })}>{group}</a>
+            <a href={hashOfRoute({ group })}>{group}</a>
           )}
         </strong>
-        <Status {...look} />
+        <StatusLabel {...look} />
         {groups === undefined || group === undefined ? null : (
           <span class="soft">
-            for example <a href={hashOf({ group })}>{group}</a>
+            for example <a href={hashOfRoute({ group })}>{group}</a>
           </span>
         )}
-        {until === undefined ? null : <span class="soft">expires {untilText(until, now.value)}</span>}
+        {until === undefined ? null : (
+          <span class="soft">expires {timeUntilText(until, controlPlaneTime.value)}</span>
+        )}
       </p>
       <ProblemText problem={item} />
       <CommitMessage text={isFailure ? fleet.value?.get(group)?.failedMessage : undefined} />

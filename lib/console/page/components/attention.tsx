@@ -1,19 +1,19 @@
-import type { GroupDetail, Problem } from '../../protocol.js';
-import { statusLook } from '../format/group-status.js';
-import { lengthText, untilText } from '../format/time.js';
-import { actAndTell } from '../state/act.js';
-import { ask } from '../state/dialogs.js';
-import { endHold, risksOf } from '../state/holds.js';
-import { attention, now, readOnly, stackOf } from '../state/store.js';
+import type { GroupDetail, ProblemCard } from '../../protocol.js';
+import { statusBadgeOf } from '../format/group-status.js';
+import { timeUntilText, twoUnitDurationText } from '../format/time.js';
+import { runActionAndReport } from '../state/act.js';
+import { openConfirmation } from '../state/dialogs.js';
+import { dataLossRisksOf, endFreezeOrPause } from '../state/holds.js';
+import { attentionItems, controlPlaneTime, readOnlyReason, stackOfGroup } from '../state/store.js';
 import { AttentionList } from './attention-list.js';
 import { MessageText } from './message-text.js';
 import { NextSteps } from './next-steps.js';
 import { ProblemText } from './problem-text.js';
-import { Status } from './status.js';
-import { Waits } from './waits.js';
+import { StatusLabel } from './status.js';
+import { PendingWorkList } from './waits.js';
 
 /** The top of a group's page: its problems, evacuations, its freeze, and how it differs from its spec. */
-export const Attention = ({ group }: { readonly group: GroupDetail }) => (
+export const GroupAttention = ({ group }: { readonly group: GroupDetail }) => (
   <>
     {group.problems
       .filter(({ name }) => name !== 'frozen' || group.freeze === undefined)
@@ -21,19 +21,21 @@ export const Attention = ({ group }: { readonly group: GroupDetail }) => (
         <ProblemPanel key={problem.name} group={group} problem={problem} />
       ))}
     <AttentionList
-      items={attention.value.filter(({ zone, stack }) => zone !== undefined && stack === stackOf(group.id))}
+      items={attentionItems.value.filter(
+        ({ zone, stack }) => zone !== undefined && stack === stackOfGroup(group.id),
+      )}
     />
     {group.freeze === undefined ? null : <Frozen group={group} freeze={group.freeze} />}
     <Reasons group={group} />
-    <Waits waits={group.waits} />
+    <PendingWorkList waits={group.waits} />
   </>
 );
 
-const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonly problem: Problem }) => {
-  const look = statusLook(problem.name, problem.level);
+const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonly problem: ProblemCard }) => {
+  const look = statusBadgeOf(problem.name, problem.level);
   return (
     <section class={`alarm is-${look.tone}`} aria-label={problem.name}>
-      <Status {...look} />
+      <StatusLabel {...look} />
       <ProblemText problem={problem} />
       <NextSteps next={problem.next} />
       {problem.name === 'breaker open' ? <Override group={group} /> : null}
@@ -43,13 +45,17 @@ const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonl
 
 const Override = ({ group }: { readonly group: GroupDetail }) => {
   const { id, breaker, cells, healthy, declared } = group;
-  const { since = now.value, overrideUntil } = breaker;
-  if (overrideUntil !== undefined && overrideUntil > now.value)
-    return <p>Repair continues until the override expires {untilText(overrideUntil, now.value)}.</p>;
+  const { since = controlPlaneTime.value, overrideUntil } = breaker;
+  if (overrideUntil !== undefined && overrideUntil > controlPlaneTime.value)
+    return (
+      <p>
+        Repair continues until the override expires {timeUntilText(overrideUntil, controlPlaneTime.value)}.
+      </p>
+    );
   return (
     <>
       <p>
-        Repair has been paused for {lengthText(now.value - since)}.{' '}
+        Repair has been paused for {twoUnitDurationText(controlPlaneTime.value - since)}.{' '}
         {cells.some(({ standIn }) => standIn === 'stand-in')
           ? 'Each stand-in that stays healthy for ten minutes replaces a failed instance.'
           : 'Failed instances keep running, and terminated ones are replaced a few at a time.'}
@@ -57,8 +63,8 @@ const Override = ({ group }: { readonly group: GroupDetail }) => {
       <button
         type="button"
         class={healthy < declared ? 'button danger' : 'button'}
-        disabled={readOnly.value !== undefined}
-        onClick={() => askOverride(id, risksOf(group.problems, '--override-breaker'))}
+        disabled={readOnlyReason.value !== undefined}
+        onClick={() => askOverride(id, dataLossRisksOf(group.problems, '--override-breaker'))}
       >
         Override…
       </button>
@@ -67,7 +73,7 @@ const Override = ({ group }: { readonly group: GroupDetail }) => {
 };
 
 const askOverride = (group: string, risks: readonly string[]): void =>
-  ask({
+  openConfirmation({
     title: `Override the breaker of ${group}?`,
     lines: [
       'Repair resumes for this time, although many instances failed at once. It terminates and replaces unhealthy instances, within the budget.',
@@ -76,7 +82,7 @@ const askOverride = (group: string, risks: readonly string[]): void =>
     verb: 'Override',
     typed: group,
     fields: [{ label: 'Duration', value: '30m', hint: 'For example 30m or 2h' }],
-    run: ([duration = '']) => actAndTell({ kind: 'override-breaker', group, for: duration }),
+    run: ([duration = '']) => runActionAndReport({ kind: 'override-breaker', group, for: duration }),
   });
 
 interface FrozenProps {
@@ -86,14 +92,14 @@ interface FrozenProps {
 
 const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenProps) => (
   <section class="alarm is-busy" aria-label="Freeze">
-    <Status
+    <StatusLabel
       sign="frost"
       tone="busy"
       word={`${fleet ? 'The fleet is frozen' : 'Frozen'}: no instance is launched or terminated`}
     />
     <p>
       <bdi>{reason}</bdi>
-      {until === undefined ? '' : `; thaws ${untilText(until, now.value)}`}
+      {until === undefined ? '' : `; thaws ${timeUntilText(until, controlPlaneTime.value)}`}
     </p>
     {group.problems
       .filter(({ name }) => name === 'frozen')
@@ -104,12 +110,12 @@ const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenPro
       <button
         type="button"
         class="button"
-        disabled={readOnly.value !== undefined}
+        disabled={readOnlyReason.value !== undefined}
         onClick={() =>
-          endHold(
+          endFreezeOrPause(
             { kind: 'thaw', ...(fleet ? ofStack(group.id) : { group: group.id }) },
             'Thaw',
-            risksOf([...group.problems, ...(fleet ? attention.value : [])], 'thaw'),
+            dataLossRisksOf([...group.problems, ...(fleet ? attentionItems.value : [])], 'thaw'),
           )
         }
       >
@@ -121,7 +127,7 @@ const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenPro
 
 /** The fleet of a group is that of its stack. */
 const ofStack = (group: string) => {
-  const stack = stackOf(group);
+  const stack = stackOfGroup(group);
   return stack === undefined ? {} : { stack };
 };
 
@@ -136,7 +142,7 @@ const Reasons = ({ group }: { readonly group: GroupDetail }) => {
         </li>
       ))}
       {divergentSince === undefined ? null : (
-        <li class="soft">Not converged for {lengthText(now.value - divergentSince)}</li>
+        <li class="soft">Not converged for {twoUnitDurationText(controlPlaneTime.value - divergentSince)}</li>
       )}
     </ul>
   );

@@ -1,16 +1,19 @@
 import { bytesText } from '../../../core/text/bytes-text.js';
 import { plural } from '../../../core/text/plural.js';
 import type { BackupView, GroupDetail } from '../../protocol.js';
-import { agoText, untilText } from '../format/time.js';
-import { now } from '../state/store.js';
+import { timeAgoText, timeUntilText } from '../format/time.js';
+import { controlPlaneTime } from '../state/store.js';
 import { MessageText } from './message-text.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** A cluster's last backup, and the failures since. It comes from the group's record, so it is also shown while no member answers. */
 export const BackupPanel = ({ group: { backup } }: { readonly group: GroupDetail }) => {
   if (backup === undefined) return null;
   const { newest, due, runningOn, failed } = backup;
-  const next = due > now.value ? `the next is due ${untilText(due, now.value)}` : 'the next is due';
+  const next =
+    due > controlPlaneTime.value
+      ? `the next is due ${timeUntilText(due, controlPlaneTime.value)}`
+      : 'the next is due';
   return (
     <section class="block backup" aria-label="Backup">
       <h2>
@@ -32,9 +35,9 @@ export const BackupPanel = ({ group: { backup } }: { readonly group: GroupDetail
       {failed === undefined ? null : (
         <p>
           {failed.times === 0 ? (
-            <Status sign="question" tone="doubt" word="a backup waits" />
+            <StatusLabel sign="question" tone="doubt" word="a backup waits" />
           ) : (
-            <Status sign="cross" tone="bad" word={`${plural(failed.times, 'backup')} failed`} />
+            <StatusLabel sign="cross" tone="bad" word={`${plural(failed.times, 'backup')} failed`} />
           )}
           <span class="soft">
             : <MessageText text={failed.reason} />
@@ -49,15 +52,15 @@ const utc = (at: number): string => new Date(at).toISOString().slice(0, 19).repl
 
 const newestText = ({ at, from }: NonNullable<BackupView['newest']>): string =>
   from === undefined
-    ? `last backup ${agoText(at, now.value)}`
+    ? `last backup ${timeAgoText(at, controlPlaneTime.value)}`
     : `restorable from ${utc(from)} up to ${utc(at)} UTC`;
 
 const Newest = ({ backup: { newest, late } }: { readonly backup: BackupView }) => {
   const word = newest === undefined ? 'no backup yet' : newestText(newest);
-  if (late) return <Status sign="cross" tone="bad" word={`${word}, overdue`} />;
+  if (late) return <StatusLabel sign="cross" tone="bad" word={`${word}, overdue`} />;
   return newest === undefined ? (
-    <Status sign="dot" tone="still" word={word} />
+    <StatusLabel sign="dot" tone="still" word={word} />
   ) : (
-    <Status sign="check" tone="good" word={word} />
+    <StatusLabel sign="check" tone="good" word={word} />
   );
 };

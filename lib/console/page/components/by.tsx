@@ -1,7 +1,7 @@
-import type { Asker } from '../../protocol.js';
+import type { AuthorInfo } from '../../protocol.js';
 
 const SURE: Readonly<
-  Record<Asker['kind'], { readonly tone: string; readonly word: string; readonly means: string }>
+  Record<AuthorInfo['kind'], { readonly tone: string; readonly word: string; readonly means: string }>
 > = {
   proved: { tone: 'good', word: 'verified', means: 'AWS verified the identity of the caller' },
   stated: { tone: 'still', word: 'unverified', means: 'The client supplied this name' },
@@ -12,7 +12,7 @@ const SURE: Readonly<
  * The author of a change, and whether AWS verified them. Callers choose their names, so the verdict is in a chip, which a name
  * cannot imitate.
  */
-export const By = ({ by }: { readonly by: Asker | undefined }) => {
+export const ChangeAuthor = ({ by }: { readonly by: AuthorInfo | undefined }) => {
   if (by === undefined) return null;
   const { tone, word, means } = SURE[by.kind];
   return (

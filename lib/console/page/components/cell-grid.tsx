@@ -1,17 +1,24 @@
 import { useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
-import type { Cell, GroupDetail } from '../../protocol.js';
-import { nextCell } from '../format/next-cell.js';
-import { byZone, cellKey, cellSize, placeText, zoneGrowth, zoneName } from '../format/zones.js';
-import { openCell } from '../state/store.js';
+import type { GroupDetail, InstanceCell } from '../../protocol.js';
+import { cellForArrowKey } from '../format/next-cell.js';
+import {
+  cellKey,
+  cellSize,
+  squareAriaLabel,
+  squaresByZone,
+  zoneFlexGrow,
+  zoneLabel,
+} from '../format/zones.js';
+import { openCellKey } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
-import { hideTip, showTip } from './tip.js';
+import { hideTooltip, showTooltip } from './tip.js';
 
 /** Every place of a group by zone. One stop for the Tab key; arrow keys move inside. */
 export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: GroupDetail }) => {
   const root = useRef<HTMLDivElement>(null);
   const at = useSignal('');
-  const zones = byZone(cells, declared);
+  const zones = squaresByZone(cells, declared);
   const places = zones.flatMap((zone) => zone.places);
   const keys = new Map(places.map((place) => [cellKey(place.cell, place.index), place]));
   const stop = keys.has(at.value) ? at.value : keys.keys().next().value;
@@ -19,14 +26,14 @@ export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: G
     const buttons = [...(root.current?.querySelectorAll<HTMLElement>('button.cell') ?? [])];
     const { activeElement } = document;
     const from = activeElement instanceof HTMLElement ? buttons.indexOf(activeElement) : -1;
-    const next = nextCell(buttons.map(pointOf), from, event.key);
+    const next = cellForArrowKey(buttons.map(pointOf), from, event.key);
     if (next === undefined) return;
     event.preventDefault();
     buttons[next]?.focus();
   };
   const tell = (button: HTMLElement | undefined) => {
     const place = keys.get(button?.dataset.key ?? '');
-    if (button !== undefined && place !== undefined) showTip(button, place);
+    if (button !== undefined && place !== undefined) showTooltip(button, place);
   };
   return (
     // The cells are the controls; one listener for all of them keeps a thousand cheap.
@@ -41,19 +48,19 @@ export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: G
         at.value = button?.dataset.key ?? at.value;
         tell(button);
       }}
-      onFocusOut={hideTip}
+      onFocusOut={hideTooltip}
       onMouseOver={({ target }) => tell(buttonOf(target))}
-      onMouseOut={hideTip}
+      onMouseOut={hideTooltip}
     >
       {zones.map(({ zone, places: inZone }) => (
         <fieldset
           key={zone}
           class="zone"
-          style={{ flexGrow: zoneGrowth(inZone.length, places.length) }}
-          aria-label={`${id} in ${zoneName(zone, zones.length)}`}
+          style={{ flexGrow: zoneFlexGrow(inZone.length, places.length) }}
+          aria-label={`${id} in ${zoneLabel(zone, zones.length)}`}
         >
           <legend class="zone-name">
-            {zoneName(zone, zones.length)} <span class="soft">({inZone.length})</span>
+            {zoneLabel(zone, zones.length)} <span class="soft">({inZone.length})</span>
           </legend>
           <div class="cells">
             {inZone.map(({ cell, beside, index }) => {
@@ -77,27 +84,27 @@ const pointOf = (element: HTMLElement) => {
 
 interface CellButtonProps {
   readonly name: string;
-  readonly cell: Cell;
+  readonly cell: InstanceCell;
   /** The other instance that shares the square. */
-  readonly beside: Cell | undefined;
+  readonly beside: InstanceCell | undefined;
   readonly isStop: boolean;
 }
 
 /** Reads a signal, so it is drawn again only when that or one of its props changes. */
 const CellButton = ({ name, cell, beside, isStop }: CellButtonProps) => {
-  const isOpen = openCell.value === name;
+  const isOpen = openCellKey.value === name;
   const marks = `${cell.spot ? ' is-spot' : ''}${cell.leader ? ' leads' : ''}${cell.proving ? ' is-proving' : ''}${beside === undefined ? '' : ` is-shared with-${beside.bucket}`}`;
   return (
     <button
       type="button"
       class={`cell is-${cell.bucket}${marks}`}
       data-key={name}
-      aria-label={placeText({ cell, ...(beside === undefined ? {} : { beside }) })}
+      aria-label={squareAriaLabel({ cell, ...(beside === undefined ? {} : { beside }) })}
       aria-pressed={isOpen}
       tabIndex={isStop ? 0 : -1}
       onClick={() => {
-        hideTip();
-        openCell.value = isOpen ? undefined : name;
+        hideTooltip();
+        openCellKey.value = isOpen ? undefined : name;
       }}
     >
       <CellMark bucket={cell.bucket} isLeader={cell.leader === true} />

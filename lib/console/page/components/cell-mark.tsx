@@ -1,9 +1,9 @@
-import type { Bucket } from '../../protocol.js';
-import type { Sign } from '../format/group-status.js';
+import type { CellBucket } from '../../protocol.js';
+import type { IconName } from '../format/group-status.js';
 import { Glyph } from './glyph.js';
 
 /** Healthy cells have no sign, so that the others stand out. The leader has a star. */
-const SIGNS: Readonly<Partial<Record<Bucket, Sign>>> = {
+const SIGNS: Readonly<Partial<Record<CellBucket, IconName>>> = {
   surplus: 'plus',
   unhealthy: 'cross',
   'no-quorum': 'alert',
@@ -18,7 +18,7 @@ const SIGNS: Readonly<Partial<Record<Bucket, Sign>>> = {
 };
 
 interface CellMarkProps {
-  readonly bucket: Bucket;
+  readonly bucket: CellBucket;
   readonly isLeader?: boolean;
 }
 

@@ -1,11 +1,11 @@
 import { plural } from '../../../core/text/plural.js';
 import type { ClusterView, GroupDetail } from '../../protocol.js';
-import { leaderRole, listedMembers, type Member } from '../format/cluster.js';
-import { agoText } from '../format/time.js';
-import { now } from '../state/store.js';
+import { type ClusterPanelMember, leaderRoleText, listedMembers } from '../format/cluster.js';
+import { timeAgoText } from '../format/time.js';
+import { controlPlaneTime } from '../state/store.js';
 import { Glyph } from './glyph.js';
-import { Status } from './status.js';
-import { TableScroll } from './table-scroll.js';
+import { StatusLabel } from './status.js';
+import { ScrollableTable } from './table-scroll.js';
 
 const QUORUMS = {
   kept: { sign: 'check', tone: 'good', word: 'quorum kept' },
@@ -21,10 +21,10 @@ export const ClusterPanel = ({ group: { cluster } }: { readonly group: GroupDeta
   return (
     <section class="block" aria-label="Cluster">
       <h2>
-        Cluster <span class="soft">checked {agoText(cluster.askedAt, now.value)}</span>
+        Cluster <span class="soft">checked {timeAgoText(cluster.askedAt, controlPlaneTime.value)}</span>
       </h2>
       <p>
-        <Status
+        <StatusLabel
           {...QUORUMS[cluster.quorum]}
           {...(cluster.kind === 'leader' && { word: BY_LEADER[cluster.quorum] })}
         />
@@ -41,7 +41,7 @@ const Members = ({ cluster: { members, kind } }: { readonly cluster: ClusterView
   const hasAddresses = listed.some(({ address }) => address !== undefined);
   return (
     <>
-      <TableScroll label="Members">
+      <ScrollableTable label="Members">
         <thead>
           <tr>
             <th scope="col">Member</th>
@@ -61,25 +61,25 @@ const Members = ({ cluster: { members, kind } }: { readonly cluster: ClusterView
               {hasVotes ? <td>{member.votes ? 'yes' : 'no'}</td> : null}
               <td>
                 {member.reachable ? (
-                  <Status sign="check" tone="good" word="yes" />
+                  <StatusLabel sign="check" tone="good" word="yes" />
                 ) : (
-                  <Status sign="cross" tone="bad" word="no" />
+                  <StatusLabel sign="cross" tone="bad" word="no" />
                 )}
               </td>
               {hasAddresses ? <td class="code">{member.address}</td> : null}
             </tr>
           ))}
         </tbody>
-      </TableScroll>
+      </ScrollableTable>
       {others === 0 ? null : <p class="soft">and {plural(others, 'non-voting member')}, all reachable</p>}
     </>
   );
 };
 
-const Role = ({ member: { role, leader } }: { readonly member: Member }) =>
+const Role = ({ member: { role, leader } }: { readonly member: ClusterPanelMember }) =>
   leader ? (
     <span class="leader">
-      <Glyph sign="star" /> {leaderRole(role)}
+      <Glyph sign="star" /> {leaderRoleText(role)}
     </span>
   ) : (
     <span>{role}</span>

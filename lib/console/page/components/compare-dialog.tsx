@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { diffLines } from '../../../cli/diff-lines.js';
-import type { Answer } from '../../protocol.js';
-import { dateText } from '../format/time.js';
-import { act } from '../state/act.js';
-import { detail } from '../state/store.js';
+import type { ActionResponse } from '../../protocol.js';
+import { dateAndTimeText } from '../format/time.js';
+import { postAction } from '../state/act.js';
+import { openGroupDetail } from '../state/store.js';
 import { Dialog } from './dialog.js';
-import { Diff } from './plan.js';
-import { Status } from './status.js';
+import { LineDiff } from './plan.js';
+import { StatusLabel } from './status.js';
 
 interface CompareProps {
   readonly group: string;
@@ -42,9 +42,9 @@ const Choice = ({ label, value, onChange }: ChoiceProps) => (
   <label class="labelled">
     <span>{label}</span>
     <select class="field" onChange={({ currentTarget }) => onChange(Number(currentTarget.value))}>
-      {detail.value?.revisions.map(({ revision, at, current }) => (
+      {openGroupDetail.value?.revisions.map(({ revision, at, current }) => (
         <option key={revision} value={revision} selected={revision === value}>
-          {revision}, {dateText(at)}
+          {revision}, {dateAndTimeText(at)}
           {current ? ', current' : ''}
         </option>
       ))}
@@ -53,24 +53,26 @@ const Choice = ({ label, value, onChange }: ChoiceProps) => (
 );
 
 const Difference = ({ group, from, to }: CompareProps) => {
-  const specs = useSignal<readonly Answer[]>([]);
+  const specs = useSignal<readonly ActionResponse[]>([]);
   useEffect(() => {
     let isOld = false;
     specs.value = [];
-    Promise.all([from, to].map((revision) => act({ kind: 'spec', group, revision }))).then((answers) => {
-      if (!isOld) specs.value = answers;
-    });
+    Promise.all([from, to].map((revision) => postAction({ kind: 'spec', group, revision }))).then(
+      (answers) => {
+        if (!isOld) specs.value = answers;
+      },
+    );
     return () => {
       isOld = true;
     };
   }, [group, from, to]);
   const refused = specs.value.find((answer) => !answer.ok);
   if (refused !== undefined && !refused.ok)
-    return <Status sign="cross" tone="bad" word={refused.error.message} />;
+    return <StatusLabel sign="cross" tone="bad" word={refused.error.message} />;
   const [before, after] = specs.value.map((answer) =>
     answer.ok && answer.result.kind === 'spec' ? answer.result.text : '',
   );
   if (before === undefined || after === undefined) return <p class="soft">Loading…</p>;
   if (before === after) return <p>The specs are the same.</p>;
-  return <Diff lines={diffLines(before, after)} />;
+  return <LineDiff lines={diffLines(before, after)} />;
 };

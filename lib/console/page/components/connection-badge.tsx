@@ -1,6 +1,6 @@
-import { lengthText } from '../format/time.js';
-import { link, staleReason, tick, world } from '../state/store.js';
-import { Status } from './status.js';
+import { twoUnitDurationText } from '../format/time.js';
+import { pageTime, receivedState, staleReason, streamConnection } from '../state/store.js';
+import { StatusLabel } from './status.js';
 
 /** Whether what is shown is live. */
 export const ConnectionBadge = () => (
@@ -10,22 +10,23 @@ export const ConnectionBadge = () => (
 );
 
 const Badge = () => {
-  const { kind } = link.value;
-  if (kind === 'connecting') return <Status sign="turn" tone="still" word="connecting" />;
-  if (kind === 'lost') return <Status sign="cross" tone="bad" word="not connected" />;
-  if (world.value.trouble !== undefined) return <Status sign="alert" tone="doubt" word="no response" />;
-  return <Status sign="check" tone="good" word="live" />;
+  const { kind } = streamConnection.value;
+  if (kind === 'connecting') return <StatusLabel sign="turn" tone="still" word="connecting" />;
+  if (kind === 'lost') return <StatusLabel sign="cross" tone="bad" word="not connected" />;
+  if (receivedState.value.trouble !== undefined)
+    return <StatusLabel sign="alert" tone="doubt" word="no response" />;
+  return <StatusLabel sign="check" tone="good" word="live" />;
 };
 
 /** Warns that the data may be stale, with the duration and the cause. */
-export const StaleNote = () => {
+export const StaleDataWarning = () => {
   const reason = staleReason.value;
   if (reason === undefined) return null;
-  const state = link.value;
-  const since = state.kind === 'lost' ? ` for ${lengthText(tick.value - state.since)}` : '';
+  const state = streamConnection.value;
+  const since = state.kind === 'lost' ? ` for ${twoUnitDurationText(pageTime.value - state.since)}` : '';
   return (
     <section class="stale-note" aria-label="Connection">
-      <Status
+      <StatusLabel
         sign="alert"
         tone="doubt"
         word={`${reason}${since}. Showing the last known state, and retrying.`}

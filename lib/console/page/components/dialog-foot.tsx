@@ -8,7 +8,7 @@ interface DialogFootProps {
 }
 
 /** A dialog's submit and cancel buttons. */
-export const DialogFoot = ({ verb, isReady, isDanger = false, onCancel }: DialogFootProps) => (
+export const DialogFooter = ({ verb, isReady, isDanger = false, onCancel }: DialogFootProps) => (
   <div class="buttons dialog-foot">
     <button type="submit" class={isDanger ? 'button main danger' : 'button main'} disabled={!isReady}>
       {verb}

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { closeDialog } from '../state/dialogs.js';
-import { NoteBar } from './note-bar.js';
+import { NotificationBar } from './note-bar.js';
 
 interface DialogProps {
   readonly title: string;
@@ -66,7 +66,7 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
         </button>
       </header>
       {children}
-      <NoteBar />
+      <NotificationBar />
     </dialog>
   );
 };

@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { openPlan } from '../state/draft.js';
-import { tell } from '../state/notes.js';
+import { openPlanDialog } from '../state/draft.js';
+import { showNotification } from '../state/notes.js';
 
 /** A larger file is not a config. */
 const LARGEST_BYTES = 1_000_000;
 
 /** Shows the plan of a config file that is dropped anywhere on the page. It commits nothing. */
-export const DropTarget = () => {
+export const ConfigDropTarget = () => {
   const isOver = useSignal(false);
   useEffect(() => {
     const over = (event: DragEvent) => {
@@ -24,10 +24,10 @@ export const DropTarget = () => {
       event.preventDefault();
       isOver.value = false;
       if (file.size > LARGEST_BYTES) {
-        tell(`"${file.name}" is larger than 1 MB, the limit for a config`, true);
+        showNotification(`"${file.name}" is larger than 1 MB, the limit for a config`, true);
         return;
       }
-      openPlan({ key: `file ${file.name}`, base: '' }, await file.text());
+      openPlanDialog({ key: `file ${file.name}`, base: '' }, await file.text());
     };
     addEventListener('dragover', over);
     addEventListener('dragleave', leave);

@@ -1,9 +1,9 @@
-import { openPlan } from '../state/draft.js';
-import { hello } from '../state/store.js';
+import { openPlanDialog } from '../state/draft.js';
+import { serverHello } from '../state/store.js';
 
 /** Explains how to commit the first group. */
 export const EmptyFleet = () => {
-  const option = hello.value?.where === 'aws' ? ` --stack ${hello.value.stack}` : '';
+  const option = serverHello.value?.where === 'aws' ? ` --stack ${serverHello.value.stack}` : '';
   return (
     <div class="empty">
       <div class="picture large" aria-hidden="true">
@@ -14,7 +14,7 @@ export const EmptyFleet = () => {
       <h1>No groups yet</h1>
       <p>Drop a config file on this page to see its plan, or commit one from a shell:</p>
       <pre class="code">holdfast group commit examples/quickstart.json{option}</pre>
-      <button type="button" class="button main" onClick={() => openPlan()}>
+      <button type="button" class="button main" onClick={() => openPlanDialog()}>
         Plan a config
       </button>
     </div>

@@ -1,28 +1,34 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { FASTEST, type FaultSwitch, type FaultsView } from '../../protocol.js';
-import { untilText } from '../format/time.js';
-import { actAndTell } from '../state/act.js';
-import { detail, faults, faultsShown, now, world } from '../state/store.js';
+import { type FaultSwitch, type FaultsView, MAX_CLOCK_SPEED } from '../../protocol.js';
+import { timeUntilText } from '../format/time.js';
+import { runActionAndReport } from '../state/act.js';
+import {
+  activeFaults,
+  controlPlaneTime,
+  isFaultPanelShown,
+  openGroupDetail,
+  receivedState,
+} from '../state/store.js';
 
 const SPEEDS = [
   { speed: 0, label: 'Stop' },
   { speed: 1, label: '× 1' },
-  { speed: FASTEST / 2, label: `× ${FASTEST / 2}` },
-  { speed: FASTEST, label: `× ${FASTEST}` },
+  { speed: MAX_CLOCK_SPEED / 2, label: `× ${MAX_CLOCK_SPEED / 2}` },
+  { speed: MAX_CLOCK_SPEED, label: `× ${MAX_CLOCK_SPEED}` },
 ] as const;
 
 const THROTTLE_SECONDS = 60;
 
 /** The panel that injects faults into the local cloud. */
 export const FaultPanel = () => {
-  const view = faults.value;
+  const view = activeFaults.value;
   const panel = useRef<HTMLElement>(null);
   // Its button stays in view when the page is scrolled.
   useEffect(() => {
     panel.current?.scrollIntoView({ block: 'start' });
-  }, [faultsShown.value]);
-  if (!faultsShown.value || view === undefined) return null;
+  }, [isFaultPanelShown.value]);
+  if (!isFaultPanelShown.value || view === undefined) return null;
   return (
     <aside ref={panel} class="faults" aria-label="Faults of the local cloud">
       <header>
@@ -33,7 +39,7 @@ export const FaultPanel = () => {
           class="button plain"
           aria-label="Close faults"
           onClick={() => {
-            faultsShown.value = false;
+            isFaultPanelShown.value = false;
           }}
         >
           Close
@@ -48,8 +54,8 @@ export const FaultPanel = () => {
                   key={speed}
                   type="button"
                   class="button"
-                  aria-pressed={world.value.clock?.speed === speed}
-                  onClick={() => actAndTell({ kind: 'clock', speed })}
+                  aria-pressed={receivedState.value.clock?.speed === speed}
+                  onClick={() => runActionAndReport({ kind: 'clock', speed })}
                 >
                   {label}
                 </button>
@@ -66,7 +72,7 @@ export const FaultPanel = () => {
             <button
               type="button"
               class="button"
-              onClick={() => actAndTell({ kind: 'throttle', seconds: THROTTLE_SECONDS })}
+              onClick={() => runActionAndReport({ kind: 'throttle', seconds: THROTTLE_SECONDS })}
             >
               Throttle for {THROTTLE_SECONDS} s
             </button>
@@ -95,7 +101,7 @@ const Switch = ({ view, makes, label }: SwitchProps) => {
       type="button"
       class="button"
       aria-pressed={made !== undefined}
-      onClick={() => actAndTell(made === undefined ? makes : { kind: 'remove-fault', id: made.id })}
+      onClick={() => runActionAndReport(made === undefined ? makes : { kind: 'remove-fault', id: made.id })}
     >
       {label}
     </button>
@@ -110,7 +116,7 @@ const WAYS = [
 
 /** Injects a fault into a random healthy instance of the open group. */
 const AnyInstance = ({ cutOff }: { readonly cutOff: readonly string[] }) => {
-  const group = detail.value;
+  const group = openGroupDetail.value;
   if (group === undefined) return null;
   const healthy = group.cells.flatMap(({ instance, bucket }) =>
     instance !== undefined && bucket === 'healthy' && !cutOff.includes(instance) ? [instance] : [],
@@ -124,7 +130,7 @@ const AnyInstance = ({ cutOff }: { readonly cutOff: readonly string[] }) => {
           type="button"
           class="button"
           disabled={one === undefined}
-          onClick={() => one !== undefined && actAndTell({ kind, instance: one })}
+          onClick={() => one !== undefined && runActionAndReport({ kind, instance: one })}
         >
           {label}
         </button>
@@ -151,14 +157,14 @@ const Active = ({ view: { active, cutOff } }: { readonly view: FaultsView }) => 
               {text}
               <span class="soft">
                 {usesLeft === undefined ? '' : ` · ${usesLeft} left`}
-                {until === undefined ? '' : ` · expires ${untilText(until, now.value)}`}
+                {until === undefined ? '' : ` · expires ${timeUntilText(until, controlPlaneTime.value)}`}
               </span>
             </span>
             <button
               type="button"
               class="button"
               aria-label={`Remove: ${text}`}
-              onClick={() => actAndTell({ kind: 'remove-fault', id })}
+              onClick={() => runActionAndReport({ kind: 'remove-fault', id })}
             >
               Remove
             </button>
@@ -173,7 +179,7 @@ const Active = ({ view: { active, cutOff } }: { readonly view: FaultsView }) => 
               type="button"
               class="button"
               aria-label={`Reconnect ${instance}`}
-              onClick={() => actAndTell({ kind: 'reconnect', instance })}
+              onClick={() => runActionAndReport({ kind: 'reconnect', instance })}
             >
               Reconnect
             </button>
@@ -181,7 +187,7 @@ const Active = ({ view: { active, cutOff } }: { readonly view: FaultsView }) => 
         ))}
       </ul>
       {active.length + cutOff.length > 1 ? (
-        <button type="button" class="button" onClick={() => actAndTell({ kind: 'clear-faults' })}>
+        <button type="button" class="button" onClick={() => runActionAndReport({ kind: 'clear-faults' })}>
           Remove all
         </button>
       ) : null}

@@ -2,23 +2,29 @@ import type { ComponentChildren } from 'preact';
 import { plural } from '../../../core/text/plural.js';
 import type { GroupSummary } from '../../protocol.js';
 import { needsAttention } from '../format/group-status.js';
-import { headline } from '../format/headline.js';
-import { attention, FEW_GROUPS, groupFilter, shownGroups, sortedGroups } from '../state/store.js';
+import { fleetHeadlineOf } from '../format/headline.js';
+import {
+  attentionItems,
+  groupFilter,
+  MAX_SMALL_FLEET_GROUPS,
+  shownGroups,
+  sortedGroups,
+} from '../state/store.js';
 import { AttentionList } from './attention-list.js';
 import { EmptyFleet } from './empty-fleet.js';
 import { GroupFilter } from './group-filter.js';
-import { Band, Row, Tile } from './group-row.js';
+import { GroupRow, GroupTile, SmallFleetGroupRow } from './group-row.js';
 import { HistoryChart } from './history-chart.js';
 
 /** The fleet's status, then every group, worst first. */
-export const Fleet = () => {
+export const FleetPage = () => {
   const groups = sortedGroups.value;
   if (groups.length === 0) return <EmptyFleet />;
   return (
     <>
       <Headline groups={groups} />
-      <AttentionList items={attention.value} />
-      {groups.length > FEW_GROUPS ? <ManyGroups /> : <FewGroups groups={groups} />}
+      <AttentionList items={attentionItems.value} />
+      {groups.length > MAX_SMALL_FLEET_GROUPS ? <ManyGroups /> : <FewGroups groups={groups} />}
       <div class="fleet-history">
         <HistoryChart lanes={groups.map(({ id, marks = [] }) => ({ group: id, marks }))} isNamed />
       </div>
@@ -27,7 +33,7 @@ export const Fleet = () => {
 };
 
 const Headline = ({ groups }: { readonly groups: readonly GroupSummary[] }) => {
-  const { title, more } = headline(groups);
+  const { title, more } = fleetHeadlineOf(groups);
   return (
     <div class="headline">
       <h1>{title}</h1>
@@ -40,7 +46,7 @@ const FewGroups = ({ groups }: { readonly groups: readonly GroupSummary[] }) => 
   <ul class="bands">
     {groups.map((group) => (
       <li key={group.id}>
-        <Band group={group} />
+        <SmallFleetGroupRow group={group} />
       </li>
     ))}
   </ul>
@@ -64,16 +70,16 @@ const ManyGroups = () => {
         groups={troubled}
         list="rows"
       >
-        {(group) => <Row group={group} />}
+        {(group) => <GroupRow group={group} />}
       </Part>
       <Part title={`${changing.length} progressing`} groups={changing} list="rows">
-        {(group) => <Row group={group} />}
+        {(group) => <GroupRow group={group} />}
       </Part>
       <Part title={`${others.length} unwatched or destroyed`} groups={others} list="tiles">
-        {(group) => <Tile group={group} />}
+        {(group) => <GroupTile group={group} />}
       </Part>
       <Part title={`${converged.length} converged`} groups={converged} list="tiles">
-        {(group) => <Tile group={group} />}
+        {(group) => <GroupTile group={group} />}
       </Part>
     </>
   );

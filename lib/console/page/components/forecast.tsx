@@ -1,10 +1,10 @@
 import { plural } from '../../../core/text/plural.js';
-import type { ShortDetail } from '../../protocol.js';
-import { agoText, lengthText, untilText } from '../format/time.js';
-import { now } from '../state/store.js';
+import type { ForecastDetail } from '../../protocol.js';
+import { timeAgoText, timeUntilText, twoUnitDurationText } from '../format/time.js';
+import { controlPlaneTime } from '../state/store.js';
 
 /** The forecast of a group with `Scaling.Short`, and the share of minutes that were short. */
-export const Forecast = ({ short }: { readonly short: ShortDetail }) => {
+export const ScalingForecast = ({ short }: { readonly short: ForecastDetail }) => {
   const { forecast, pattern, bootMs, minutes, minutesShort, allowedPercent } = short;
   return (
     <>
@@ -16,8 +16,8 @@ export const Forecast = ({ short }: { readonly short: ShortDetail }) => {
           <dd>
             {forecast.instances} instances and {forecast.reserve} in reserve
             <span class="soft">
-              , {agoText(forecast.at, now.value)}
-              {bootMs === undefined ? '' : `, for a boot time of ${lengthText(bootMs)}`}
+              , {timeAgoText(forecast.at, controlPlaneTime.value)}
+              {bootMs === undefined ? '' : `, for a boot time of ${twoUnitDurationText(bootMs)}`}
             </span>
             {forecast.isCautious ? (
               <p class="soft">Less than a day of load is known, so the reserve is larger</p>
@@ -31,7 +31,7 @@ export const Forecast = ({ short }: { readonly short: ShortDetail }) => {
           <dd>
             {pattern.nextGrowth === undefined
               ? 'No growth is planned'
-              : `Next planned growth ${untilText(pattern.nextGrowth.at, now.value)}, for an expected load of ${pattern.nextGrowth.instances} instances`}
+              : `Next planned growth ${timeUntilText(pattern.nextGrowth.at, controlPlaneTime.value)}, for an expected load of ${pattern.nextGrowth.instances} instances`}
             <span class="soft">; the pattern saves {pattern.savingPercent}% of the instance-hours</span>
           </dd>
         </div>

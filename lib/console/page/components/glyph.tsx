@@ -1,6 +1,6 @@
-import type { Sign } from '../format/group-status.js';
+import type { IconName } from '../format/group-status.js';
 
-const PATHS: Readonly<Record<Sign, string>> = {
+const PATHS: Readonly<Record<IconName, string>> = {
   check: 'M3 8.5 6.5 12 13 4.5',
   turn: 'M13 8a5 5 0 1 1-1.6-3.7M13 2.5V5h-2.6',
   cross: 'M4 4l8 8M12 4l-8 8',
@@ -17,7 +17,7 @@ const PATHS: Readonly<Record<Sign, string>> = {
 };
 
 /** An icon in the text's size and colour, hidden from screen readers. */
-export const Glyph = ({ sign }: { readonly sign: Sign }) => (
+export const Glyph = ({ sign }: { readonly sign: IconName }) => (
   <svg class={`glyph glyph-${sign}`} viewBox="0 0 16 16" aria-hidden="true">
     <path d={PATHS[sign]} class={sign === 'star' ? 'fill' : undefined} />
   </svg>

@@ -1,17 +1,17 @@
 import type { GroupDetail } from '../../protocol.js';
-import { offers } from '../format/offers.js';
-import { actAndTell } from '../state/act.js';
-import { ask, openDialog } from '../state/dialogs.js';
+import { isActionOffered } from '../format/offers.js';
+import { runActionAndReport } from '../state/act.js';
+import { openConfirmation, openDialog } from '../state/dialogs.js';
 import { editSpec } from '../state/draft.js';
-import { askPlanned } from '../state/planned.js';
-import { readOnly } from '../state/store.js';
+import { confirmPlannedAction } from '../state/planned.js';
+import { readOnlyReason } from '../state/store.js';
 
 /** The actions on a whole group. */
 export const GroupActions = ({ group }: { readonly group: GroupDetail }) => {
-  const isOff = readOnly.value !== undefined;
+  const isOff = readOnlyReason.value !== undefined;
   return (
     <div class="buttons">
-      {offers(group, 'scale') ? (
+      {isActionOffered(group, 'scale') ? (
         <button type="button" class="button" disabled={isOff} onClick={() => openDialog({ scale: group.id })}>
           Scale…
         </button>
@@ -19,7 +19,7 @@ export const GroupActions = ({ group }: { readonly group: GroupDetail }) => {
       <button type="button" class="button" onClick={() => editSpec(group.id)}>
         Edit spec…
       </button>
-      {offers(group, 'restart') ? (
+      {isActionOffered(group, 'restart') ? (
         <button type="button" class="button" disabled={isOff} onClick={() => askRestart(group.id)}>
           Restart…
         </button>
@@ -29,7 +29,7 @@ export const GroupActions = ({ group }: { readonly group: GroupDetail }) => {
           Freeze…
         </button>
       ) : null}
-      {offers(group, 'restart') && !offers(group, 'scale') ? (
+      {isActionOffered(group, 'restart') && !isActionOffered(group, 'scale') ? (
         <span class="soft plan-word">To scale it, edit its LogicalIDs.</span>
       ) : null}
     </div>
@@ -37,7 +37,7 @@ export const GroupActions = ({ group }: { readonly group: GroupDetail }) => {
 };
 
 const askRestart = (group: string): Promise<void> =>
-  askPlanned(
+  confirmPlannedAction(
     { kind: 'restart', group },
     {
       title: `Restart ${group}?`,
@@ -47,12 +47,12 @@ const askRestart = (group: string): Promise<void> =>
   );
 
 const askFreeze = (group: string): void =>
-  ask({
+  openConfirmation({
     title: `Freeze ${group}`,
     lines: [
       'No instance is launched or terminated until you thaw the group. Health checks and alarms continue.',
     ],
     verb: 'Freeze',
     fields: [{ label: 'Reason', value: '', hint: 'Shown to everyone who sees the freeze' }],
-    run: ([reason = '']) => actAndTell({ kind: 'freeze', group, reason }),
+    run: ([reason = '']) => runActionAndReport({ kind: 'freeze', group, reason }),
   });

@@ -1,51 +1,51 @@
 import type { GroupDetail } from '../../protocol.js';
-import { countsText } from '../format/bucket.js';
-import { detail, selected, world } from '../state/store.js';
-import { Attention } from './attention.js';
+import { bucketCountsText } from '../format/bucket.js';
+import { openGroupDetail, receivedState, selectedGroupId } from '../state/store.js';
+import { GroupAttention } from './attention.js';
 import { BackupPanel } from './backup-panel.js';
 import { CellGrid } from './cell-grid.js';
 import { ClusterPanel } from './cluster-panel.js';
 import { GroupActions } from './group-actions.js';
-import { GroupState } from './group-state.js';
+import { GroupStateLabel } from './group-state.js';
 import { HistoryChart } from './history-chart.js';
 import { InstancePanel } from './instance-panel.js';
 import { InstanceTable } from './instance-table.js';
-import { Limits } from './limits.js';
-import { isWaiting, RolloutPanel } from './rollout-panel.js';
-import { Side } from './side.js';
-import { SizeHistory } from './size-history.js';
+import { LimitsPanel } from './limits.js';
+import { RolloutPanel, rolloutNeedsDecision } from './rollout-panel.js';
+import { SidePanelTabs } from './side.js';
+import { SizeHistoryChart } from './size-history.js';
 import { Skeleton } from './skeleton.js';
 import { SnapshotsPanel } from './snapshots-panel.js';
 import { VolumesPanel } from './volumes-panel.js';
 
 /** One group: its problems, its instances, then its limits and history. */
 export const GroupPage = () => {
-  const group = detail.value;
-  const { unknown } = world.value;
-  if (group === undefined && unknown !== undefined && unknown.id === selected.value)
+  const group = openGroupDetail.value;
+  const { unknown } = receivedState.value;
+  if (group === undefined && unknown !== undefined && unknown.id === selectedGroupId.value)
     return <UnknownGroup message={unknown.message} />;
-  if (group === undefined) return <Skeleton label={`Loading ${selected.value}`} />;
+  if (group === undefined) return <Skeleton label={`Loading ${selectedGroupId.value}`} />;
   return (
     <div class="group-page">
       <div class="group-main">
         <Head group={group} />
-        {isWaiting(group) && isWorst(group) ? <RolloutPanel group={group} /> : null}
-        <Attention group={group} />
-        {isWaiting(group) && !isWorst(group) ? <RolloutPanel group={group} /> : null}
+        {rolloutNeedsDecision(group) && isWorst(group) ? <RolloutPanel group={group} /> : null}
+        <GroupAttention group={group} />
+        {rolloutNeedsDecision(group) && !isWorst(group) ? <RolloutPanel group={group} /> : null}
         <CellGrid group={group} />
-        <p class="soft counts">{countsText(group.counts)}</p>
+        <p class="soft counts">{bucketCountsText(group.counts)}</p>
         <InstancePanel group={group} />
-        {isWaiting(group) ? null : <RolloutPanel group={group} />}
-        <SizeHistory group={group} />
+        {rolloutNeedsDecision(group) ? null : <RolloutPanel group={group} />}
+        <SizeHistoryChart group={group} />
         <InstanceTable key={group.id} group={group} />
-        <Limits group={group} />
+        <LimitsPanel group={group} />
         <ClusterPanel group={group} />
         <BackupPanel group={group} />
         <VolumesPanel group={group} />
         <SnapshotsPanel key={`snapshots ${group.id}`} group={group} />
         <HistoryChart lanes={[{ group: group.id, marks: group.marks ?? [] }]} />
       </div>
-      <Side group={group} />
+      <SidePanelTabs group={group} />
     </div>
   );
 };
@@ -57,7 +57,7 @@ const Head = ({ group }: { readonly group: GroupDetail }) => (
   <header class="group-head">
     <div class="group-title">
       <h1>{group.id}</h1>
-      <GroupState group={group} />
+      <GroupStateLabel group={group} />
     </div>
     <p class="soft">
       {group.flavor === undefined ? null : <>{group.flavor} · </>}
@@ -83,7 +83,7 @@ const Figure = ({ name, value }: { readonly name: string; readonly value: number
 
 const UnknownGroup = ({ message }: { readonly message: string }) => (
   <div class="empty">
-    <h1>No group {selected.value}</h1>
+    <h1>No group {selectedGroupId.value}</h1>
     <p>{message}</p>
     <a class="button" href="#/">
       All groups

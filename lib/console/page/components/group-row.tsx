@@ -1,30 +1,30 @@
 import type { GroupSummary } from '../../protocol.js';
-import { groupStatus } from '../format/group-status.js';
-import { agoText } from '../format/time.js';
-import { hashOf } from '../state/place.js';
-import { now } from '../state/store.js';
+import { groupStatusBadge } from '../format/group-status.js';
+import { timeAgoText } from '../format/time.js';
+import { hashOfRoute } from '../state/place.js';
+import { controlPlaneTime } from '../state/store.js';
 import { Glyph } from './glyph.js';
-import { GroupState } from './group-state.js';
+import { GroupStateLabel } from './group-state.js';
 import { MessageText } from './message-text.js';
-import { SmallPicture } from './small-picture.js';
-import { WaitText } from './waits.js';
+import { CompactCellGrid } from './small-picture.js';
+import { PendingWorkText } from './waits.js';
 
 interface GroupProps {
   readonly group: GroupSummary;
 }
 
 /** A group in a small fleet, with all its squares. The status above it has the cause of a problem. */
-export const Band = ({ group }: GroupProps) => (
-  <a class="band" href={hashOf({ group: group.id })}>
+export const SmallFleetGroupRow = ({ group }: GroupProps) => (
+  <a class="band" href={hashOfRoute({ group: group.id })}>
     <span class="band-name">
       <strong>{group.id}</strong>
-      <GroupState group={group} />
+      <GroupStateLabel group={group} />
     </span>
     <span class="band-picture">
       {group.picture === undefined ? (
         <span class="soft">Loading…</span>
       ) : (
-        <SmallPicture zones={group.picture} group={group.id} />
+        <CompactCellGrid zones={group.picture} group={group.id} />
       )}
       <Why group={group} />
     </span>
@@ -34,27 +34,31 @@ export const Band = ({ group }: GroupProps) => (
 );
 
 /** A group in a large fleet that is not converged. */
-export const Row = ({ group }: GroupProps) => (
-  <a class="row" href={hashOf({ group: group.id })}>
+export const GroupRow = ({ group }: GroupProps) => (
+  <a class="row" href={hashOfRoute({ group: group.id })}>
     <strong>{group.id}</strong>
-    <GroupState group={group} />
+    <GroupStateLabel group={group} />
     <span class="row-facts">
       <Why group={group} />
       <Launches group={group} />
     </span>
-    {group.picture === undefined ? <span /> : <SmallPicture zones={group.picture} group={group.id} isTight />}
+    {group.picture === undefined ? (
+      <span />
+    ) : (
+      <CompactCellGrid zones={group.picture} group={group.id} isTight />
+    )}
     <Healthy group={group} />
   </a>
 );
 
 /** A group in a large fleet that needs nothing. */
-export const Tile = ({ group }: GroupProps) => {
-  const { sign, tone, word } = groupStatus(group);
+export const GroupTile = ({ group }: GroupProps) => {
+  const { sign, tone, word } = groupStatusBadge(group);
   return (
     <a
       class="tile"
-      href={hashOf({ group: group.id })}
-      title={[`${group.id}: ${word}`, ...launchFacts(group, now.peek())].join('\n')}
+      href={hashOfRoute({ group: group.id })}
+      title={[`${group.id}: ${word}`, ...launchFacts(group, controlPlaneTime.peek())].join('\n')}
     >
       <span class={tone}>
         <Glyph sign={sign} />
@@ -78,7 +82,7 @@ const Why = ({ group }: GroupProps) => {
   return (
     <span class="why soft">
       {cause === undefined ? null : <MessageText text={wait === undefined ? cause : `${cause}. `} />}
-      {wait === undefined ? null : <WaitText {...wait} />}
+      {wait === undefined ? null : <PendingWorkText {...wait} />}
     </span>
   );
 };
@@ -92,13 +96,13 @@ const launchFacts = ({ launches }: GroupSummary, at: number): readonly string[] 
   const { images, types, revision, changedAt } = launches;
   return [
     [listText(images), listText(types)].filter(Boolean).join(' · '),
-    `revision ${revision}${changedAt === undefined ? '' : ` · changed ${agoText(changedAt, at)}`}`,
+    `revision ${revision}${changedAt === undefined ? '' : ` · changed ${timeAgoText(changedAt, at)}`}`,
   ].filter(Boolean);
 };
 
 const Launches = ({ group }: GroupProps) => (
   <span class="launches soft">
-    {launchFacts(group, now.value).map((fact) => (
+    {launchFacts(group, controlPlaneTime.value).map((fact) => (
       <span key={fact}>{fact}</span>
     ))}
   </span>

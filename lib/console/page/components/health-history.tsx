@@ -1,13 +1,13 @@
-import { BUCKETS } from '../format/bucket.js';
+import { BUCKET_STYLES } from '../format/bucket.js';
 import { healthSpans } from '../format/health-spans.js';
-import { lengthText, momentText } from '../format/time.js';
-import { allTold, readOlder } from '../state/older-events.js';
-import { events, now, selected } from '../state/store.js';
+import { timeOrDateText, twoUnitDurationText } from '../format/time.js';
+import { groupsWithAllEvents, loadOlderEvents } from '../state/older-events.js';
+import { controlPlaneTime, openGroupEvents, selectedGroupId } from '../state/store.js';
 import { MessageText } from './message-text.js';
 import { TimeAxis } from './time-axis.js';
 
 /** The newest changes are listed with their reasons. */
-const MOST_LISTED = 5;
+const MAX_LISTED_HEALTH_CHANGES = 5;
 
 interface HealthHistoryProps {
   readonly instance: string;
@@ -16,9 +16,11 @@ interface HealthHistoryProps {
 
 /** A member's health over time, from the group's loaded events. */
 export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) => {
-  const spans = healthSpans(events.value, instance, now.value);
+  const spans = healthSpans(openGroupEvents.value, instance, controlPlaneTime.value);
   const [first] = spans;
-  const isPartial = launchedAt < (events.value[0]?.time ?? 0) && !allTold.value.has(selected.value ?? '');
+  const isPartial =
+    launchedAt < (openGroupEvents.value[0]?.time ?? 0) &&
+    !groupsWithAllEvents.value.has(selectedGroupId.value ?? '');
   return (
     <section class="health-history" aria-label="Health over time">
       <h3>Health over time</h3>
@@ -30,29 +32,29 @@ export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) 
             {spans.map(({ bucket, from, until }) => (
               <i
                 key={`${from} ${bucket}`}
-                class={BUCKETS[bucket].tone}
+                class={BUCKET_STYLES[bucket].tone}
                 style={{ flexGrow: Math.max(1, until - from) }}
-                title={`${BUCKETS[bucket].word} from ${momentText(from, now.value)}`}
+                title={`${BUCKET_STYLES[bucket].word} from ${timeOrDateText(from, controlPlaneTime.value)}`}
               />
             ))}
           </div>
-          <TimeAxis from={first.from} until={now.value} />
+          <TimeAxis from={first.from} until={controlPlaneTime.value} />
           <ol>
             {spans
-              .slice(-MOST_LISTED)
+              .slice(-MAX_LISTED_HEALTH_CHANGES)
               .reverse()
               .map(({ bucket, from, until, reason }) => (
                 <li key={`${from} ${bucket}`}>
-                  <span class="soft">{momentText(from, now.value)}</span>{' '}
-                  <strong class={BUCKETS[bucket].tone}>{BUCKETS[bucket].word}</strong> for{' '}
-                  {lengthText(until - from)}: <MessageText text={reason} />
+                  <span class="soft">{timeOrDateText(from, controlPlaneTime.value)}</span>{' '}
+                  <strong class={BUCKET_STYLES[bucket].tone}>{BUCKET_STYLES[bucket].word}</strong> for{' '}
+                  {twoUnitDurationText(until - from)}: <MessageText text={reason} />
                 </li>
               ))}
           </ol>
         </>
       )}
       {isPartial ? (
-        <button type="button" class="link" onClick={readOlder}>
+        <button type="button" class="link" onClick={loadOlderEvents}>
           Load earlier history
         </button>
       ) : null}

@@ -1,10 +1,10 @@
-import type { Bucket } from '../../protocol.js';
-import { BUCKETS } from '../format/bucket.js';
-import { SHORTCUTS } from '../state/shortcuts.js';
+import type { CellBucket } from '../../protocol.js';
+import { BUCKET_STYLES } from '../format/bucket.js';
+import { KEYBOARD_SHORTCUTS } from '../state/shortcuts.js';
 import { CellMark } from './cell-mark.js';
 import { Dialog } from './dialog.js';
 
-const MEANINGS: Readonly<Record<Bucket, string>> = {
+const MEANINGS: Readonly<Record<CellBucket, string>> = {
   healthy: 'Passes its health checks and has the current config.',
   outdated: 'Healthy, with an older config. A rollout replaces it.',
   surplus: 'Healthy, but its logical ID is no longer declared.',
@@ -39,13 +39,13 @@ export const HelpDialog = () => (
       <section>
         <h3>Squares</h3>
         <dl class="picture large meanings">
-          {(Object.entries(MEANINGS) as [Bucket, string][]).map(([bucket, meaning]) => (
+          {(Object.entries(MEANINGS) as [CellBucket, string][]).map(([bucket, meaning]) => (
             <div key={bucket}>
               <dt>
                 <span class={`cell is-${bucket}`}>
                   <CellMark bucket={bucket} />
                 </span>
-                {BUCKETS[bucket].word}
+                {BUCKET_STYLES[bucket].word}
               </dt>
               <dd class="soft">{meaning}</dd>
             </div>
@@ -80,7 +80,7 @@ export const HelpDialog = () => (
         </dl>
         <h3>Keys</h3>
         <dl class="shortcuts">
-          {SHORTCUTS.map(({ keys, does }) => (
+          {KEYBOARD_SHORTCUTS.map(({ keys, does }) => (
             <div key={does}>
               <dt>
                 {keys.map((key) => (

@@ -1,16 +1,21 @@
 import { signal } from '@preact/signals';
-import type { Mark } from '../../protocol.js';
-import { rolloutLook } from '../format/rollout.js';
-import { dateText } from '../format/time.js';
-import { type PlacedMark, placeMarks, SPANS, spanFor } from '../format/time-span.js';
-import { hashOf } from '../state/place.js';
-import { now } from '../state/store.js';
+import type { HistoryMark } from '../../protocol.js';
+import { rolloutBadgeOf } from '../format/rollout.js';
+import { dateAndTimeText } from '../format/time.js';
+import {
+  defaultHistorySpan,
+  HISTORY_SPANS,
+  type PositionedMark,
+  positionMarks,
+} from '../format/time-span.js';
+import { hashOfRoute } from '../state/place.js';
+import { controlPlaneTime } from '../state/store.js';
 import { GroupName } from './group-name.js';
 import { TimeAxis } from './time-axis.js';
 
-export interface Lane {
+export interface HistoryLane {
   readonly group: string;
-  readonly marks: readonly Mark[];
+  readonly marks: readonly HistoryMark[];
 }
 
 /** The time span that the reader chose. Without one, it fits the marks. */
@@ -18,25 +23,25 @@ const chosen = signal<number | undefined>(undefined);
 
 /** The redraw interval. */
 const STEP_MS = 5_000;
-const MOST_LANES = 10;
+const MAX_HISTORY_LANES = 10;
 
 interface TimeLineProps {
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly HistoryLane[];
   /** Shows the name of each lane's group. */
   readonly isNamed?: boolean;
 }
 
 /** Commits, rollouts and failures over time, with one lane for each group, most recently active first. */
 export const HistoryChart = ({ lanes, isNamed = false }: TimeLineProps) => {
-  const until = Math.ceil(now.value / STEP_MS) * STEP_MS;
+  const until = Math.ceil(controlPlaneTime.value / STEP_MS) * STEP_MS;
   const span =
     chosen.value ??
-    spanFor(
+    defaultHistorySpan(
       lanes.flatMap(({ marks }) => marks),
       until,
     );
   const shown = lanes
-    .map(({ group, marks }) => ({ group, placed: placeMarks(marks, until, span) }))
+    .map(({ group, marks }) => ({ group, placed: positionMarks(marks, until, span) }))
     .filter(({ placed }) => placed.length > 0)
     .sort((a, b) => newestOf(b.placed) - newestOf(a.placed) || (a.group < b.group ? -1 : 1));
   return (
@@ -48,7 +53,7 @@ export const HistoryChart = ({ lanes, isNamed = false }: TimeLineProps) => {
             <i class="mark-commit" />
             commit
           </li>
-          {['running', 'succeeded', 'failed'].map(rolloutLook).map(({ word, tone }) => (
+          {['running', 'succeeded', 'failed'].map(rolloutBadgeOf).map(({ word, tone }) => (
             <li key={word}>
               <i class={`mark-rollout ${tone}`} />
               rollout {word}
@@ -58,15 +63,17 @@ export const HistoryChart = ({ lanes, isNamed = false }: TimeLineProps) => {
             <i class="mark-failure" />
             failure
           </li>
-          {shown.length > MOST_LANES ? <li>{shown.length - MOST_LANES} more groups are not shown</li> : null}
+          {shown.length > MAX_HISTORY_LANES ? (
+            <li>{shown.length - MAX_HISTORY_LANES} more groups are not shown</li>
+          ) : null}
         </ul>
         <Spans span={span} />
       </header>
       {shown.length === 0 ? <p class="soft">Nothing happened in this time range.</p> : null}
-      {shown.slice(0, MOST_LANES).map(({ group, placed }) => (
+      {shown.slice(0, MAX_HISTORY_LANES).map(({ group, placed }) => (
         <div key={group} class={isNamed ? 'lane is-named' : 'lane'}>
           {isNamed ? (
-            <a href={hashOf({ group })}>
+            <a href={hashOfRoute({ group })}>
               <GroupName id={group} />
             </a>
           ) : null}
@@ -84,11 +91,11 @@ export const HistoryChart = ({ lanes, isNamed = false }: TimeLineProps) => {
   );
 };
 
-const newestOf = (placed: readonly PlacedMark[]): number => placed.at(-1)?.mark.time ?? 0;
+const newestOf = (placed: readonly PositionedMark[]): number => placed.at(-1)?.mark.time ?? 0;
 
 const Spans = ({ span }: { readonly span: number }) => (
   <fieldset class="spans" aria-label="Time range">
-    {SPANS.map(({ label, ms }) => (
+    {HISTORY_SPANS.map(({ label, ms }) => (
       <button
         key={label}
         type="button"
@@ -104,10 +111,10 @@ const Spans = ({ span }: { readonly span: number }) => (
   </fieldset>
 );
 
-const MarkItem = ({ placed: { mark, left, width } }: { readonly placed: PlacedMark }) => {
+const MarkItem = ({ placed: { mark, left, width } }: { readonly placed: PositionedMark }) => {
   const { kind, status, time, text } = mark;
-  const look = status === undefined ? undefined : rolloutLook(status);
-  const words = `${dateText(time)}: ${text}${look === undefined ? '' : `, ${look.word}`}`;
+  const look = status === undefined ? undefined : rolloutBadgeOf(status);
+  const words = `${dateAndTimeText(time)}: ${text}${look === undefined ? '' : `, ${look.word}`}`;
   return (
     <li
       class={`mark-${kind} ${look?.tone ?? ''}`}

@@ -1,21 +1,29 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { repeats } from '../../../core/text/repeats.js';
-import type { AsideAs, Cell, GroupDetail } from '../../protocol.js';
+import { containsMessage } from '../../../core/text/repeats.js';
+import type { GroupDetail, InstanceCell, SetAsideMode } from '../../protocol.js';
 import { awsLinks } from '../format/aws-links.js';
-import { BUCKETS, bucketText } from '../format/bucket.js';
-import { leaderRole } from '../format/cluster.js';
-import { marketOf } from '../format/instance-order.js';
-import { offers } from '../format/offers.js';
-import { agoText, momentText, untilText } from '../format/time.js';
-import { besideText, cellAt } from '../format/zones.js';
-import { actAndTell } from '../state/act.js';
-import { askPlanned } from '../state/planned.js';
-import { eventFilter, faults, isLocal, now, openCell, readOnly, sideTab } from '../state/store.js';
-import { AsideActions } from './aside-actions.js';
+import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
+import { leaderRoleText } from '../format/cluster.js';
+import { marketLabelOf } from '../format/instance-order.js';
+import { isActionOffered } from '../format/offers.js';
+import { timeAgoText, timeOrDateText, timeUntilText } from '../format/time.js';
+import { findSquareByKey, sharingInstanceText } from '../format/zones.js';
+import { runActionAndReport } from '../state/act.js';
+import { confirmPlannedAction } from '../state/planned.js';
+import {
+  activeFaults,
+  controlPlaneTime,
+  eventFilter,
+  isLocalCloud,
+  openCellKey,
+  readOnlyReason,
+  sideTab,
+} from '../state/store.js';
+import { SetAsideButtons } from './aside-actions.js';
 import { HealthHistory } from './health-history.js';
 import { MessageText } from './message-text.js';
 
-const ASIDE_WORDS: Readonly<Record<AsideAs, string>> = {
+const ASIDE_WORDS: Readonly<Record<SetAsideMode, string>> = {
   protected: 'Protected until',
   standby: 'In standby until',
   detached: 'Being detached; first reminder at',
@@ -23,27 +31,27 @@ const ASIDE_WORDS: Readonly<Record<AsideAs, string>> = {
 
 /** The selected instance, and its actions. */
 export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
-  const key = openCell.value;
+  const key = openCellKey.value;
   const panel = useRef<HTMLElement>(null);
   // A row of the table can be far below the panel.
   useEffect(() => {
     panel.current?.scrollIntoView({ block: 'nearest' });
   }, [key]);
-  const place = key === undefined ? undefined : cellAt(group.cells, group.declared, key);
+  const place = key === undefined ? undefined : findSquareByKey(group.cells, group.declared, key);
   if (place === undefined) return null;
   const { cell, beside } = place;
   return (
     <section ref={panel} class="instance" aria-label="Instance">
       <header>
         <h2 class="code">{cell.instance ?? 'no instance'}</h2>
-        <span class={BUCKETS[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
+        <span class={BUCKET_STYLES[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         <button
           type="button"
           class="button plain"
           aria-label="Close instance"
           onClick={() => {
-            openCell.value = undefined;
+            openCellKey.value = undefined;
           }}
         >
           Close
@@ -53,17 +61,20 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
         <MessageText text={cell.reason} />
       </p>
       {cell.replacedAt === undefined ? null : (
-        <p class="doubt">Replacement, unless it recovers: {untilText(cell.replacedAt, now.value)}</p>
+        <p class="doubt">
+          Replacement, unless it recovers: {timeUntilText(cell.replacedAt, controlPlaneTime.value)}
+        </p>
       )}
       {beside === undefined ? null : <Beside cell={beside} />}
       {(cell.aside ?? []).map(({ as, until, reason }) => (
         <p key={as} class="doubt">
-          {ASIDE_WORDS[as]} {momentText(until, now.value)}: <bdi>{reason}</bdi>
+          {ASIDE_WORDS[as]} {timeOrDateText(until, controlPlaneTime.value)}: <bdi>{reason}</bdi>
         </p>
       ))}
-      {cell.waitsFor === undefined || repeats(cell.reason, cell.waitsFor.hook) ? null : (
+      {cell.waitsFor === undefined || containsMessage(cell.reason, cell.waitsFor.hook) ? null : (
         <p class="doubt">
-          Waiting for the hook {cell.waitsFor.hook} until {momentText(cell.waitsFor.until, now.value)}
+          Waiting for the hook {cell.waitsFor.hook} until{' '}
+          {timeOrDateText(cell.waitsFor.until, controlPlaneTime.value)}
         </p>
       )}
       <Facts cell={cell} />
@@ -76,41 +87,41 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
 };
 
 /** The other instance at the same place, while one takes over from the other. */
-const Beside = ({ cell }: { readonly cell: Cell }) => (
+const Beside = ({ cell }: { readonly cell: InstanceCell }) => (
   <p class="soft">
     Shares its square with{' '}
     {cell.instance === undefined ? (
-      besideText(cell)
+      sharingInstanceText(cell)
     ) : (
       <button
         type="button"
         class="link"
         onClick={() => {
-          openCell.value = cell.instance;
+          openCellKey.value = cell.instance;
         }}
       >
-        {besideText(cell)}
+        {sharingInstanceText(cell)}
       </button>
     )}
   </p>
 );
 
-const Facts = ({ cell }: { readonly cell: Cell }) => {
+const Facts = ({ cell }: { readonly cell: InstanceCell }) => {
   const facts = [
     ['Logical ID', cell.logicalId],
-    ['Role', cell.leader ? leaderRole(cell.role) : cell.role],
+    ['Role', cell.leader ? leaderRoleText(cell.role) : cell.role],
     ['State', cell.state],
     ['Health', cell.health],
     ['Zone', cell.zone],
     ['Type', cell.type],
-    ['Market', cell.instance === undefined ? undefined : marketOf(cell)],
+    ['Market', cell.instance === undefined ? undefined : marketLabelOf(cell)],
     ['Address', cell.privateIp],
     ['Config', configText(cell)],
     [
       'Launched',
       cell.launchedAt === undefined
         ? undefined
-        : `${agoText(cell.launchedAt, now.value)}, ${momentText(cell.launchedAt, now.value)}`,
+        : `${timeAgoText(cell.launchedAt, controlPlaneTime.value)}, ${timeOrDateText(cell.launchedAt, controlPlaneTime.value)}`,
     ],
   ] as const;
   return (
@@ -127,7 +138,7 @@ const Facts = ({ cell }: { readonly cell: Cell }) => {
   );
 };
 
-const configText = ({ configHash, upToDate, adoptedAsIs }: Cell): string | undefined => {
+const configText = ({ configHash, upToDate, adoptedAsIs }: InstanceCell): string | undefined => {
   if (configHash === undefined) return undefined;
   const other = adoptedAsIs ? ', adopted as is' : ', outdated';
   return `${configHash.slice(0, 8)}${upToDate === undefined ? '' : upToDate ? ', up to date' : other}`;
@@ -136,7 +147,7 @@ const configText = ({ configHash, upToDate, adoptedAsIs }: Cell): string | undef
 interface ActionsProps {
   readonly group: GroupDetail;
   readonly instance: string;
-  readonly cell: Cell;
+  readonly cell: InstanceCell;
 }
 
 const Actions = ({ group, instance, cell }: ActionsProps) => (
@@ -153,23 +164,23 @@ const Actions = ({ group, instance, cell }: ActionsProps) => (
     >
       Show events
     </button>
-    <AsideActions group={group} instance={instance} cell={cell} />
-    {offers(group, 'replace') && cell.bucket !== 'terminating' ? (
+    <SetAsideButtons group={group} instance={instance} cell={cell} />
+    {isActionOffered(group, 'replace') && cell.bucket !== 'terminating' ? (
       <button
         type="button"
         class="button danger"
-        disabled={readOnly.value !== undefined}
+        disabled={readOnlyReason.value !== undefined}
         onClick={() => askReplace(group.id, instance, cell)}
       >
         {cell.retained ? 'Terminate…' : 'Replace…'}
       </button>
     ) : null}
-    {isLocal.value ? <Break instance={instance} cell={cell} /> : <Elsewhere cell={cell} />}
+    {isLocalCloud.value ? <Break instance={instance} cell={cell} /> : <Elsewhere cell={cell} />}
   </div>
 );
 
 /** Links to the instance in the EC2 console and in Session Manager. */
-const Elsewhere = ({ cell }: { readonly cell: Cell }) => {
+const Elsewhere = ({ cell }: { readonly cell: InstanceCell }) => {
   const links = awsLinks(cell);
   if (links === undefined) return null;
   return (
@@ -184,12 +195,12 @@ const Elsewhere = ({ cell }: { readonly cell: Cell }) => {
   );
 };
 
-const askReplace = (group: string, instance: string, { retained }: Cell): Promise<void> => {
+const askReplace = (group: string, instance: string, { retained }: InstanceCell): Promise<void> => {
   const verb = retained ? 'Terminate' : 'Replace';
   const line = retained
     ? 'The retained instance is terminated without its hook, and its logs and data are lost. Another instance has its place already.'
     : 'The instance is drained, terminated and replaced, as soon as the budget and the quorum allow.';
-  return askPlanned(
+  return confirmPlannedAction(
     { kind: 'replace', group, instances: [instance] },
     { title: `${verb} ${instance}?`, lines: [line], verb },
   );
@@ -207,7 +218,7 @@ const FAULTS = {
 
 /** Faults that bypass the control plane. */
 const Break = ({ instance, cell }: Omit<ActionsProps, 'group'>) => {
-  const isCutOff = faults.value?.cutOff.includes(instance) ?? false;
+  const isCutOff = activeFaults.value?.cutOff.includes(instance) ?? false;
   const kinds: readonly (keyof typeof FAULTS)[] =
     cell.state === 'stopped'
       ? ['start', 'terminate']
@@ -218,7 +229,12 @@ const Break = ({ instance, cell }: Omit<ActionsProps, 'group'>) => {
     <fieldset class="buttons break" aria-label="Inject a fault">
       <span class="soft">Inject a fault:</span>
       {kinds.map((kind) => (
-        <button key={kind} type="button" class="button" onClick={() => actAndTell({ kind, instance })}>
+        <button
+          key={kind}
+          type="button"
+          class="button"
+          onClick={() => runActionAndReport({ kind, instance })}
+        >
           {FAULTS[kind]}
         </button>
       ))}

@@ -1,17 +1,17 @@
 import { signal, useComputed, useSignal } from '@preact/signals';
 import type { GroupDetail } from '../../protocol.js';
-import { BUCKETS, bucketText } from '../format/bucket.js';
+import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
 import {
-  type Column,
-  type Instance,
   type InstanceOrder,
-  marketOf,
+  type InstanceSortColumn,
+  marketLabelOf,
+  type OccupiedCell,
   sortedInstances,
 } from '../format/instance-order.js';
-import { ageText, dateText } from '../format/time.js';
-import { now, openCell } from '../state/store.js';
+import { dateAndTimeText, oneUnitDurationText } from '../format/time.js';
+import { controlPlaneTime, openCellKey } from '../state/store.js';
 
-const HEADINGS: readonly (readonly [Column, string])[] = [
+const HEADINGS: readonly (readonly [InstanceSortColumn, string])[] = [
   ['id', 'Instance'],
   ['health', 'Health'],
   ['logicalId', 'Logical ID'],
@@ -67,7 +67,7 @@ export const InstanceTable = ({ group }: { readonly group: GroupDetail }) => {
   );
 };
 
-const Heading = ({ column, label }: { readonly column: Column; readonly label: string }) => {
+const Heading = ({ column, label }: { readonly column: InstanceSortColumn; readonly label: string }) => {
   const { by, isDescending } = order.value;
   const direction = isDescending ? 'descending' : 'ascending';
   return (
@@ -83,17 +83,17 @@ const Heading = ({ column, label }: { readonly column: Column; readonly label: s
   );
 };
 
-const Row = ({ cell, hasNames }: { readonly cell: Instance; readonly hasNames: boolean }) => {
+const Row = ({ cell, hasNames }: { readonly cell: OccupiedCell; readonly hasNames: boolean }) => {
   const { instance, bucket, aside = [] } = cell;
   return (
-    <tr class={openCell.value === instance ? 'is-open' : undefined}>
+    <tr class={openCellKey.value === instance ? 'is-open' : undefined}>
       <th scope="row">
-        <button type="button" class="link code" onClick={() => (openCell.value = instance)}>
+        <button type="button" class="link code" onClick={() => (openCellKey.value = instance)}>
           {instance}
         </button>
       </th>
       <td title={cell.reason}>
-        <span class={BUCKETS[bucket].tone}>{bucketText(bucket)}</span>
+        <span class={BUCKET_STYLES[bucket].tone}>{bucketText(bucket)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         {aside.some(({ as }) => as === 'protected') ? <span class="chip still">protected</span> : null}
       </td>
@@ -101,7 +101,7 @@ const Row = ({ cell, hasNames }: { readonly cell: Instance; readonly hasNames: b
       <td>{cell.type}</td>
       <td>{cell.zone}</td>
       <td class="code">{cell.privateIp}</td>
-      <td>{marketOf(cell)}</td>
+      <td>{marketLabelOf(cell)}</td>
       <td>{cell.launchedAt === undefined ? null : <Age launchedAt={cell.launchedAt} />}</td>
     </tr>
   );
@@ -109,6 +109,6 @@ const Row = ({ cell, hasNames }: { readonly cell: Instance; readonly hasNames: b
 
 /** Renders a signal, so the clock updates only the texts that change. */
 const Age = ({ launchedAt }: { readonly launchedAt: number }) => {
-  const text = useComputed(() => ageText(now.value - launchedAt));
-  return <span title={`Launched ${dateText(launchedAt)}`}>{text}</span>;
+  const text = useComputed(() => oneUnitDurationText(controlPlaneTime.value - launchedAt));
+  return <span title={`Launched ${dateAndTimeText(launchedAt)}`}>{text}</span>;
 };

@@ -1,8 +1,8 @@
 import { plural } from '../../../core/text/plural.js';
-import type { Answer } from '../../protocol.js';
-import { Status } from './status.js';
+import type { ActionResponse } from '../../protocol.js';
+import { StatusLabel } from './status.js';
 
-type Failure = Extract<Answer, { ok: false }>['error'];
+type Failure = Extract<ActionResponse, { ok: false }>['error'];
 
 interface IssuesProps {
   readonly error: Failure;
@@ -11,11 +11,11 @@ interface IssuesProps {
 }
 
 /** Why a config was refused: every mistake with its place. */
-export const Issues = ({ error: { message, issues }, text }: IssuesProps) => {
+export const ConfigIssues = ({ error: { message, issues }, text }: IssuesProps) => {
   const lines = text.split('\n');
   return (
     <section class="issues" role="alert">
-      <Status
+      <StatusLabel
         sign="cross"
         tone="bad"
         word={issues.length === 0 ? message : `The config has ${plural(issues.length, 'error')}`}

@@ -1,13 +1,13 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupDetail, ScalingView } from '../../protocol.js';
-import { momentText, untilText } from '../format/time.js';
-import { now } from '../state/store.js';
-import { Forecast } from './forecast.js';
+import { timeOrDateText, timeUntilText } from '../format/time.js';
+import { controlPlaneTime } from '../state/store.js';
+import { ScalingForecast } from './forecast.js';
 import { MessageText } from './message-text.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** The scaling limits, the disruption budget and the breaker. */
-export const Limits = ({ group }: { readonly group: GroupDetail }) => {
+export const LimitsPanel = ({ group }: { readonly group: GroupDetail }) => {
   const { budget, breaker } = group;
   const standIns = group.cells.filter(({ standIn }) => standIn !== undefined).length;
   return (
@@ -15,7 +15,7 @@ export const Limits = ({ group }: { readonly group: GroupDetail }) => {
       <h2 id="limits">{group.scaling === undefined ? '' : 'Size, '}budget and breaker</h2>
       <dl class="pairs">
         {group.scaling === undefined ? null : <Size declared={group.declared} scaling={group.scaling} />}
-        {group.scaling?.short === undefined ? null : <Forecast short={group.scaling.short} />}
+        {group.scaling?.short === undefined ? null : <ScalingForecast short={group.scaling.short} />}
         {group.spot === undefined ? null : (
           <Share name="Spot" text={spotText(group.spot, group.instances)} {...group.spot} />
         )}
@@ -41,9 +41,9 @@ export const Limits = ({ group }: { readonly group: GroupDetail }) => {
           <dt>Breaker</dt>
           <dd>
             {breaker.open ? (
-              <Status sign="alert" tone="bad" word="open" />
+              <StatusLabel sign="alert" tone="bad" word="open" />
             ) : (
-              <Status sign="check" tone="good" word="closed" />
+              <StatusLabel sign="check" tone="good" word="closed" />
             )}
             {breaker.limit === undefined ? null : (
               <span class="soft">
@@ -51,10 +51,11 @@ export const Limits = ({ group }: { readonly group: GroupDetail }) => {
                 minutes
               </span>
             )}
-            {breaker.overrideUntil !== undefined && breaker.overrideUntil > now.value ? (
+            {breaker.overrideUntil !== undefined && breaker.overrideUntil > controlPlaneTime.value ? (
               <span class="doubt">
                 {' '}
-                overridden; the override expires {untilText(breaker.overrideUntil, now.value)}
+                overridden; the override expires{' '}
+                {timeUntilText(breaker.overrideUntil, controlPlaneTime.value)}
               </span>
             ) : null}
           </dd>
@@ -80,21 +81,25 @@ const Size = ({
       {declared}
       <span class="soft">
         , between {min} and {max}
-        {until === undefined ? '' : `; the limits change ${untilText(until, now.value)}`}
+        {until === undefined ? '' : `; the limits change ${timeUntilText(until, controlPlaneTime.value)}`}
       </span>
       {because === undefined ? null : (
         <p>
           <MessageText text={because} />
           {becauseAt === undefined ? null : (
-            <span class="soft"> (as of {momentText(becauseAt, now.peek())})</span>
+            <span class="soft"> (as of {timeOrDateText(becauseAt, controlPlaneTime.peek())})</span>
           )}
         </p>
       )}
       {unknownSince === undefined ? null : (
-        <p class="doubt">Too little or no load data since {momentText(unknownSince, now.peek())}</p>
+        <p class="doubt">
+          Too little or no load data since {timeOrDateText(unknownSince, controlPlaneTime.peek())}
+        </p>
       )}
       {smallerAt === undefined ? null : (
-        <p class="soft">Next scale-in: {untilText(smallerAt, now.value)}, unless the load rises</p>
+        <p class="soft">
+          Next scale-in: {timeUntilText(smallerAt, controlPlaneTime.value)}, unless the load rises
+        </p>
       )}
     </dd>
   </div>

@@ -1,11 +1,11 @@
-import { momentText } from '../format/time.js';
-import { wordsOf } from '../format/words.js';
-import { now } from '../state/store.js';
+import { timeOrDateText } from '../format/time.js';
+import { splitSentenceParts } from '../format/words.js';
+import { controlPlaneTime } from '../state/store.js';
 
 /** A message of the control plane. Instance ids do not wrap, and times are shown in the reader's time zone. */
 export const MessageText = ({ text }: { readonly text: string }) => (
   <>
-    {wordsOf(text).map(({ kind, word, at }) =>
+    {splitSentenceParts(text).map(({ kind, word, at }) =>
       kind === 'text' ? (
         word
       ) : kind === 'id' ? (
@@ -14,7 +14,7 @@ export const MessageText = ({ text }: { readonly text: string }) => (
         </span>
       ) : (
         <time key={at} class="whole" dateTime={word} title={word}>
-          {momentText(Date.parse(word), now.peek())}
+          {timeOrDateText(Date.parse(word), controlPlaneTime.peek())}
         </time>
       ),
     )}

@@ -1,14 +1,14 @@
 import { plural } from '../../../core/text/plural.js';
-import type { Problem } from '../../protocol.js';
-import { momentText } from '../format/time.js';
-import { actAndTell } from '../state/act.js';
-import { ask } from '../state/dialogs.js';
-import { tell } from '../state/notes.js';
-import { now, readOnly } from '../state/store.js';
+import type { ProblemCard } from '../../protocol.js';
+import { timeOrDateText } from '../format/time.js';
+import { runActionAndReport } from '../state/act.js';
+import { openConfirmation } from '../state/dialogs.js';
+import { showNotification } from '../state/notes.js';
+import { controlPlaneTime, readOnlyReason } from '../state/store.js';
 import { MessageText } from './message-text.js';
 
 /** The steps that end a problem, safest first. */
-export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
+export const NextSteps = ({ next }: Pick<ProblemCard, 'next'>) =>
   next.length === 0 ? null : (
     <ol class="next-steps" aria-label="Next steps">
       {next.map(({ command, does, wait, losesData, alternative, inCloud }) => (
@@ -24,7 +24,7 @@ export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
               {alternative && command === undefined ? <strong>or </strong> : null}
               {losesData ? <span class="chip bad">can lose data</span> : null}{' '}
               {wait &&
-                `wait${wait.until === undefined ? '' : ` until ${momentText(wait.until, now.peek())}`}: `}
+                `wait${wait.until === undefined ? '' : ` until ${timeOrDateText(wait.until, controlPlaneTime.peek())}`}: `}
               <MessageText text={does} />
             </span>
             {inCloud === undefined ? null : <CloudButton {...inCloud} does={does} />}
@@ -36,22 +36,22 @@ export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
 
 const VERBS = { start: 'Start', stop: 'Stop', terminate: 'Terminate' } as const;
 
-type CloudButtonProps = NonNullable<Problem['next'][number]['inCloud']> & { readonly does: string };
+type CloudButtonProps = NonNullable<ProblemCard['next'][number]['inCloud']> & { readonly does: string };
 
 /** Takes a step in the local cloud that needs the AWS CLI elsewhere. */
 const CloudButton = ({ kind, instances, does }: CloudButtonProps) => {
   const verb = VERBS[kind];
   const title = `${verb} ${plural(instances.length, 'instance')}`;
   const run = async () => {
-    for (const instance of instances) if (!(await actAndTell({ kind, instance }))) return false;
+    for (const instance of instances) if (!(await runActionAndReport({ kind, instance }))) return false;
     return true;
   };
   return (
     <button
       type="button"
       class="button"
-      disabled={readOnly.value !== undefined}
-      onClick={() => ask({ title: `${title}?`, lines: [does], verb, run })}
+      disabled={readOnlyReason.value !== undefined}
+      onClick={() => openConfirmation({ title: `${title}?`, lines: [does], verb, run })}
     >
       {title}…
     </button>
@@ -70,8 +70,8 @@ const Command = ({ text }: { readonly text: string }) => (
 const copy = async (text: string): Promise<void> => {
   try {
     await navigator.clipboard.writeText(text);
-    tell(`Copied: ${text}`);
+    showNotification(`Copied: ${text}`);
   } catch {
-    tell('The browser refused access to the clipboard. Click the command to select it.', true);
+    showNotification('The browser refused access to the clipboard. Click the command to select it.', true);
   }
 };

@@ -1,11 +1,11 @@
-import { dismiss, type Note, notes } from '../state/notes.js';
+import { type ActionNotification, actionNotifications, dismissNotification } from '../state/notes.js';
 import { Glyph } from './glyph.js';
 import { MessageText } from './message-text.js';
 
 /** Shows the actions that are under way, and the outcomes of the last ones. */
-export const NoteBar = () => (
+export const NotificationBar = () => (
   <div class="notes" role="status">
-    {notes.value.map((note) =>
+    {actionNotifications.value.map((note) =>
       note.kind === 'pending' ? (
         <div key={note.id} class="pending">
           <Glyph sign="turn" />
@@ -18,13 +18,13 @@ export const NoteBar = () => (
   </div>
 );
 
-const Outcome = ({ note: { id, kind, text } }: { readonly note: Note }) => (
+const Outcome = ({ note: { id, kind, text } }: { readonly note: ActionNotification }) => (
   <div class={`note is-${kind}`}>
     <Glyph sign={kind === 'failed' ? 'cross' : 'check'} />
     <span>
       <MessageText text={text} />
     </span>
-    <button type="button" class="link" onClick={() => dismiss(id)}>
+    <button type="button" class="link" onClick={() => dismissNotification(id)}>
       Dismiss
     </button>
   </div>

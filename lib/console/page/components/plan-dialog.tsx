@@ -1,50 +1,50 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Answer, PlanView } from '../../protocol.js';
-import { changeText } from '../format/plans.js';
-import { act, plansOf } from '../state/act.js';
-import { closeAfter, closeDialog } from '../state/dialogs.js';
-import { draft, dropDraft, openPlan, stack, subject } from '../state/draft.js';
-import { runPlanned } from '../state/planned.js';
-import { hello, readOnly } from '../state/store.js';
+import type { ActionResponse, PlanView } from '../../protocol.js';
+import { planSummaryText } from '../format/plans.js';
+import { plansInAnswer, postAction } from '../state/act.js';
+import { closeDialog, closeDialogOnSuccess } from '../state/dialogs.js';
+import { draftStack, draftSubject, draftText, dropDraft, openPlanDialog } from '../state/draft.js';
+import { runPlannedAction } from '../state/planned.js';
+import { readOnlyReason, serverHello } from '../state/store.js';
 import { Dialog } from './dialog.js';
-import { Issues } from './issues.js';
-import { Plan } from './plan.js';
+import { ConfigIssues } from './issues.js';
+import { PlanSection } from './plan.js';
 
 /** Shows a config's changes and plan before it is committed. */
 export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) => {
-  const answer = useSignal<Answer | undefined>(undefined);
-  const planned = useSignal({ text: '', stack: stack.value });
+  const answer = useSignal<ActionResponse | undefined>(undefined);
+  const planned = useSignal({ text: '', stack: draftStack.value });
   const work = useSignal<'Planning…' | 'Committing…' | undefined>(undefined);
   const buttons = useRef<HTMLDivElement>(null);
   const plan = async () => {
-    const asked = { text: draft.value, stack: stack.value };
+    const asked = { text: draftText.value, stack: draftStack.value };
     if (asked.text.trim() === '' || work.value || !isStackChosen()) return;
     work.value = 'Planning…';
-    answer.value = await act({ kind: 'plan', ...documentOf(asked) });
+    answer.value = await postAction({ kind: 'plan', ...documentOf(asked) });
     planned.value = asked;
     work.value = undefined;
   };
   useEffect(() => {
     if (plansAtOnce) plan();
   }, []);
-  const plans = plansOf(answer.value);
-  const isEdited = draft.value !== subject.value.base;
+  const plans = plansInAnswer(answer.value);
+  const isEdited = draftText.value !== draftSubject.value.base;
   // The plan is below the editor.
   useEffect(() => {
     if (answer.value !== undefined && isEdited) buttons.current?.scrollIntoView({ block: 'start' });
   }, [answer.value]);
   const isCurrent =
-    plans !== undefined && planned.value.text === draft.value && planned.value.stack === stack.value;
-  const canCommit = isCurrent && plans.some(({ changed }) => changed) && readOnly.value === undefined;
+    plans !== undefined && planned.value.text === draftText.value && planned.value.stack === draftStack.value;
+  const canCommit = isCurrent && plans.some(({ changed }) => changed) && readOnlyReason.value === undefined;
   const statusText = () => {
     if (work.value !== undefined) return work.value;
     if (plans === undefined) return !plansAtOnce && isEdited && !answer.value ? 'your earlier draft' : '';
-    return isCurrent ? changeText(plans) : 'edited since the last plan';
+    return isCurrent ? planSummaryText(plans) : 'edited since the last plan';
   };
   const submit = async () => {
     work.value = 'Committing…';
-    await closeAfter(() => commit(planned.value, plans ?? []));
+    await closeDialogOnSuccess(() => commit(planned.value, plans ?? []));
     work.value = undefined;
   };
   return (
@@ -56,7 +56,7 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
           <button
             type="button"
             class="button"
-            disabled={draft.value.trim() === '' || !isStackChosen() || work.value !== undefined}
+            disabled={draftText.value.trim() === '' || !isStackChosen() || work.value !== undefined}
             onClick={plan}
           >
             Plan
@@ -88,12 +88,12 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
             {statusText()}
           </span>
         </div>
-        {readOnly.value === undefined ? null : <p class="soft">{readOnly.value}</p>}
+        {readOnlyReason.value === undefined ? null : <p class="soft">{readOnlyReason.value}</p>}
         {answer.value === undefined || answer.value.ok ? null : (
-          <Issues error={answer.value.error} text={planned.value.text} />
+          <ConfigIssues error={answer.value.error} text={planned.value.text} />
         )}
         {plans?.map((it) => (
-          <Plan key={it.group} plan={it} />
+          <PlanSection key={it.group} plan={it} />
         ))}
       </div>
     </Dialog>
@@ -108,23 +108,24 @@ interface Asked {
 const documentOf = ({ text, stack: of }: Asked) => ({
   text,
   ...(of === undefined ? {} : { stack: of }),
-  ...(subject.peek().edited && { edited: true }),
+  ...(draftSubject.peek().edited && { edited: true }),
 });
 
-const isStackChosen = (): boolean => hello.value?.stacks === undefined || stack.value !== undefined;
+const isStackChosen = (): boolean =>
+  serverHello.value?.stacks === undefined || draftStack.value !== undefined;
 
 /** Which of several stacks the document is for. */
 const StackChoice = ({ onChoose }: { readonly onChoose: () => Promise<void> }) => {
-  const stacks = hello.value?.stacks;
+  const stacks = serverHello.value?.stacks;
   if (stacks === undefined) return null;
   return (
     <label class="labelled">
       <span>Stack</span>
       <select
         class="field"
-        value={stack.value ?? ''}
+        value={draftStack.value ?? ''}
         onChange={({ currentTarget }) => {
-          stack.value = currentTarget.value;
+          draftStack.value = currentTarget.value;
           onChoose();
         }}
       >
@@ -153,7 +154,7 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
         onChange={async ({ currentTarget }) => {
           const file = currentTarget.files?.[0];
           if (file === undefined) return;
-          openPlan({ key: `file ${file.name}`, base: '' }, await file.text());
+          openPlanDialog({ key: `file ${file.name}`, base: '' }, await file.text());
         }}
       />
     </span>
@@ -161,9 +162,9 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
       class="field code source"
       spellcheck={false}
       placeholder={'{"groups": {"web": {"Properties": {…}}}}'}
-      value={draft.value}
+      value={draftText.value}
       onInput={({ currentTarget }) => {
-        draft.value = currentTarget.value;
+        draftText.value = currentTarget.value;
       }}
       onPaste={() => setTimeout(onPlan)}
       onKeyDown={(event) => {
@@ -174,12 +175,12 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
 );
 
 const commit = (asked: Asked, plans: readonly PlanView[]): Promise<boolean> =>
-  runPlanned(
+  runPlannedAction(
     { kind: 'commit', ...documentOf(asked) },
     {
       plans,
       verb: 'Commit',
-      planAgain: () => openPlan(subject.peek(), asked.text),
+      planAgain: () => openPlanDialog(draftSubject.peek(), asked.text),
       onDone: dropDraft,
       onCancel: dropDraft,
     },

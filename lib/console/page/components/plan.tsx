@@ -2,10 +2,10 @@ import { type DiffLine, diffLines } from '../../../cli/diff-lines.js';
 import { plural } from '../../../core/text/plural.js';
 import type { PlanView } from '../../protocol.js';
 import { MessageText } from './message-text.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** The plan of one group: the control plane's words, then the difference of the spec. */
-export const Plan = ({
+export const PlanSection = ({
   plan: { group, plan, changed, destroys, warnings, before = '', after = '' },
 }: {
   readonly plan: PlanView;
@@ -20,7 +20,7 @@ export const Plan = ({
         {changed ? (
           <MessageText text={first} />
         ) : (
-          <Status sign="check" tone="good" word={`${first}: nothing changes`} />
+          <StatusLabel sign="check" tone="good" word={`${first}: nothing changes`} />
         )}
       </p>
       {more.map((line) => (
@@ -30,7 +30,7 @@ export const Plan = ({
       ))}
       {destroys > 0 ? (
         <p>
-          <Status
+          <StatusLabel
             sign="alert"
             tone="bad"
             word={`Terminates ${plural(destroys, 'instance')} at once, beyond the budget`}
@@ -39,10 +39,10 @@ export const Plan = ({
       ) : null}
       {warnings.map((warning) => (
         <p key={warning}>
-          <Status sign="alert" tone="doubt" word={<MessageText text={warning} />} />
+          <StatusLabel sign="alert" tone="doubt" word={<MessageText text={warning} />} />
         </p>
       ))}
-      {before === after ? null : <Diff lines={diffLines(before, after)} />}
+      {before === after ? null : <LineDiff lines={diffLines(before, after)} />}
     </section>
   );
 };
@@ -51,7 +51,7 @@ const SIGNS = { same: ' ', added: '+', removed: '−' } as const;
 const WORDS = { same: '', added: 'added: ', removed: 'removed: ' } as const;
 
 /** Lines that were removed, added, and those around them. */
-export const Diff = ({ lines }: { readonly lines: readonly DiffLine[] }) => (
+export const LineDiff = ({ lines }: { readonly lines: readonly DiffLine[] }) => (
   <ol class="diff code">
     {numbered(lines).map(({ line, number }) =>
       line.kind === 'skip' ? (

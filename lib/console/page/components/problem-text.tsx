@@ -1,13 +1,13 @@
-import type { Problem } from '../../protocol.js';
-import { momentText } from '../format/time.js';
-import { now } from '../state/store.js';
+import type { ProblemCard } from '../../protocol.js';
+import { timeOrDateText } from '../format/time.js';
+import { controlPlaneTime } from '../state/store.js';
 import { MessageText } from './message-text.js';
 
 /** A problem's cause, since when it has lasted, and what follows from it. */
 export const ProblemText = ({
   problem: { serving, cause, since, consequences },
 }: {
-  readonly problem: Problem;
+  readonly problem: ProblemCard;
 }) => (
   <p>
     {serving === undefined ? null : (
@@ -17,7 +17,9 @@ export const ProblemText = ({
       </>
     )}
     <MessageText text={cause} />
-    {since === undefined ? null : <span class="soft"> · since {momentText(since, now.peek())}</span>}
+    {since === undefined ? null : (
+      <span class="soft"> · since {timeOrDateText(since, controlPlaneTime.peek())}</span>
+    )}
     {consequences === undefined ? null : <span class="soft"> · as a result: {consequences.join(', ')}</span>}
   </p>
 );

@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
-import type { Question } from '../state/dialogs.js';
-import { closeAfter } from '../state/dialogs.js';
+import type { ConfirmationPrompt } from '../state/dialogs.js';
+import { closeDialogOnSuccess } from '../state/dialogs.js';
 import { Dialog } from './dialog.js';
-import { DialogFoot } from './dialog-foot.js';
+import { DialogFooter } from './dialog-foot.js';
 import { MessageText } from './message-text.js';
-import { Plan } from './plan.js';
+import { PlanSection } from './plan.js';
 
 /** Confirms an action. One that terminates or replaces instances needs the group's name typed. */
-export const QuestionDialog = ({ question }: { readonly question: Question }) => {
+export const ConfirmationDialog = ({ question }: { readonly question: ConfirmationPrompt }) => {
   const { title, lines, risks = [], plans, verb, typed, fields = [], run, onCancel } = question;
   const name = useSignal('');
   const texts = useSignal(fields.map(({ value }) => value));
@@ -19,7 +19,7 @@ export const QuestionDialog = ({ question }: { readonly question: Question }) =>
     event.preventDefault();
     if (!isReady || isBusy.value) return;
     isBusy.value = true;
-    await closeAfter(() => run(values));
+    await closeDialogOnSuccess(() => run(values));
     isBusy.value = false;
   };
   return (
@@ -31,7 +31,7 @@ export const QuestionDialog = ({ question }: { readonly question: Question }) =>
           </p>
         ))}
         {plans?.map((plan) => (
-          <Plan key={plan.group} plan={plan} />
+          <PlanSection key={plan.group} plan={plan} />
         ))}
         {risks.map((risk) => (
           <p key={risk}>
@@ -67,7 +67,7 @@ export const QuestionDialog = ({ question }: { readonly question: Question }) =>
             />
           </label>
         )}
-        <DialogFoot
+        <DialogFooter
           verb={verb}
           isReady={isReady && !isBusy.value}
           isDanger={typed !== undefined}

@@ -1,11 +1,11 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { groupStatus } from '../format/group-status.js';
-import { hashOf } from '../state/place.js';
-import { FEW_GROUPS, selected, shownGroups, sortedGroups } from '../state/store.js';
+import { groupStatusBadge } from '../format/group-status.js';
+import { hashOfRoute } from '../state/place.js';
+import { MAX_SMALL_FLEET_GROUPS, selectedGroupId, shownGroups, sortedGroups } from '../state/store.js';
 import { Glyph } from './glyph.js';
 import { GroupFilter } from './group-filter.js';
 import { GroupName } from './group-name.js';
-import { SmallPicture } from './small-picture.js';
+import { CompactCellGrid } from './small-picture.js';
 
 /** Scrolls the list alone; `scrollIntoView` would also scroll the page. */
 const showCurrent = (rail: HTMLElement | null): void => {
@@ -17,23 +17,23 @@ const showCurrent = (rail: HTMLElement | null): void => {
 };
 
 /** The list of all groups beside the open one, scrolled to that group. */
-export const Rail = () => {
+export const GroupSidebar = () => {
   const rail = useRef<HTMLElement>(null);
-  useEffect(() => showCurrent(rail.current), [selected.value]);
+  useEffect(() => showCurrent(rail.current), [selectedGroupId.value]);
   return (
     <nav ref={rail} class="rail" aria-label="Groups">
       <a class="rail-all" href="#/">
         All groups
       </a>
-      {sortedGroups.value.length > FEW_GROUPS ? <GroupFilter /> : null}
+      {sortedGroups.value.length > MAX_SMALL_FLEET_GROUPS ? <GroupFilter /> : null}
       <ul>
         {shownGroups.value.map((group) => {
-          const { sign, tone, word } = groupStatus(group);
+          const { sign, tone, word } = groupStatusBadge(group);
           return (
             <li key={group.id}>
               <a
-                href={hashOf({ group: group.id })}
-                aria-current={group.id === selected.value ? 'page' : undefined}
+                href={hashOfRoute({ group: group.id })}
+                aria-current={group.id === selectedGroupId.value ? 'page' : undefined}
               >
                 <span class="rail-name">
                   <span class={tone} title={word}>
@@ -47,8 +47,8 @@ export const Rail = () => {
                     {group.healthy}/{group.declared}
                   </span>
                 </span>
-                {group.picture === undefined || sortedGroups.value.length > FEW_GROUPS ? null : (
-                  <SmallPicture zones={group.picture} group={group.id} isTight />
+                {group.picture === undefined || sortedGroups.value.length > MAX_SMALL_FLEET_GROUPS ? null : (
+                  <CompactCellGrid zones={group.picture} group={group.id} isTight />
                 )}
               </a>
             </li>

@@ -1,17 +1,17 @@
 import type { GroupDetail, RevisionView } from '../../protocol.js';
-import { rolloutLook, rolloutReason } from '../format/rollout.js';
-import { dateText } from '../format/time.js';
+import { rolloutBadgeOf, rolloutReasonText } from '../format/rollout.js';
+import { dateAndTimeText } from '../format/time.js';
 import { openDialog } from '../state/dialogs.js';
-import { askRollback } from '../state/planned.js';
-import { readOnly } from '../state/store.js';
-import { By } from './by.js';
+import { confirmRollback } from '../state/planned.js';
+import { readOnlyReason } from '../state/store.js';
+import { ChangeAuthor } from './by.js';
 import { ChangeList } from './change-list.js';
 import { CommitMessage } from './commit-message.js';
 import { MessageText } from './message-text.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** The stored revisions, each with its changes and a rollback button. */
-export const Revisions = ({ group }: { readonly group: GroupDetail }) => (
+export const RevisionList = ({ group }: { readonly group: GroupDetail }) => (
   <ol class="revisions">
     {group.revisions.map((revision, index) => (
       <Revision
@@ -78,12 +78,12 @@ const Revision = ({
         </p>
         <CommitMessage text={message} />
         <p class="soft">
-          {dateText(at)} · {person === undefined ? `by ${origin}` : origin} ·{' '}
+          {dateAndTimeText(at)} · {person === undefined ? `by ${origin}` : origin} ·{' '}
           <span class="whole">
             config <span class="code">{configHash.slice(0, 8)}</span>
           </span>
         </p>
-        <By by={person} />
+        <ChangeAuthor by={person} />
         {signedBy === undefined ? null : (
           <p class="soft">
             signed by <bdi>{signedBy.join(', ')}</bdi>
@@ -92,14 +92,14 @@ const Revision = ({
         {changes === undefined ? null : <ChangeList changes={changes} />}
         {failure === undefined ? null : (
           <p>
-            <Status {...rolloutLook('failed')} /> <MessageText text={failure} />
+            <StatusLabel {...rolloutBadgeOf('failed')} /> <MessageText text={failure} />
           </p>
         )}
         {rollout === undefined || failure !== undefined ? null : (
           <p>
-            <Status {...rolloutLook(rollout.status)} />{' '}
+            <StatusLabel {...rolloutBadgeOf(rollout.status)} />{' '}
             <span class="soft">
-              <MessageText text={rolloutReason(rollout.status, rollout.reason)} />
+              <MessageText text={rolloutReasonText(rollout.status, rollout.reason)} />
             </span>
           </p>
         )}
@@ -121,14 +121,14 @@ const Revision = ({
           <button
             type="button"
             class={failure === undefined ? 'button' : 'button danger'}
-            disabled={readOnly.value !== undefined}
+            disabled={readOnlyReason.value !== undefined}
             aria-label={
               failure === undefined
                 ? `Roll back to revision ${revision}`
                 : `Redeploy failed revision ${revision}`
             }
             // Only a rollback without a number keeps the changes that came after the release.
-            onClick={() => askRollback(group, isRollbackTarget ? undefined : revision)}
+            onClick={() => confirmRollback(group, isRollbackTarget ? undefined : revision)}
           >
             {failure === undefined ? 'Roll back…' : 'Redeploy…'}
           </button>

@@ -1,22 +1,27 @@
-import { repeats } from '../../../core/text/repeats.js';
+import { containsMessage } from '../../../core/text/repeats.js';
 import type { GroupDetail, RolloutView } from '../../protocol.js';
-import type { Tone } from '../format/bucket.js';
-import { statusLook } from '../format/group-status.js';
-import { rolloutFacts, rolloutLook, rolloutReason, rolloutShare } from '../format/rollout.js';
-import { agoText, lengthText, untilText } from '../format/time.js';
-import { actAndTell } from '../state/act.js';
-import { endHold, risksOf } from '../state/holds.js';
-import { askRollback } from '../state/planned.js';
-import { now, readOnly } from '../state/store.js';
+import type { ColorTone } from '../format/bucket.js';
+import { statusBadgeOf } from '../format/group-status.js';
+import {
+  rolloutBadgeOf,
+  rolloutCompletedShare,
+  rolloutFactsText,
+  rolloutReasonText,
+} from '../format/rollout.js';
+import { timeAgoText, timeUntilText, twoUnitDurationText } from '../format/time.js';
+import { runActionAndReport } from '../state/act.js';
+import { dataLossRisksOf, endFreezeOrPause } from '../state/holds.js';
+import { confirmRollback } from '../state/planned.js';
+import { controlPlaneTime, readOnlyReason } from '../state/store.js';
 import { ChangeList } from './change-list.js';
 import { CommitMessage } from './commit-message.js';
 import { MessageText } from './message-text.js';
 import { NextSteps } from './next-steps.js';
 import { RolloutSteps } from './rollout-steps.js';
-import { Status } from './status.js';
+import { StatusLabel } from './status.js';
 
 /** A rollout that needs a decision is shown above the squares. */
-export const isWaiting = ({ rollout }: GroupDetail): boolean => rollout?.problem !== undefined;
+export const rolloutNeedsDecision = ({ rollout }: GroupDetail): boolean => rollout?.problem !== undefined;
 
 /** The current rollout, or the outcome of the last one. */
 export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
@@ -25,8 +30,9 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
   const { from, to, replaced, total, waitsFor, until, problem } = rollout;
   const isOver = rollout.endedAt !== undefined;
   const isOpen = !isOver || rollout.resumable;
-  const look = problem === undefined ? rolloutLook(rollout.status) : statusLook(problem.name, problem.level);
-  const sentence = problem?.cause ?? rolloutReason(rollout.status, rollout.reason);
+  const look =
+    problem === undefined ? rolloutBadgeOf(rollout.status) : statusBadgeOf(problem.name, problem.level);
+  const sentence = problem?.cause ?? rolloutReasonText(rollout.status, rollout.reason);
   return (
     <section
       class={`block rollout${problem === undefined ? '' : ` is-paused is-${look.tone}`}`}
@@ -39,12 +45,12 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
         </span>
       </h2>
       <p class="rollout-line">
-        <Status {...look} />
+        <StatusLabel {...look} />
         <span>
           <b>{replaced}</b> of {total} done
         </span>
         <span class="soft">
-          {[rolloutFacts(rollout), timeText(rollout, now.value)].filter(Boolean).join(' · ')}
+          {[rolloutFactsText(rollout), timeText(rollout, controlPlaneTime.value)].filter(Boolean).join(' · ')}
         </span>
       </p>
       {isOpen ? <Track rollout={rollout} tone={look.tone} /> : null}
@@ -63,10 +69,14 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
       ) : null}
       {rollout.changes === undefined ? null : <ChangeList changes={rollout.changes} />}
       {isOpen ? <RolloutSteps rollout={rollout} look={look} /> : null}
-      {waitsFor === undefined || isOver || group.waits?.some(({ why }) => repeats(waitsFor, why)) ? null : (
+      {waitsFor === undefined ||
+      isOver ||
+      group.waits?.some(({ why }) => containsMessage(waitsFor, why)) ? null : (
         <p class="sentence">
           <MessageText text={waitsFor} />
-          {until === undefined ? '' : ` (this wait ends ${untilText(until, now.value)} at the latest)`}
+          {until === undefined
+            ? ''
+            : ` (this wait ends ${timeUntilText(until, controlPlaneTime.value)} at the latest)`}
         </p>
       )}
     </section>
@@ -75,10 +85,10 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
 
 const timeText = ({ startedAt, endedAt }: RolloutView, at: number): string =>
   endedAt === undefined
-    ? `started ${agoText(startedAt, at)}`
-    : `took ${lengthText(endedAt - startedAt)}, ended ${agoText(endedAt, at)}`;
+    ? `started ${timeAgoText(startedAt, at)}`
+    : `took ${twoUnitDurationText(endedAt - startedAt)}, ended ${timeAgoText(endedAt, at)}`;
 
-const Track = ({ rollout, tone }: { readonly rollout: RolloutView; readonly tone: Tone }) => (
+const Track = ({ rollout, tone }: { readonly rollout: RolloutView; readonly tone: ColorTone }) => (
   <div
     class={`track-bar tone-${tone}`}
     role="progressbar"
@@ -87,7 +97,7 @@ const Track = ({ rollout, tone }: { readonly rollout: RolloutView; readonly tone
     aria-valuemax={rollout.total}
     aria-valuenow={rollout.replaced}
   >
-    <span class="track-done" style={{ width: `${rolloutShare(rollout) * 100}%` }} />
+    <span class="track-done" style={{ width: `${rolloutCompletedShare(rollout) * 100}%` }} />
   </div>
 );
 
@@ -98,19 +108,19 @@ interface ControlsProps {
 
 /** The main button is the recommended step: a rollback after a failure, an approval at a checkpoint. */
 const Controls = ({ group: id, rollout }: ControlsProps) => {
-  const isOff = readOnly.value !== undefined;
+  const isOff = readOnlyReason.value !== undefined;
   const { approvable, resumable, stoppable, canRollBack, problem } = rollout;
   if (!resumable && !approvable && !stoppable) return null;
   const hasFailed = problem?.name === 'rollout failed';
   const verb = approvable ? 'Approve' : hasFailed ? 'Try again' : 'Resume';
-  const risks = risksOf(problem ? [problem] : [], approvable ? 'approve' : 'resume');
+  const risks = dataLossRisksOf(problem ? [problem] : [], approvable ? 'approve' : 'resume');
   const isBackBest = hasFailed && canRollBack;
   const back = !canRollBack ? null : (
     <button
       type="button"
       class={isBackBest ? 'button main danger' : 'button danger'}
       disabled={isOff}
-      onClick={() => askRollback(id)}
+      onClick={() => confirmRollback(id)}
     >
       Roll back…
     </button>
@@ -123,7 +133,7 @@ const Controls = ({ group: id, rollout }: ControlsProps) => {
           type="button"
           class={hasFailed ? 'button' : 'button main'}
           disabled={isOff}
-          onClick={() => endHold({ kind: 'resume', group: id }, verb, risks)}
+          onClick={() => endFreezeOrPause({ kind: 'resume', group: id }, verb, risks)}
         >
           {verb}
         </button>
@@ -133,7 +143,7 @@ const Controls = ({ group: id, rollout }: ControlsProps) => {
           type="button"
           class="button"
           disabled={isOff}
-          onClick={() => actAndTell({ kind: 'stop-update', group: id })}
+          onClick={() => runActionAndReport({ kind: 'stop-update', group: id })}
         >
           Stop rollout
         </button>

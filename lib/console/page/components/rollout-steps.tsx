@@ -1,12 +1,12 @@
 import type { RolloutView } from '../../protocol.js';
-import type { GroupStatus } from '../format/group-status.js';
-import { stepText } from '../format/rollout.js';
+import type { StatusBadge } from '../format/group-status.js';
+import { rolloutStepLabel } from '../format/rollout.js';
 import { Glyph } from './glyph.js';
 
 interface RolloutStepsProps {
   readonly rollout: RolloutView;
   /** The current step has the rollout's tone and sign. */
-  readonly look: GroupStatus;
+  readonly look: StatusBadge;
 }
 
 /** The steps of a rollout in order: canary, bakes, replacements and checkpoints. */
@@ -19,7 +19,7 @@ export const RolloutSteps = ({ rollout: { steps, total }, look }: RolloutStepsPr
   return steps.length === 0 ? null : (
     <ol class="steps" aria-label="Steps">
       {steps.map((step) => {
-        const { name, detail } = stepText(step, total);
+        const { name, detail } = rolloutStepLabel(step, total);
         const { tone, sign, word } = looks[step.state];
         return (
           <li

@@ -1,31 +1,33 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { Answer } from '../../protocol.js';
-import { act, plansOf } from '../state/act.js';
-import { closeAfter, openDialog } from '../state/dialogs.js';
-import { runPlanned } from '../state/planned.js';
-import { detail } from '../state/store.js';
+import type { ActionResponse } from '../../protocol.js';
+import { plansInAnswer, postAction } from '../state/act.js';
+import { closeDialogOnSuccess, openDialog } from '../state/dialogs.js';
+import { runPlannedAction } from '../state/planned.js';
+import { openGroupDetail } from '../state/store.js';
 import { Dialog } from './dialog.js';
-import { DialogFoot } from './dialog-foot.js';
-import { Plan } from './plan.js';
-import { Status } from './status.js';
+import { DialogFooter } from './dialog-foot.js';
+import { PlanSection } from './plan.js';
+import { StatusLabel } from './status.js';
 
 /** The delay after the last keystroke, so that a half-typed number is not planned. */
 const TYPING_MS = 250;
 
 /** Asks for a size, and shows the plan before it can be submitted. */
 export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given: number | undefined }) => {
-  const declared = detail.value?.id === id ? detail.value.declared : undefined;
+  const declared = openGroupDetail.value?.id === id ? openGroupDetail.value.declared : undefined;
   const text = useSignal(String(given ?? declared ?? ''));
   const isBusy = useSignal(false);
-  const planned = useSignal<{ readonly size: string; readonly answer: Answer } | undefined>(undefined);
+  const planned = useSignal<{ readonly size: string; readonly answer: ActionResponse } | undefined>(
+    undefined,
+  );
   const size = text.value.trim();
   const isNumber = /^\d{1,6}$/.test(size);
   useEffect(() => {
     if (!isNumber) return;
     let isOld = false;
     const timer = setTimeout(async () => {
-      const answer = await act({ kind: 'scale', group: id, size: Number(size), pretend: true });
+      const answer = await postAction({ kind: 'scale', group: id, size: Number(size), pretend: true });
       if (!isOld) planned.value = { size, answer };
     }, TYPING_MS);
     return () => {
@@ -34,7 +36,7 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
     };
   }, [size, isNumber]);
   const answer = planned.value?.size === size ? planned.value.answer : undefined;
-  const plans = plansOf(answer) ?? [];
+  const plans = plansInAnswer(answer) ?? [];
   const isReady = !isBusy.value && plans.some(({ changed }) => changed);
   const submit = async (event: Event) => {
     event.preventDefault();
@@ -42,7 +44,7 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
     const action = { kind: 'scale', group: id, size: Number(size) } as const;
     const planAgain = () => openDialog({ scale: id, size: action.size });
     isBusy.value = true;
-    await closeAfter(() => runPlanned(action, { plans, verb: 'Scale', planAgain }));
+    await closeDialogOnSuccess(() => runPlannedAction(action, { plans, verb: 'Scale', planAgain }));
     isBusy.value = false;
   };
   return (
@@ -66,12 +68,12 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
           ) : answer === undefined ? (
             <p class="soft">Planning…</p>
           ) : answer.ok ? (
-            plans.map((plan) => <Plan key={plan.group} plan={plan} />)
+            plans.map((plan) => <PlanSection key={plan.group} plan={plan} />)
           ) : (
-            <Status sign="cross" tone="bad" word={answer.error.message} />
+            <StatusLabel sign="cross" tone="bad" word={answer.error.message} />
           )}
         </div>
-        <DialogFoot verb="Scale" isReady={isReady} />
+        <DialogFooter verb="Scale" isReady={isReady} />
       </form>
     </Dialog>
   );

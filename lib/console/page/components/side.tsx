@@ -1,8 +1,8 @@
 import type { GroupDetail } from '../../protocol.js';
 import { sideTab } from '../state/store.js';
-import { Revisions } from './revisions.js';
+import { RevisionList } from './revisions.js';
 import { SpecText } from './spec-text.js';
-import { Timeline } from './timeline.js';
+import { EventTimeline } from './timeline.js';
 
 const TABS = [
   { id: 'events', label: 'Events' },
@@ -11,7 +11,7 @@ const TABS = [
 ] as const;
 
 /** The tabs for events, revisions and the current spec. */
-export const Side = ({ group }: { readonly group: GroupDetail }) => {
+export const SidePanelTabs = ({ group }: { readonly group: GroupDetail }) => {
   const onKeyDown = (event: KeyboardEvent) => {
     const by = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0;
     if (by === 0) return;
@@ -44,9 +44,9 @@ export const Side = ({ group }: { readonly group: GroupDetail }) => {
       </div>
       <div id="side-panel" role="tabpanel" aria-labelledby={`tab-${sideTab.value}`}>
         {sideTab.value === 'events' ? (
-          <Timeline />
+          <EventTimeline />
         ) : sideTab.value === 'revisions' ? (
-          <Revisions group={group} />
+          <RevisionList group={group} />
         ) : (
           <SpecText key={group.revision} group={group.id} />
         )}

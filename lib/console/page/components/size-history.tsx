@@ -1,14 +1,14 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupDetail, PlannedGrowth, SizesView } from '../../protocol.js';
-import { CHART, sinceKnown, sizeChart } from '../format/size-chart.js';
-import { momentText } from '../format/time.js';
+import { buildSizeChart, CHART_VIEW_BOX, sizesSinceCreation } from '../format/size-chart.js';
+import { timeOrDateText } from '../format/time.js';
 import { TimeAxis } from './time-axis.js';
 
 /** A scaling group's desired size, running instances, limits, and needed and expected size over time. */
-export const SizeHistory = ({ group }: { readonly group: GroupDetail }) =>
+export const SizeHistoryChart = ({ group }: { readonly group: GroupDetail }) =>
   group.sizes === undefined ? null : (
     <Drawn
-      sizes={sinceKnown(group.sizes)}
+      sizes={sizesSinceCreation(group.sizes)}
       hasLoad={group.scaling?.unknownSince === undefined}
       nextGrowth={group.scaling?.short?.pattern?.nextGrowth}
     />
@@ -21,7 +21,10 @@ interface DrawnProps {
 }
 
 const Drawn = ({ sizes, hasLoad, nextGrowth }: DrawnProps) => {
-  const { top, limits, size, running, need, expected, end, present, growth } = sizeChart(sizes, nextGrowth);
+  const { top, limits, size, running, need, expected, end, present, growth } = buildSizeChart(
+    sizes,
+    nextGrowth,
+  );
   const needed = hasLoad ? sizes.needs?.instances.slice(-2).findLast((known) => known !== null) : undefined;
   const ticks = [0, Math.round(top / 2), top];
   const now = sizes.sizes.at(-1)?.size;
@@ -40,7 +43,7 @@ const Drawn = ({ sizes, hasLoad, nextGrowth }: DrawnProps) => {
         {sizes.expected === undefined ? null : <li class="key-expected">expected load</li>}
         {nextGrowth === undefined ? null : (
           <li class="key-growth">
-            next planned growth at {momentText(nextGrowth.at, sizes.until)}, for a load of{' '}
+            next planned growth at {timeOrDateText(nextGrowth.at, sizes.until)}, for a load of{' '}
             {nextGrowth.instances}
           </li>
         )}
@@ -58,11 +61,17 @@ const Drawn = ({ sizes, hasLoad, nextGrowth }: DrawnProps) => {
             </span>
           ))}
         </div>
-        <svg viewBox={`0 0 ${CHART.width} ${CHART.height}`} preserveAspectRatio="none" aria-hidden="true">
+        <svg
+          viewBox={`0 0 ${CHART_VIEW_BOX.width} ${CHART_VIEW_BOX.height}`}
+          preserveAspectRatio="none"
+          aria-hidden="true"
+        >
           <path class="draws-limits" d={limits} />
           <path
             class="draws-grid"
-            d={ticks.map((count) => `M0 ${(1 - count / top) * CHART.height}H${CHART.width}`).join('')}
+            d={ticks
+              .map((count) => `M0 ${(1 - count / top) * CHART_VIEW_BOX.height}H${CHART_VIEW_BOX.width}`)
+              .join('')}
           />
           <path class="draws-grid" d={present} />
           <path class="draws-growth" d={growth} />
@@ -95,13 +104,13 @@ const AxisAhead = ({
   const past = (until - from) / (end - from);
   return (
     <p class="lane-times soft" style={{ gridTemplateColumns: `${past}fr auto ${1 - past}fr` }}>
-      <span>{momentText(from, until)}</span>
+      <span>{timeOrDateText(from, until)}</span>
       <span>now</span>
-      <span>{momentText(end, until)}</span>
+      <span>{timeOrDateText(end, until)}</span>
     </p>
   );
 };
 
 /** The desired sizes as text, for screen readers. */
 const changesText = ({ sizes, until }: SizesView): string =>
-  sizes.map(({ at, size }) => `${plural(size, 'instance')} from ${momentText(at, until)}`).join(', ');
+  sizes.map(({ at, size }) => `${plural(size, 'instance')} from ${timeOrDateText(at, until)}`).join(', ');

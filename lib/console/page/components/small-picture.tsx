@@ -1,28 +1,28 @@
 import { computed } from '@preact/signals';
-import type { Bucket, ZonePicture } from '../../protocol.js';
-import { countBuckets, countsText, filledBuckets } from '../format/bucket.js';
-import { cellSize, zoneName } from '../format/zones.js';
-import { attention, sortedGroups, stackOf } from '../state/store.js';
+import type { CellBucket, ZoneCellBuckets } from '../../protocol.js';
+import { bucketCountsText, countBuckets, nonEmptyBuckets } from '../format/bucket.js';
+import { cellSize, zoneLabel } from '../format/zones.js';
+import { attentionItems, sortedGroups, stackOfGroup } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 
 interface SmallPictureProps {
   readonly group: string;
-  readonly zones: readonly ZonePicture[];
+  readonly zones: readonly ZoneCellBuckets[];
   /** In a narrow list cells are small and zones have no names. */
   readonly isTight?: boolean;
 }
 
 /** A group's squares, without interaction. */
-export const SmallPicture = ({ group, zones, isTight = false }: SmallPictureProps) => {
+export const CompactCellGrid = ({ group, zones, isTight = false }: SmallPictureProps) => {
   const cells = zones.flatMap((zone) => zone.cells);
   // A list has less space, so cells count double, and all small groups get the same cell size.
   const shown = Math.max(FEWEST_SHOWN, cells.length * 2);
   const size = isTight ? 'tiny' : cellSize(shown);
-  if (isTight && cells.length > MOST_TIGHT) return <Shares cells={cells} />;
+  if (isTight && cells.length > MAX_COMPACT_CELLS) return <Shares cells={cells} />;
   const isEvacuated = (name: string) =>
-    attention.value.some(({ zone, stack }) => zone === name && stack === stackOf(group));
+    attentionItems.value.some(({ zone, stack }) => zone === name && stack === stackOfGroup(group));
   return (
-    <div class={`picture ${size}`} role="img" aria-label={countsText(countBuckets(cells))}>
+    <div class={`picture ${size}`} role="img" aria-label={bucketCountsText(countBuckets(cells))}>
       {zones.map(({ zone, cells: inZone, spot }) => (
         <div
           key={zone}
@@ -31,7 +31,7 @@ export const SmallPicture = ({ group, zones, isTight = false }: SmallPictureProp
         >
           {isTight ? null : (
             <span class="zone-name">
-              {zoneName(zone, zones.length)}
+              {zoneLabel(zone, zones.length)}
               {isEvacuated(zone) ? ', evacuating' : ''}
             </span>
           )}
@@ -64,14 +64,14 @@ const columnOf = (zone: string): string => {
 const FEWEST_SHOWN = 13;
 
 /** In a narrow list, a larger group is drawn as a bar. */
-const MOST_TIGHT = 64;
+const MAX_COMPACT_CELLS = 64;
 
 /** How much of a group is in each bucket. */
-const Shares = ({ cells }: { readonly cells: readonly Bucket[] }) => {
+const Shares = ({ cells }: { readonly cells: readonly CellBucket[] }) => {
   const counts = countBuckets(cells);
   return (
-    <div class="shares" role="img" aria-label={countsText(counts)}>
-      {filledBuckets(counts).map(([bucket, count]) => (
+    <div class="shares" role="img" aria-label={bucketCountsText(counts)}>
+      {nonEmptyBuckets(counts).map(([bucket, count]) => (
         <span key={bucket} class={`cell is-${bucket}`} style={{ flexGrow: count }} />
       ))}
     </div>
@@ -79,5 +79,5 @@ const Shares = ({ cells }: { readonly cells: readonly Bucket[] }) => {
 };
 
 /** These cells have no ids, so their positions are their keys. */
-const placed = (cells: readonly Bucket[], spot: ReadonlySet<number>) =>
+const placed = (cells: readonly CellBucket[], spot: ReadonlySet<number>) =>
   cells.map((bucket, position) => ({ bucket, position, isSpot: spot.has(position) }));

@@ -1,11 +1,11 @@
 import { useSignal } from '@preact/signals';
 import { plural } from '../../../core/text/plural.js';
 import type { GroupDetail } from '../../protocol.js';
-import { offers } from '../format/offers.js';
-import { lengthText, momentText } from '../format/time.js';
-import { askRestore, askSnapshot } from '../state/snapshots.js';
-import { now, readOnly } from '../state/store.js';
-import { Status } from './status.js';
+import { isActionOffered } from '../format/offers.js';
+import { timeOrDateText, twoUnitDurationText } from '../format/time.js';
+import { confirmRestore, confirmSnapshot } from '../state/snapshots.js';
+import { controlPlaneTime, readOnlyReason } from '../state/store.js';
+import { StatusLabel } from './status.js';
 
 type Snapshots = NonNullable<GroupDetail['snapshots']>;
 
@@ -24,23 +24,23 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
         Snapshots{' '}
         <span class="soft">
           {schedule
-            ? `one every ${lengthText(schedule.EverySeconds * 1000)}, ${schedule.Keep} kept`
+            ? `one every ${twoUnitDurationText(schedule.EverySeconds * 1000)}, ${schedule.Keep} kept`
             : 'no schedule'}
         </span>
       </h2>
       {restores.map(({ LogicalID, Step }) => (
         <p key={`${LogicalID} ${Step}`}>
-          <Status sign="turn" tone="busy" word={`restoring ${LogicalID}: ${Step}`} />
+          <StatusLabel sign="turn" tone="busy" word={`restoring ${LogicalID}: ${Step}`} />
         </p>
       ))}
       {schedule?.Failure === undefined ? null : (
         <p>
-          <Status sign="cross" tone="bad" word={`the last snapshot failed for ${schedule.Failure}`} />
+          <StatusLabel sign="cross" tone="bad" word={`the last snapshot failed for ${schedule.Failure}`} />
         </p>
       )}
       {error === undefined ? null : (
         <p>
-          <Status sign="alert" tone="doubt" word={`the list could not be read: ${error}`} />
+          <StatusLabel sign="alert" tone="doubt" word={`the list could not be read: ${error}`} />
         </p>
       )}
       {sets.length === 0 ? (
@@ -58,17 +58,17 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
         </p>
       ) : null}
       <div class="buttons">
-        {offers(group, 'snapshot') ? (
+        {isActionOffered(group, 'snapshot') ? (
           <button
             type="button"
             class="button"
-            disabled={readOnly.value !== undefined}
-            onClick={() => askSnapshot(group.id)}
+            disabled={readOnlyReason.value !== undefined}
+            onClick={() => confirmSnapshot(group.id)}
           >
             Take snapshot…
           </button>
         ) : null}
-        {restores.length === 0 && offers(group, 'restore') ? <UndoButtons group={group} /> : null}
+        {restores.length === 0 && isActionOffered(group, 'restore') ? <UndoButtons group={group} /> : null}
         {shown.length === sets.length ? null : (
           <button type="button" class="button" onClick={() => (showsAll.value = true)}>
             Show all {sets.length}
@@ -91,8 +91,8 @@ const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDet
             key={pet}
             type="button"
             class="button"
-            disabled={readOnly.value !== undefined}
-            onClick={() => askRestore(id, pet, { from, only: true })}
+            disabled={readOnlyReason.value !== undefined}
+            onClick={() => confirmRestore(id, pet, { from, only: true })}
           >
             Undo the restore of {pet}…
           </button>
@@ -104,7 +104,7 @@ const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDet
 
 const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Snapshots['sets'][number] }) => {
   const { LogicalID, Time, Reason, State, Snapshots: disks } = set;
-  const time = momentText(Date.parse(Time), now.peek());
+  const time = timeOrDateText(Date.parse(Time), controlPlaneTime.peek());
   // Only a volume can be restored in place, and one snapshot brings its set.
   const source = disks.find(({ Name }) => Name !== undefined)?.ID;
   return (
@@ -120,13 +120,13 @@ const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Sna
           </p>
         ))}
       </div>
-      {source !== undefined && State === 'completed' && offers(group, 'restore') ? (
+      {source !== undefined && State === 'completed' && isActionOffered(group, 'restore') ? (
         <button
           type="button"
           class="button"
           aria-label={`Restore ${LogicalID} from ${source}`}
-          disabled={readOnly.value !== undefined}
-          onClick={() => askRestore(group.id, LogicalID, { from: [source] })}
+          disabled={readOnlyReason.value !== undefined}
+          onClick={() => confirmRestore(group.id, LogicalID, { from: [source] })}
         >
           Restore…
         </button>

@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { act } from '../state/act.js';
+import { postAction } from '../state/act.js';
 
 /** The committed spec as written. Give the component a new `key` for each revision, so that it reloads. */
 export const SpecText = ({ group }: { readonly group: string }) => {
   const text = useSignal('Loading…');
   const isBad = useSignal(false);
   useEffect(() => {
-    act({ kind: 'spec', group }).then((answer) => {
+    postAction({ kind: 'spec', group }).then((answer) => {
       isBad.value = !answer.ok;
       if (!answer.ok) text.value = answer.error.message;
       else if (answer.result.kind === 'spec') text.value = answer.result.text;

@@ -1,16 +1,16 @@
 import type { ComponentChildren } from 'preact';
-import type { Tone } from '../format/bucket.js';
-import type { Sign } from '../format/group-status.js';
+import type { ColorTone } from '../format/bucket.js';
+import type { IconName } from '../format/group-status.js';
 import { Glyph } from './glyph.js';
 
 interface StatusProps {
-  readonly sign: Sign;
-  readonly tone: Tone;
+  readonly sign: IconName;
+  readonly tone: ColorTone;
   readonly word: ComponentChildren;
 }
 
 /** A word with its sign, both in its tone. */
-export const Status = ({ sign, tone, word }: StatusProps) => (
+export const StatusLabel = ({ sign, tone, word }: StatusProps) => (
   <span class={`status ${tone}`}>
     <Glyph sign={sign} />
     {typeof word === 'string' ? word : <span>{word}</span>}

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 
 /** Lets a table scroll sideways on a narrow screen. It takes the focus, because its table has no control by which a keyboard could scroll it. */
-export const TableScroll = ({
+export const ScrollableTable = ({
   label,
   children,
 }: {

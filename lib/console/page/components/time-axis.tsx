@@ -1,10 +1,10 @@
-import { momentText } from '../format/time.js';
+import { timeOrDateText } from '../format/time.js';
 
 /** The horizontal axis of a chart that ends now. */
 export const TimeAxis = ({ from, until }: { readonly from: number; readonly until: number }) => (
   <p class="lane-times soft">
-    <span>{momentText(from, until)}</span>
-    <span>{momentText((from + until) / 2, until)}</span>
+    <span>{timeOrDateText(from, until)}</span>
+    <span>{timeOrDateText((from + until) / 2, until)}</span>
     <span>now</span>
   </p>
 );

@@ -1,20 +1,20 @@
 import { useSignal } from '@preact/signals';
 import type { TimelineEvent } from '../../protocol.js';
-import { eventLook } from '../format/event-look.js';
-import { type Fold, foldEvents } from '../format/fold-events.js';
+import { eventStyleOf } from '../format/event-look.js';
+import { type FoldedEvents, foldEvents } from '../format/fold-events.js';
 import { foldRollouts } from '../format/fold-rollouts.js';
-import { foldSummary } from '../format/fold-summary.js';
+import { summarizeFoldedEvents } from '../format/fold-summary.js';
 import { matchingEvents } from '../format/matching-events.js';
-import { agoText, clockText, momentText } from '../format/time.js';
-import { allTold, readOlder } from '../state/older-events.js';
-import { eventFilter, events, now, selected } from '../state/store.js';
-import { By } from './by.js';
+import { timeAgoText, timeOfDayText, timeOrDateText } from '../format/time.js';
+import { groupsWithAllEvents, loadOlderEvents } from '../state/older-events.js';
+import { controlPlaneTime, eventFilter, openGroupEvents, selectedGroupId } from '../state/store.js';
+import { ChangeAuthor } from './by.js';
 import { Glyph } from './glyph.js';
 import { MessageText } from './message-text.js';
 
 /** A group's events, newest first. */
-export const Timeline = () => {
-  const matching = matchingEvents(events.value, eventFilter.value);
+export const EventTimeline = () => {
+  const matching = matchingEvents(openGroupEvents.value, eventFilter.value);
   // A search must also find events within a rollout.
   const shown = eventFilter.value.trim() === '' ? foldRollouts(matching) : foldEvents(matching);
   return (
@@ -43,8 +43,9 @@ export const Timeline = () => {
           ))}
         </ol>
       )}
-      {events.value.length === 0 || allTold.value.has(selected.value ?? '') ? null : (
-        <button type="button" class="button older" onClick={readOlder}>
+      {openGroupEvents.value.length === 0 ||
+      groupsWithAllEvents.value.has(selectedGroupId.value ?? '') ? null : (
+        <button type="button" class="button older" onClick={loadOlderEvents}>
           Show older events
         </button>
       )}
@@ -52,11 +53,11 @@ export const Timeline = () => {
   );
 };
 
-const Entry = ({ fold }: { readonly fold: Fold }) => {
+const Entry = ({ fold }: { readonly fold: FoldedEvents }) => {
   const { newest } = fold;
-  const summary = fold.events.length > 1 ? foldSummary(fold) : undefined;
+  const summary = fold.events.length > 1 ? summarizeFoldedEvents(fold) : undefined;
   const event = summary?.event ?? newest.event;
-  const { tone, sign } = eventLook(event);
+  const { tone, sign } = eventStyleOf(event);
   return (
     <li class="entry">
       <span class={tone}>
@@ -68,9 +69,9 @@ const Entry = ({ fold }: { readonly fold: Fold }) => {
           <time
             class="soft"
             dateTime={new Date(newest.time).toISOString()}
-            title={agoText(newest.time, now.peek())}
+            title={timeAgoText(newest.time, controlPlaneTime.peek())}
           >
-            {momentText(newest.time, now.peek())}
+            {timeOrDateText(newest.time, controlPlaneTime.peek())}
           </time>
         </p>
         {summary === undefined ? (
@@ -80,7 +81,7 @@ const Entry = ({ fold }: { readonly fold: Fold }) => {
             <p class="soft">
               <MessageText text={summary.text} />
             </p>
-            <By by={newest.by} />
+            <ChangeAuthor by={newest.by} />
             <Folded events={fold.events} />
           </>
         )}
@@ -90,7 +91,7 @@ const Entry = ({ fold }: { readonly fold: Fold }) => {
 };
 
 /** A longer reason, such as the plan of a commit, is clipped until the reader asks for all of it. */
-const LONGEST_REASON = 160;
+const MAX_UNCLIPPED_REASON = 160;
 
 const LongReason = ({ text }: { readonly text: string }) => {
   const isOpen = useSignal(false);
@@ -128,9 +129,9 @@ const Reason = ({ event: { instance, reason, by } }: { readonly event: TimelineE
           </button>{' '}
         </>
       )}
-      {reason.length > LONGEST_REASON ? <LongReason text={reason} /> : <MessageText text={reason} />}
+      {reason.length > MAX_UNCLIPPED_REASON ? <LongReason text={reason} /> : <MessageText text={reason} />}
     </p>
-    <By by={by} />
+    <ChangeAuthor by={by} />
   </>
 );
 
@@ -143,7 +144,7 @@ const Folded = ({ events: all }: { readonly events: readonly TimelineEvent[] }) 
       {(isOpen.value ? all : []).map((event) => (
         <div key={event.key}>
           <p>
-            {event.event} <span class="soft">{clockText(event.time)}</span>
+            {event.event} <span class="soft">{timeOfDayText(event.time)}</span>
           </p>
           <Reason event={event} />
         </div>

@@ -1,25 +1,25 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Place } from '../../places.js';
-import { BUCKETS, bucketText } from '../format/bucket.js';
-import { leaderWord } from '../format/cluster.js';
-import { besideText } from '../format/zones.js';
+import type { GridSquare } from '../../places.js';
+import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
+import { leaderLabel } from '../format/cluster.js';
+import { sharingInstanceText } from '../format/zones.js';
 import { MessageText } from './message-text.js';
 
-const tip = signal<{ readonly at: DOMRect; readonly place: Place } | undefined>(undefined);
+const tip = signal<{ readonly at: DOMRect; readonly place: GridSquare } | undefined>(undefined);
 
-export const showTip = (element: Element, place: Place): void => {
+export const showTooltip = (element: Element, place: GridSquare): void => {
   tip.value = { at: element.getBoundingClientRect(), place };
 };
 
-export const hideTip = (): void => {
+export const hideTooltip = (): void => {
   tip.value = undefined;
 };
 
 const EDGE = 8;
 
 /** A cell's tooltip. Screen readers get the same text from the cell's label. */
-export const Tip = () => {
+export const CellTooltip = () => {
   const box = useRef<HTMLDivElement>(null);
   const shown = tip.value;
   useLayoutEffect(() => {
@@ -36,10 +36,10 @@ export const Tip = () => {
     <div ref={box} class="tip" aria-hidden="true">
       <p class="tip-head">
         <span class="code">{cell.instance ?? cell.logicalId ?? 'no instance'}</span>
-        <span class={BUCKETS[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
+        <span class={BUCKET_STYLES[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
         {cell.spot ? <span>Spot</span> : null}
         {cell.leader ? (
-          <span>{leaderWord(cell.role)}</span>
+          <span>{leaderLabel(cell.role)}</span>
         ) : cell.role === undefined ? null : (
           <span>{cell.role}</span>
         )}
@@ -49,7 +49,7 @@ export const Tip = () => {
       </p>
       {beside === undefined ? null : (
         <p class="soft">
-          Shares its square with <MessageText text={besideText(beside)} />
+          Shares its square with <MessageText text={sharingInstanceText(beside)} />
         </p>
       )}
     </div>

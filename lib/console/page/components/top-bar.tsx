@@ -1,9 +1,17 @@
-import { clockText, zoneText } from '../format/time.js';
+import { displayTimeZoneName, timeOfDayText } from '../format/time.js';
 import { openDialog } from '../state/dialogs.js';
-import { openPlan } from '../state/draft.js';
-import { faults, faultsShown, hello, isLocal, now, readOnly, world } from '../state/store.js';
-import { switchTheme, theme } from '../state/theme.js';
-import { isUtc, switchZone } from '../state/zone.js';
+import { openPlanDialog } from '../state/draft.js';
+import {
+  activeFaults,
+  controlPlaneTime,
+  isFaultPanelShown,
+  isLocalCloud,
+  readOnlyReason,
+  receivedState,
+  serverHello,
+} from '../state/store.js';
+import { selectedTheme, switchTheme } from '../state/theme.js';
+import { showsUtc, toggleUtcDisplay } from '../state/zone.js';
 import { ConnectionBadge } from './connection-badge.js';
 
 const THEME_WORDS = { system: 'system', dark: 'dark', light: 'light' } as const;
@@ -20,22 +28,22 @@ export const TopBar = () => (
       <Mark />
       <span class="name-word">Holdfast</span>
     </a>
-    <span class="target">{hello.value?.target}</span>
-    {readOnly.value === undefined ? null : <span class="chip still">read-only</span>}
+    <span class="target">{serverHello.value?.target}</span>
+    {readOnlyReason.value === undefined ? null : <span class="chip still">read-only</span>}
     <span class="space" />
     <Clock />
     <ConnectionBadge />
-    <button type="button" class="button" onClick={() => openPlan()}>
+    <button type="button" class="button" onClick={() => openPlanDialog()}>
       <span>
         Plan<span class="wide"> a config</span>
       </span>
     </button>
-    {isLocal.value ? <FaultsButton /> : null}
+    {isLocalCloud.value ? <FaultsButton /> : null}
     <button
       type="button"
       class="button plain"
-      aria-label={`Theme: ${THEME_WORDS[theme.value]}`}
-      title={`Theme: ${THEME_WORDS[theme.value]}`}
+      aria-label={`Theme: ${THEME_WORDS[selectedTheme.value]}`}
+      title={`Theme: ${THEME_WORDS[selectedTheme.value]}`}
       onClick={switchTheme}
     >
       <ThemeSign />
@@ -66,37 +74,37 @@ const Mark = () => (
 const ThemeSign = () => (
   <svg class="glyph" viewBox="0 0 16 16" aria-hidden="true">
     <circle cx="8" cy="8" r="5" />
-    <path class="fill" d={THEME_FILLS[theme.value]} />
+    <path class="fill" d={THEME_FILLS[selectedTheme.value]} />
   </svg>
 );
 
 /** The control plane's time, and the displayed time zone. A click switches between local time and UTC. */
 const Clock = () => {
-  const speed = world.value.clock?.speed ?? 1;
-  const zone = zoneText(now.value);
-  const other = isUtc.value ? 'local time' : 'UTC';
+  const speed = receivedState.value.clock?.speed ?? 1;
+  const zone = displayTimeZoneName(controlPlaneTime.value);
+  const other = showsUtc.value ? 'local time' : 'UTC';
   return (
     <button
       type="button"
       class="button plain clock"
       title={`Times are in ${zone}. Click to switch to ${other}.`}
-      onClick={switchZone}
+      onClick={toggleUtcDisplay}
     >
-      <span class="wide">{clockText(now.value)}</span> {zone}
+      <span class="wide">{timeOfDayText(controlPlaneTime.value)}</span> {zone}
       {speed === 1 ? null : <span class="doubt wide">{speed === 0 ? 'stopped' : `× ${speed}`}</span>}
     </button>
   );
 };
 
 const FaultsButton = () => {
-  const count = (faults.value?.active.length ?? 0) + (faults.value?.cutOff.length ?? 0);
+  const count = (activeFaults.value?.active.length ?? 0) + (activeFaults.value?.cutOff.length ?? 0);
   return (
     <button
       type="button"
       class="button"
-      aria-expanded={faultsShown.value}
+      aria-expanded={isFaultPanelShown.value}
       onClick={() => {
-        faultsShown.value = !faultsShown.value;
+        isFaultPanelShown.value = !isFaultPanelShown.value;
       }}
     >
       Faults {count === 0 ? null : <span class="doubt">{count}</span>}

@@ -1,8 +1,8 @@
 import { plural } from '../../../core/text/plural.js';
-import type { GroupDetail, VolumeLine } from '../../protocol.js';
+import type { GroupDetail, VolumeRowView } from '../../protocol.js';
 import { MessageText } from './message-text.js';
-import { Status } from './status.js';
-import { TableScroll } from './table-scroll.js';
+import { StatusLabel } from './status.js';
+import { ScrollableTable } from './table-scroll.js';
 
 const STATES = {
   attached: { sign: 'check', tone: 'good', word: 'attached' },
@@ -25,7 +25,7 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
           {plural(volumes.length, 'volume')}, about {dollars(price)} a month
         </span>
       </h2>
-      <TableScroll label="Volumes">
+      <ScrollableTable label="Volumes">
         <thead>
           <tr>
             <th scope="col">Logical ID</th>
@@ -41,7 +41,7 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
             <Row key={volume.id} volume={volume} />
           ))}
         </tbody>
-      </TableScroll>
+      </ScrollableTable>
       {volumes.map(({ id, why, remove }) =>
         why === undefined && remove === undefined ? null : (
           <p key={id} class="soft">
@@ -60,12 +60,12 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
   );
 };
 
-const Row = ({ volume }: { readonly volume: VolumeLine }) => (
+const Row = ({ volume }: { readonly volume: VolumeRowView }) => (
   <tr>
     <td class="code">{volume.slot}</td>
     <td>{volume.name}</td>
     <td>
-      <Status {...STATES[volume.state]} />
+      <StatusLabel {...STATES[volume.state]} />
       {volume.instance === undefined ? null : <span class="soft code whole"> {volume.instance}</span>}
     </td>
     <td class="whole">{volume.size}</td>

@@ -1,4 +1,4 @@
-import type { Cell } from '../../protocol.js';
+import type { InstanceCell } from '../../protocol.js';
 
 /** An instance's links in the AWS console. */
 export interface AwsLinks {
@@ -14,7 +14,7 @@ const DOMAINS = [
 ] as const;
 
 /** Returns `undefined` for a cell without an instance or a known region. */
-export const awsLinks = ({ instance, zone = '' }: Cell): AwsLinks | undefined => {
+export const awsLinks = ({ instance, zone = '' }: InstanceCell): AwsLinks | undefined => {
   // A zone's name begins with its region's, also that of a local zone: us-west-2-lax-1a.
   const region = /^[a-z]{2}(?:-[a-z]+)+-\d+/.exec(zone)?.[0];
   if (instance === undefined || region === undefined) return undefined;

@@ -1,17 +1,17 @@
-import type { Bucket, BucketCounts } from '../../protocol.js';
+import type { BucketCounts, CellBucket } from '../../protocol.js';
 
 /** A colour by meaning: `busy` is in progress, `bad` needs a person, `doubt` may need one, `still` is inactive. */
-export type Tone = 'good' | 'busy' | 'bad' | 'doubt' | 'leave' | 'still';
+export type ColorTone = 'good' | 'busy' | 'bad' | 'doubt' | 'leave' | 'still';
 
 interface BucketLook {
   readonly word: string;
-  readonly tone: Tone;
+  readonly tone: ColorTone;
   /** The bucket that this one is a part of, and is counted with. */
-  readonly partOf?: Bucket;
+  readonly partOf?: CellBucket;
 }
 
 /** In the order in which they are listed, from the least to the most severe. */
-export const BUCKETS: Readonly<Record<Bucket, BucketLook>> = {
+export const BUCKET_STYLES: Readonly<Record<CellBucket, BucketLook>> = {
   healthy: { word: 'healthy', tone: 'good' },
   outdated: { word: 'outdated', tone: 'good', partOf: 'healthy' },
   surplus: { word: 'surplus', tone: 'leave', partOf: 'healthy' },
@@ -32,40 +32,40 @@ export const BUCKETS: Readonly<Record<Bucket, BucketLook>> = {
   later: { word: 'after rollout', tone: 'still' },
 };
 
-const ORDER = Object.keys(BUCKETS) as readonly Bucket[];
+const ORDER = Object.keys(BUCKET_STYLES) as readonly CellBucket[];
 
 /** Higher for the bucket of an instance that an operator should look at sooner. */
-export const severityOf = (bucket: Bucket): number => ORDER.indexOf(bucket);
+export const bucketSeverityOf = (bucket: CellBucket): number => ORDER.indexOf(bucket);
 
 /** `booting`, or for a part of another bucket `healthy, outdated`. */
-export const bucketText = (bucket: Bucket): string => {
-  const { word, partOf } = BUCKETS[bucket];
-  return partOf === undefined ? word : `${BUCKETS[partOf].word}, ${word}`;
+export const bucketText = (bucket: CellBucket): string => {
+  const { word, partOf } = BUCKET_STYLES[bucket];
+  return partOf === undefined ? word : `${BUCKET_STYLES[partOf].word}, ${word}`;
 };
 
 /** The buckets that are not empty, in order, with their counts. */
-export const filledBuckets = (counts: BucketCounts): readonly (readonly [Bucket, number])[] =>
+export const nonEmptyBuckets = (counts: BucketCounts): readonly (readonly [CellBucket, number])[] =>
   ORDER.flatMap((bucket) => {
     const count = counts[bucket] ?? 0;
     return count === 0 ? [] : [[bucket, count] as const];
   });
 
 /** `3 healthy (2 outdated), 1 booting`, with the totals that `group describe` shows. */
-export const countsText = (counts: BucketCounts): string => {
-  const filled = filledBuckets(counts);
+export const bucketCountsText = (counts: BucketCounts): string => {
+  const filled = nonEmptyBuckets(counts);
   const texts = ORDER.flatMap((bucket) => {
-    if (BUCKETS[bucket].partOf !== undefined) return [];
-    const parts = filled.filter(([part]) => BUCKETS[part].partOf === bucket);
+    if (BUCKET_STYLES[bucket].partOf !== undefined) return [];
+    const parts = filled.filter(([part]) => BUCKET_STYLES[part].partOf === bucket);
     const total = parts.reduce((sum, [, count]) => sum + count, counts[bucket] ?? 0);
-    const detail = parts.map(([part, count]) => `${count} ${BUCKETS[part].word}`).join(', ');
-    return total === 0 ? [] : `${total} ${BUCKETS[bucket].word}${detail === '' ? '' : ` (${detail})`}`;
+    const detail = parts.map(([part, count]) => `${count} ${BUCKET_STYLES[part].word}`).join(', ');
+    return total === 0 ? [] : `${total} ${BUCKET_STYLES[bucket].word}${detail === '' ? '' : ` (${detail})`}`;
   });
   return texts.join(', ') || 'no instances';
 };
 
 /** How many cells are in each bucket. */
-export const countBuckets = (cells: readonly Bucket[]): BucketCounts => {
-  const counts: Partial<Record<Bucket, number>> = {};
+export const countBuckets = (cells: readonly CellBucket[]): BucketCounts => {
+  const counts: Partial<Record<CellBucket, number>> = {};
   for (const bucket of cells) counts[bucket] = (counts[bucket] ?? 0) + 1;
   return counts;
 };

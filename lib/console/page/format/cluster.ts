@@ -1,12 +1,12 @@
 import type { ClusterView } from '../../protocol.js';
 
-export type Member = ClusterView['members'][number];
+export type ClusterPanelMember = ClusterView['members'][number];
 
 /** Lists voters and unreachable members, with the leader first, and only counts the others unless `listsAll`. */
 export const listedMembers = (
-  members: readonly Member[],
+  members: readonly ClusterPanelMember[],
   listsAll = false,
-): { readonly listed: readonly Member[]; readonly others: number } => {
+): { readonly listed: readonly ClusterPanelMember[]; readonly others: number } => {
   const listed = members
     .filter(({ votes, leader, reachable }) => listsAll || votes || leader || !reachable)
     .sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1));
@@ -14,9 +14,10 @@ export const listedMembers = (
 };
 
 /** The leader in one word. */
-export const leaderWord = (role: string | undefined): string => (role === 'primary' ? role : 'leader');
+export const leaderLabel = (role: string | undefined): string => (role === 'primary' ? role : 'leader');
 
 /** The leader's role, such as `manager, leader`. */
-export const leaderRole = (role = 'member'): string => (role === leaderWord(role) ? role : `${role}, leader`);
+export const leaderRoleText = (role = 'member'): string =>
+  role === leaderLabel(role) ? role : `${role}, leader`;
 
-const rank = ({ leader, votes }: Member): number => (leader ? 0 : votes ? 1 : 2);
+const rank = ({ leader, votes }: ClusterPanelMember): number => (leader ? 0 : votes ? 1 : 2);

@@ -1,15 +1,15 @@
-import type { Tone } from './bucket.js';
-import type { Sign } from './group-status.js';
+import type { ColorTone } from './bucket.js';
+import type { IconName } from './group-status.js';
 
-interface EventLook {
-  readonly tone: Tone;
-  readonly sign: Sign;
+interface EventStyle {
+  readonly tone: ColorTone;
+  readonly sign: IconName;
 }
 
-const look = (tone: Tone, sign: Sign): EventLook => ({ tone, sign });
+const look = (tone: ColorTone, sign: IconName): EventStyle => ({ tone, sign });
 
 /** Keyed by the part of an event's name after the dot. */
-const LOOKS: Readonly<Record<string, EventLook>> = {
+const LOOKS: Readonly<Record<string, EventStyle>> = {
   converged: look('good', 'check'),
   healthy: look('good', 'check'),
   succeeded: look('good', 'check'),
@@ -77,5 +77,5 @@ const LOOKS: Readonly<Record<string, EventLook>> = {
 };
 
 /** An event's tone and sign. An unknown event gets a neutral dot. */
-export const eventLook = (event: string): EventLook =>
+export const eventStyleOf = (event: string): EventStyle =>
   LOOKS[event.slice(event.indexOf('.') + 1)] ?? look('still', 'dot');

@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../../protocol.js';
 
 /** One entry of the event list: a single event, or several that belong together. */
-export interface Fold {
+export interface FoldedEvents {
   /** Stays the same while newer events join. */
   readonly key: string;
   /** The event that gives the entry its time. */
@@ -28,7 +28,7 @@ const BOUNDARIES: readonly string[] = ['group.committed', 'group.converged'];
  * Folds runs of related events: launches, terminations, and repeats of one event. Runs may interleave. An event that a user
  * caused is never folded. Events and entries are newest first.
  */
-export const foldEvents = (events: readonly TimelineEvent[]): readonly Fold[] => {
+export const foldEvents = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const open = new Map<string, TimelineEvent[]>();
   const booting = new Map<string, TimelineEvent[]>();
   const runs: TimelineEvent[][] = [];
@@ -64,7 +64,7 @@ const continued = (run: TimelineEvent[] | undefined, event: TimelineEvent): Time
   return event.time - last.time <= (last.event === 'launch.failed' ? RETRY_GAP_MS : GAP_MS) ? run : undefined;
 };
 
-const foldOf = (events: readonly TimelineEvent[]): readonly Fold[] => {
+const foldOf = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const [newest, oldest] = [events[0], events.at(-1)];
   return newest === undefined || oldest === undefined ? [] : [{ key: oldest.key, newest, events }];
 };

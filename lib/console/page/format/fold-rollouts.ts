@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '../../protocol.js';
-import { type Fold, foldEvents } from './fold-events.js';
+import { type FoldedEvents, foldEvents } from './fold-events.js';
 
 /** The events that belong to a rollout's entry. Failures get entries of their own. */
 const STEPS: ReadonlySet<string> = new Set([
@@ -24,7 +24,7 @@ const ENDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Folds each rollout into one entry, and other related events as usual. Input and output are newest first. */
-export const foldRollouts = (events: readonly TimelineEvent[]): readonly Fold[] => {
+export const foldRollouts = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const rollouts: TimelineEvent[][] = [];
   const others: TimelineEvent[] = [];
   const drained = new Set<string>();
@@ -47,7 +47,7 @@ export const foldRollouts = (events: readonly TimelineEvent[]): readonly Fold[] 
   );
 };
 
-const foldOf = (events: readonly TimelineEvent[]): readonly Fold[] => {
+const foldOf = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const oldest = events.at(-1);
   // The rollout's latest own event gives its status.
   const newest = events.find(({ event }) => event.startsWith('rollout.'));

@@ -1,8 +1,8 @@
-import type { GroupSummary, StateView } from '../../protocol.js';
-import type { Tone } from './bucket.js';
+import type { GroupStateSummary, GroupSummary } from '../../protocol.js';
+import type { ColorTone } from './bucket.js';
 
 /** One sign of the page, drawn by `Glyph`. */
-export type Sign =
+export type IconName =
   | 'check'
   | 'turn'
   | 'cross'
@@ -17,15 +17,15 @@ export type Sign =
   | 'dot'
   | 'half';
 
-export interface GroupStatus {
+export interface StatusBadge {
   readonly word: string;
-  readonly tone: Tone;
-  readonly sign: Sign;
+  readonly tone: ColorTone;
+  readonly sign: IconName;
 }
 
-type Look = Omit<GroupStatus, 'word'>;
+type Look = Omit<StatusBadge, 'word'>;
 
-const BY_CONDITION: Readonly<Record<StateView['condition'] | 'notice', Look>> = {
+const BY_CONDITION: Readonly<Record<GroupStateSummary['condition'] | 'notice', Look>> = {
   notice: { tone: 'still', sign: 'alert' },
   ok: { tone: 'good', sign: 'check' },
   progressing: { tone: 'busy', sign: 'turn' },
@@ -46,32 +46,41 @@ const BY_NAME: ReadonlyMap<string, Look> = new Map([
 ]);
 
 /** Chooses the colour and the sign of a state or a problem. Its name is shown as the API reports it. */
-export const statusLook = (name: string, condition: keyof typeof BY_CONDITION): GroupStatus => ({
+export const statusBadgeOf = (name: string, condition: keyof typeof BY_CONDITION): StatusBadge => ({
   word: name,
   ...(BY_NAME.get(name) ?? BY_CONDITION[condition]),
 });
 
 /** An outage or a failover says more than the group's activity. */
-export const groupStatus = ({ state }: Pick<GroupSummary, 'state'>): GroupStatus => {
+export const groupStatusBadge = ({ state }: Pick<GroupSummary, 'state'>): StatusBadge => {
   if (state.hasNoPrimary)
-    return statusLook('no primary', state.condition === 'blocked' ? 'blocked' : 'warning');
-  if (state.outage === undefined) return statusLook(state.name, state.condition);
-  return statusLook(state.outage, isDown({ state }) || state.condition === 'blocked' ? 'blocked' : 'warning');
+    return statusBadgeOf('no primary', state.condition === 'blocked' ? 'blocked' : 'warning');
+  if (state.outage === undefined) return statusBadgeOf(state.name, state.condition);
+  return statusBadgeOf(
+    state.outage,
+    isGroupDown({ state }) || state.condition === 'blocked' ? 'blocked' : 'warning',
+  );
 };
 
-export const isDown = ({ state }: Pick<GroupSummary, 'state'>): boolean =>
+export const isGroupDown = ({ state }: Pick<GroupSummary, 'state'>): boolean =>
   state.outage !== undefined && state.outage !== 'may be down';
 
 export const needsAttention = ({ state }: GroupSummary): boolean =>
   (state.rank ?? state.outage) !== undefined;
 
-const ORDER: readonly StateView['condition'][] = ['blocked', 'warning', 'progressing', 'ok', 'inactive'];
+const ORDER: readonly GroupStateSummary['condition'][] = [
+  'blocked',
+  'warning',
+  'progressing',
+  'ok',
+  'inactive',
+];
 
 /** Groups that are down come first. Then by condition, then by the worst problem, then by name. */
-export const byAttention = (groups: readonly GroupSummary[]): readonly GroupSummary[] =>
+export const sortGroupsByAttention = (groups: readonly GroupSummary[]): readonly GroupSummary[] =>
   [...groups].sort(
     (a, b) =>
-      Number(isDown(b)) - Number(isDown(a)) ||
+      Number(isGroupDown(b)) - Number(isGroupDown(a)) ||
       ORDER.indexOf(a.state.condition) - ORDER.indexOf(b.state.condition) ||
       rankOf(a) - rankOf(b) ||
       (a.id < b.id ? -1 : 1),

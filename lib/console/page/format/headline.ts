@@ -1,15 +1,15 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupSummary } from '../../protocol.js';
-import { isDown, needsAttention } from './group-status.js';
+import { isGroupDown, needsAttention } from './group-status.js';
 
-export interface Headline {
+export interface FleetHeadline {
   readonly title: string;
   /** The fleet's totals. */
   readonly more: string;
 }
 
 /** The state of the fleet in one sentence. */
-export const headline = (all: readonly GroupSummary[]): Headline => {
+export const fleetHeadlineOf = (all: readonly GroupSummary[]): FleetHeadline => {
   if (all.length === 0) return { title: 'No groups yet', more: '' };
   const groups = all.filter(({ state }) => state.condition !== 'inactive');
   if (groups.length === 0) return { title: 'No group is watched', more: '' };
@@ -25,7 +25,7 @@ const titleOf = (groups: readonly GroupSummary[]): string => {
   const stacks = new Set(unobserved.map(({ id }) => id.slice(0, Math.max(0, id.lastIndexOf('/')))));
   if (stacks.size > 0 && !stacks.has('')) return `The fleet of ${[...stacks].join(', ')} is not observed`;
   const troubled = groups.filter(needsAttention).length;
-  const down = groups.filter(isDown).length;
+  const down = groups.filter(isGroupDown).length;
   if (down > 0) {
     const others =
       troubled > down ? `, and ${plural(troubled - down, 'more needs', 'more need')} attention` : '';

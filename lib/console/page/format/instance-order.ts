@@ -1,10 +1,10 @@
-import type { Cell } from '../../protocol.js';
-import { severityOf } from './bucket.js';
+import type { InstanceCell } from '../../protocol.js';
+import { bucketSeverityOf } from './bucket.js';
 
 /** A cell that has an instance. */
-export type Instance = Cell & { readonly instance: string };
+export type OccupiedCell = InstanceCell & { readonly instance: string };
 
-export const marketOf = ({ spot }: Cell): string => (spot ? 'Spot' : 'on-demand');
+export const marketLabelOf = ({ spot }: InstanceCell): string => (spot ? 'Spot' : 'on-demand');
 
 /** The value that each column sorts by. Ascending, the youngest and the least healthy instances come first. */
 const VALUES = {
@@ -13,15 +13,15 @@ const VALUES = {
   type: ({ type }) => type,
   zone: ({ zone }) => zone,
   address: ({ privateIp }) => privateIp,
-  market: marketOf,
+  market: marketLabelOf,
   age: ({ launchedAt }) => (launchedAt === undefined ? undefined : -launchedAt),
-  health: ({ bucket }) => -severityOf(bucket),
-} as const satisfies Readonly<Record<string, (cell: Instance) => string | number | undefined>>;
+  health: ({ bucket }) => -bucketSeverityOf(bucket),
+} as const satisfies Readonly<Record<string, (cell: OccupiedCell) => string | number | undefined>>;
 
-export type Column = keyof typeof VALUES;
+export type InstanceSortColumn = keyof typeof VALUES;
 
 export interface InstanceOrder {
-  readonly by: Column;
+  readonly by: InstanceSortColumn;
   readonly isDescending: boolean;
 }
 
@@ -30,16 +30,16 @@ const natural = new Intl.Collator('en', { numeric: true }).compare;
 
 /** The cells that have an instance, sorted. Unknown values come last in both directions, and ties keep the order of the squares. */
 export const sortedInstances = (
-  cells: readonly Cell[],
+  cells: readonly InstanceCell[],
   { by, isDescending }: InstanceOrder,
-): readonly Instance[] => {
+): readonly OccupiedCell[] => {
   const compare = (a: string | number, b: string | number): number => {
     if (typeof a === 'number' && typeof b === 'number') return a - b;
     // An id is hexadecimal, so its runs of digits are not numbers.
     return by === 'id' ? Number(a > b) - Number(a < b) : natural(String(a), String(b));
   };
   return cells
-    .filter((cell): cell is Instance => cell.instance !== undefined)
+    .filter((cell): cell is OccupiedCell => cell.instance !== undefined)
     .sort((first, second) => {
       const [a, b] = [VALUES[by](first), VALUES[by](second)];
       if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);

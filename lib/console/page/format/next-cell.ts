@@ -7,7 +7,7 @@ interface Point {
  * The cell that a key leads to from `at`, by where the cells are drawn: left and right in their order, up and down to
  * the nearest column of the nearest row, Home and End to the ends. `undefined` for other keys and at the edge.
  */
-export const nextCell = (cells: readonly Point[], at: number, key: string): number | undefined => {
+export const cellForArrowKey = (cells: readonly Point[], at: number, key: string): number | undefined => {
   const to = targetOf(cells, at, key);
   return to === undefined || to === at || cells[to] === undefined ? undefined : to;
 };

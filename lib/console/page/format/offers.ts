@@ -1,5 +1,5 @@
-import type { GroupDetail, Refusable } from '../../protocol.js';
+import type { GroupDetail, RefusableAction } from '../../protocol.js';
 
 /** Whether the control plane may accept this action for the group. */
-export const offers = ({ refuses = [] }: GroupDetail, action: Refusable): boolean =>
+export const isActionOffered = ({ refuses = [] }: GroupDetail, action: RefusableAction): boolean =>
   !refuses.includes(action);

@@ -2,7 +2,7 @@ import { plural } from '../../../core/text/plural.js';
 import type { PlanView } from '../../protocol.js';
 
 /** `changes 2 of 3 groups`, `changes nothing`. */
-export const changeText = (plans: readonly PlanView[]): string => {
+export const planSummaryText = (plans: readonly PlanView[]): string => {
   const changed = plans.filter((plan) => plan.changed).length;
   if (changed === 0) return 'changes nothing';
   return `changes ${changed === plans.length ? '' : `${changed} of `}${plural(plans.length, 'group')}`;

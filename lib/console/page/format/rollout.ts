@@ -1,11 +1,11 @@
 import { plural } from '../../../core/text/plural.js';
 import { withoutLabel } from '../../../core/text/repeats.js';
 import type { RolloutStep, RolloutView } from '../../protocol.js';
-import type { Tone } from './bucket.js';
-import type { Sign } from './group-status.js';
-import { lengthText } from './time.js';
+import type { ColorTone } from './bucket.js';
+import type { IconName } from './group-status.js';
+import { twoUnitDurationText } from './time.js';
 
-const LOOKS: Readonly<Record<string, { word: string; tone: Tone; sign: Sign }>> = {
+const LOOKS: Readonly<Record<string, { word: string; tone: ColorTone; sign: IconName }>> = {
   running: { word: 'updating', tone: 'busy', sign: 'turn' },
   paused: { word: 'paused', tone: 'doubt', sign: 'pause' },
   succeeded: { word: 'succeeded', tone: 'good', sign: 'check' },
@@ -16,17 +16,17 @@ const LOOKS: Readonly<Record<string, { word: string; tone: Tone; sign: Sign }>> 
   stopped: { word: 'stopped', tone: 'doubt', sign: 'pause' },
 };
 
-export const rolloutLook = (
+export const rolloutBadgeOf = (
   status: string,
-): { readonly word: string; readonly tone: Tone; readonly sign: Sign } =>
+): { readonly word: string; readonly tone: ColorTone; readonly sign: IconName } =>
   LOOKS[status] ?? { word: status, tone: 'still', sign: 'dash' };
 
 /** Removes a leading status from a reason, since the status is shown before it. */
-export const rolloutReason = (status: string, reason: string): string =>
-  withoutLabel(reason, rolloutLook(status).word);
+export const rolloutReasonText = (status: string, reason: string): string =>
+  withoutLabel(reason, rolloutBadgeOf(status).word);
 
 /** For example `rollback · 2 in health checks · 1 failure`. */
-export const rolloutFacts = ({ batch, failures, isRollback }: RolloutView): string =>
+export const rolloutFactsText = ({ batch, failures, isRollback }: RolloutView): string =>
   [
     ...(isRollback ? ['rollback'] : []),
     ...(batch > 0 ? [`${batch} in health checks`] : []),
@@ -34,11 +34,13 @@ export const rolloutFacts = ({ batch, failures, isRollback }: RolloutView): stri
   ].join(' · ');
 
 /** The completed share, from 0 to 1. An empty rollout is complete. */
-export const rolloutShare = ({ replaced, total }: Pick<RolloutView, 'replaced' | 'total'>): number =>
-  total === 0 ? 1 : Math.min(1, replaced / total);
+export const rolloutCompletedShare = ({
+  replaced,
+  total,
+}: Pick<RolloutView, 'replaced' | 'total'>): number => (total === 0 ? 1 : Math.min(1, replaced / total));
 
 /** The name and the extent of a step, in a rollout of `total` instances. */
-export const stepText = (
+export const rolloutStepLabel = (
   step: RolloutStep,
   total: number,
 ): { readonly name: string; readonly detail: string } => {
@@ -46,7 +48,7 @@ export const stepText = (
     case 'canary':
       return { name: 'Canary', detail: plural(step.upTo, 'instance') };
     case 'canary-bake':
-      return { name: 'Canary bake', detail: lengthText(step.waitMs) };
+      return { name: 'Canary bake', detail: twoUnitDurationText(step.waitMs) };
     case 'replace':
       return {
         name: 'Replace',
@@ -55,11 +57,11 @@ export const stepText = (
     case 'checkpoint':
       return {
         name: `Checkpoint ${step.atPercent}%`,
-        detail: step.wait === 'approval' ? 'approval' : lengthText(step.wait),
+        detail: step.wait === 'approval' ? 'approval' : twoUnitDurationText(step.wait),
       };
     case 'grow':
       return { name: 'Scale out', detail: `to ${step.size}` };
     case 'bake':
-      return { name: 'Bake', detail: lengthText(step.waitMs) };
+      return { name: 'Bake', detail: twoUnitDurationText(step.waitMs) };
   }
 };

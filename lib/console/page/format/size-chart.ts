@@ -1,7 +1,7 @@
 import type { PlannedGrowth, SizesView } from '../../protocol.js';
 
 /** The size of the SVG's view box, which is stretched to fit. */
-export const CHART = { width: 288, height: 60 };
+export const CHART_VIEW_BOX = { width: 288, height: 60 };
 
 export interface SizeChart {
   /** The instance count at the chart's upper edge. */
@@ -20,7 +20,7 @@ export interface SizeChart {
 }
 
 /** Drops the time before the group existed, which would squeeze a young group into a corner. */
-export const sinceKnown = (view: SizesView): SizesView => {
+export const sizesSinceCreation = (view: SizesView): SizesView => {
   const first = view.sizes[0]?.at ?? view.from;
   const { needs, expected } = view;
   if (needs === undefined) return { ...view, from: first };
@@ -42,7 +42,7 @@ const endOf = ({ from, until, expected }: SizesView, growth: PlannedGrowth | und
 };
 
 /** The scale fits the sizes and needs. Limits far above them are cut off, because they would flatten the lines. */
-export const sizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart => {
+export const buildSizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart => {
   const { from, until, sizes, running = [], limits, needs } = view;
   const end = endOf(view, growth);
   const expected = view.expected && {
@@ -52,8 +52,8 @@ export const sizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart =>
   const known = [...(needs?.instances ?? []), ...(expected?.instances ?? [])].flatMap((need) => need ?? []);
   const most = Math.max(...sizes.map(({ size }) => size), ...running.map(({ count }) => count), ...known, 1);
   const top = Math.ceil(most * 1.15);
-  const x = (at: number): number => round(((at - from) / (end - from)) * CHART.width);
-  const y = (count: number): number => round((1 - Math.min(count, top) / top) * CHART.height);
+  const x = (at: number): number => round(((at - from) / (end - from)) * CHART_VIEW_BOX.width);
+  const y = (count: number): number => round((1 - Math.min(count, top) / top) * CHART_VIEW_BOX.height);
   const steps = <T extends { readonly at: number }>(all: readonly T[], of: (one: T) => number): string =>
     all
       .map((one, index) => {
@@ -62,7 +62,7 @@ export const sizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart =>
       })
       .join('');
   const lineAt = (at: number | undefined): string =>
-    at !== undefined && at >= until && at < end ? `M${x(at)} 0V${CHART.height}` : '';
+    at !== undefined && at >= until && at < end ? `M${x(at)} 0V${CHART_VIEW_BOX.height}` : '';
   return {
     top,
     limits: limits

@@ -1,10 +1,10 @@
-import type { Mark } from '../../protocol.js';
+import type { HistoryMark } from '../../protocol.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 
 /** The time spans of the history chart. */
-export const SPANS = [
+export const HISTORY_SPANS = [
   { label: '1 hour', ms: HOUR },
   { label: '1 day', ms: DAY },
   { label: '1 week', ms: 7 * DAY },
@@ -12,20 +12,24 @@ export const SPANS = [
 ] as const;
 
 /** The shortest span that shows a commit or rollout, or else the longest. */
-export const spanFor = (marks: readonly Mark[], now: number): number => {
+export const defaultHistorySpan = (marks: readonly HistoryMark[], now: number): number => {
   const newest = Math.max(...marks.filter(({ kind }) => kind !== 'failure').map(({ time }) => time));
-  return (SPANS.find(({ ms }) => now - newest <= ms * 0.9) ?? SPANS[3]).ms;
+  return (HISTORY_SPANS.find(({ ms }) => now - newest <= ms * 0.9) ?? HISTORY_SPANS[3]).ms;
 };
 
-export interface PlacedMark {
-  readonly mark: Mark;
+export interface PositionedMark {
+  readonly mark: HistoryMark;
   /** Share of the width, 0 to 1: where it begins, and how long it is. */
   readonly left: number;
   readonly width: number;
 }
 
 /** Marks that reach into the time from `now - span` to `now`, in their order. */
-export const placeMarks = (marks: readonly Mark[], now: number, span: number): readonly PlacedMark[] => {
+export const positionMarks = (
+  marks: readonly HistoryMark[],
+  now: number,
+  span: number,
+): readonly PositionedMark[] => {
   const from = now - span;
   return marks.flatMap((mark) => {
     const until = mark.kind === 'rollout' ? Math.min(mark.until ?? now, now) : mark.time;

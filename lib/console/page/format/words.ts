@@ -1,5 +1,5 @@
 /** A part of a sentence: an instance ID, an ISO 8601 time, or the text between them. */
-export interface Word {
+export interface SentencePart {
   readonly kind: 'text' | 'id' | 'time';
   readonly word: string;
   /** Where it begins in the sentence. */
@@ -10,13 +10,13 @@ const ID = /^i-x?[0-9a-f]{8,17}$/;
 const SPECIAL = /(\bi-x?[0-9a-f]{8,17}\b|\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/;
 
 /** A user's text can look like a time without being one. */
-const kindOf = (word: string): Word['kind'] => {
+const kindOf = (word: string): SentencePart['kind'] => {
   if (ID.test(word)) return 'id';
   return Number.isNaN(Date.parse(word)) ? 'text' : 'time';
 };
 
 /** The parts of a sentence in their order; together they are the sentence again. */
-export const wordsOf = (sentence: string): readonly Word[] => {
+export const splitSentenceParts = (sentence: string): readonly SentencePart[] => {
   let at = 0;
   return sentence.split(SPECIAL).flatMap((word, index) => {
     const begin = at;

@@ -1,21 +1,21 @@
 import { effect } from '@preact/signals';
-import { HEARTBEAT_MS, type Message } from '../../protocol.js';
-import { parseVisible } from '../format/parse-visible.js';
-import { joinStream } from './shared-stream.js';
-import { link, selected, tick, world } from './store.js';
-import { afterMessage, withoutGroup } from './world.js';
+import { HEARTBEAT_MS, type StreamMessage } from '../../protocol.js';
+import { parseJsonEscapingBidi } from '../format/parse-visible.js';
+import { joinSharedStream } from './shared-stream.js';
+import { pageTime, receivedState, selectedGroupId, streamConnection } from './store.js';
+import { applyServerMessage, withoutOpenGroup } from './world.js';
 
 /** Two heartbeats missed, and a little for a slow network. */
 const SILENT_MS = 2 * HEARTBEAT_MS + 2_000;
 
 /** Follows the fleet and the open group. */
-export const connect = (): void => {
+export const connectToServer = (): void => {
   setInterval(() => {
-    tick.value = Date.now();
+    pageTime.value = Date.now();
   }, 1_000);
   effect(() => {
-    const group = selected.value;
-    world.value = withoutGroup(world.peek());
+    const group = selectedGroupId.value;
+    receivedState.value = withoutOpenGroup(receivedState.peek());
     return listen(group);
   });
 };
@@ -26,10 +26,10 @@ const listen = (group: string | undefined): (() => void) => {
   const join = () => {
     leave?.();
     heardAt = Date.now();
-    leave = joinStream(group, (data) => {
+    leave = joinSharedStream(group, (data) => {
       heardAt = Date.now();
       if (data === undefined) lose();
-      else hear(parseVisible(data) as Message, group);
+      else hear(parseJsonEscapingBidi(data) as StreamMessage, group);
     });
   };
   const guard = setInterval(() => {
@@ -51,21 +51,21 @@ const listen = (group: string | undefined): (() => void) => {
 };
 
 const lose = (): void => {
-  if (link.peek().kind !== 'lost') link.value = { kind: 'lost', since: Date.now() };
+  if (streamConnection.peek().kind !== 'lost') streamConnection.value = { kind: 'lost', since: Date.now() };
 };
 
-const groupOf = (message: Message): string | undefined => {
+const groupOf = (message: StreamMessage): string | undefined => {
   if (message.kind === 'group') return message.group.id;
   if (message.kind === 'no-group') return message.id;
   return message.kind === 'events' ? message.group : undefined;
 };
 
-const hear = (message: Message, group: string | undefined): void => {
-  const { hello } = world.peek();
+const hear = (message: StreamMessage, group: string | undefined): void => {
+  const { hello } = receivedState.peek();
   // The server has restarted, perhaps with another version of the page.
   if (message.kind === 'hello' && hello !== undefined && hello.token !== message.token) location.reload();
-  if (link.peek().kind !== 'live') link.value = { kind: 'live' };
+  if (streamConnection.peek().kind !== 'live') streamConnection.value = { kind: 'live' };
   if ((groupOf(message) ?? group) !== group) return;
-  tick.value = Date.now();
-  world.value = afterMessage(world.peek(), message, Date.now());
+  pageTime.value = Date.now();
+  receivedState.value = applyServerMessage(receivedState.peek(), message, Date.now());
 };

@@ -1,9 +1,9 @@
 import { batch, signal } from '@preact/signals';
 import type { PlanView } from '../../protocol.js';
-import { dismissOutcomes } from './notes.js';
+import { dismissFinishedNotifications } from './notes.js';
 
 /** A confirmation dialog. */
-export interface Question {
+export interface ConfirmationPrompt {
   readonly title: string;
   /** The consequences of the action, one paragraph for each entry. */
   readonly lines: readonly string[];
@@ -16,13 +16,13 @@ export interface Question {
   /** Text that the user must type first, because the action terminates or replaces instances. */
   readonly typed?: string;
   /** Required inputs. */
-  readonly fields?: readonly Field[];
+  readonly fields?: readonly PromptField[];
   /** Receives the values of the fields. @returns whether the action succeeded. */
   readonly run: (values: readonly string[]) => Promise<boolean>;
   readonly onCancel?: (() => void) | undefined;
 }
 
-export interface Field {
+export interface PromptField {
   readonly label: string;
   readonly value: string;
   readonly hint: string;
@@ -32,33 +32,33 @@ export type OpenDialog =
   | 'help'
   /** The editor of a config. With `plansAtOnce`, it opens with the plan. */
   | { readonly editor: { readonly plansAtOnce: boolean } }
-  | { readonly question: Question }
+  | { readonly question: ConfirmationPrompt }
   /** Asks for the size of a group, and says what that would do. */
   | { readonly scale: string; readonly size?: number }
   /** Compares two revisions of a group. */
   | { readonly compare: { readonly group: string; readonly from: number; readonly to: number } };
 
 /** The dialog that is open; one at a time. */
-export const dialog = signal<OpenDialog | undefined>(undefined);
+export const currentDialog = signal<OpenDialog | undefined>(undefined);
 
 /** Counts the openings, so that a dialog which is opened again begins without its earlier input. */
-export const opening = signal(0);
+export const dialogOpenCount = signal(0);
 
 export const openDialog = (next: OpenDialog): void =>
   batch(() => {
-    dismissOutcomes();
-    opening.value += 1;
-    dialog.value = next;
+    dismissFinishedNotifications();
+    dialogOpenCount.value += 1;
+    currentDialog.value = next;
   });
 
-export const ask = (question: Question): void => openDialog({ question });
+export const openConfirmation = (question: ConfirmationPrompt): void => openDialog({ question });
 
 export const closeDialog = (): void => {
-  dialog.value = undefined;
+  currentDialog.value = undefined;
 };
 
 /** Runs the action of the open dialog. The dialog stays, with its input, until the action has succeeded. */
-export const closeAfter = async (run: () => Promise<boolean>): Promise<void> => {
-  const own = opening.peek();
-  if ((await run()) && opening.peek() === own) closeDialog();
+export const closeDialogOnSuccess = async (run: () => Promise<boolean>): Promise<void> => {
+  const own = dialogOpenCount.peek();
+  if ((await run()) && dialogOpenCount.peek() === own) closeDialog();
 };

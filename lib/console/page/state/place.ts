@@ -1,11 +1,11 @@
 /** The route in the page's URL. */
-export interface Place {
+export interface PageRoute {
   /** The open group. */
   readonly group?: string;
 }
 
 /** Reads `#/group/ID`; anything else is the fleet. */
-export const placeOf = (hash: string): Place => {
+export const routeFromHash = (hash: string): PageRoute => {
   const found = /^#\/group\/(.+)$/.exec(hash)?.[1];
   if (found === undefined) return {};
   try {
@@ -15,5 +15,5 @@ export const placeOf = (hash: string): Place => {
   }
 };
 
-export const hashOf = ({ group }: Place): string =>
+export const hashOfRoute = ({ group }: PageRoute): string =>
   group === undefined ? '#/' : `#/group/${encodeURIComponent(group)}`;

@@ -1,14 +1,14 @@
-import type { Action, Consent, PlanView } from '../../protocol.js';
-import { act, readVisibly, tellOutcome } from './act.js';
-import { ask, type Question } from './dialogs.js';
-import { tell, whilePending } from './notes.js';
+import type { ActionConsent, ConsoleAction, PlanView } from '../../protocol.js';
+import { postAction, readWithProgress, showActionOutcome } from './act.js';
+import { type ConfirmationPrompt, openConfirmation } from './dialogs.js';
+import { showNotification, showPendingDuring } from './notes.js';
 
 type Confirmable = Extract<
-  Action,
+  ConsoleAction,
   { kind: 'commit' | 'scale' | 'rollback' | 'restart' | 'replace' | 'restore' }
 >;
 
-interface Running extends Pick<Question, 'verb' | 'onCancel'> {
+interface Running extends Pick<ConfirmationPrompt, 'verb' | 'onCancel'> {
   /** The plans that the user has seen. */
   readonly plans: readonly PlanView[];
   /** The user has typed the group's name already. */
@@ -18,7 +18,7 @@ interface Running extends Pick<Question, 'verb' | 'onCancel'> {
   readonly onDone?: () => void;
 }
 
-const basedOnPlans = (plans: readonly PlanView[]): NonNullable<Consent['basedOn']> =>
+const basedOnPlans = (plans: readonly PlanView[]): NonNullable<ActionConsent['basedOn']> =>
   Object.fromEntries(
     plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
   );
@@ -34,48 +34,51 @@ const namesToType = (plans: readonly PlanView[]): string => {
  * Runs an action only as it was planned. A stale plan is replaced by the current one, and a question of the control plane is put
  * to the user. @returns whether the action has run.
  */
-export const runPlanned = async (action: Confirmable, running: Running): Promise<boolean> => {
+export const runPlannedAction = async (action: Confirmable, running: Running): Promise<boolean> => {
   const { plans, verb, isTyped, planAgain, onDone, onCancel } = running;
-  const answer = await whilePending(act({ ...action, basedOn: basedOnPlans(plans) }));
+  const answer = await showPendingDuring(postAction({ ...action, basedOn: basedOnPlans(plans) }));
   if (!answer.ok && answer.error.isStale) {
     await planAgain();
-    tell('Nothing was done, because a group was changed after the plan was made. Review the new plan.', true);
+    showNotification(
+      'Nothing was done, because a group was changed after the plan was made. Review the new plan.',
+      true,
+    );
     return false;
   }
   if (!answer.ok && answer.error.code === 'ConfirmationNeeded' && !action.confirm) {
-    ask({
+    openConfirmation({
       title: `${verb} anyway?`,
       lines: [answer.error.message],
       verb,
       ...(!isTyped && { typed: namesToType(plans) }),
-      run: () => runPlanned({ ...action, confirm: true }, running),
+      run: () => runPlannedAction({ ...action, confirm: true }, running),
       onCancel,
     });
     return false;
   }
   if (answer.ok) onDone?.();
-  return tellOutcome(answer);
+  return showActionOutcome(answer);
 };
 
 /** Shows the plan of an action, and runs it once the user has typed the group's name. */
-export const askPlanned = async (
+export const confirmPlannedAction = async (
   action: Exclude<Confirmable, { kind: 'commit' }>,
-  question: Pick<Question, 'title' | 'lines' | 'verb'>,
+  question: Pick<ConfirmationPrompt, 'title' | 'lines' | 'verb'>,
 ): Promise<void> => {
-  const result = await readVisibly({ ...action, pretend: true });
+  const result = await readWithProgress({ ...action, pretend: true });
   if (result === undefined) return;
   const plans = result.kind === 'plans' ? result.plans : [];
-  const planAgain = () => askPlanned(action, question);
-  ask({
+  const planAgain = () => confirmPlannedAction(action, question);
+  openConfirmation({
     ...question,
     plans,
     typed: action.group,
-    run: () => runPlanned(action, { plans, verb: question.verb, isTyped: true, planAgain }),
+    run: () => runPlannedAction(action, { plans, verb: question.verb, isTyped: true, planAgain }),
   });
 };
 
-export const askRollback = (group: string, revision?: number): Promise<void> =>
-  askPlanned(
+export const confirmRollback = (group: string, revision?: number): Promise<void> =>
+  confirmPlannedAction(
     { kind: 'rollback', group, ...(revision === undefined ? {} : { revision }) },
     {
       title: `Roll ${group} back${revision === undefined ? '' : ` to revision ${revision}`}?`,

@@ -1,5 +1,5 @@
 /** A value that is stored for the next visit, if the browser allows that. */
-export const setting = (key: string, storage = (): Storage => localStorage) => ({
+export const storedSetting = (key: string, storage = (): Storage => localStorage) => ({
   read: (): string | null => {
     try {
       return storage().getItem(key);

@@ -1,4 +1,4 @@
-import { STREAM_PATH } from '../../protocol.js';
+import { CONSOLE_STREAM_PATH } from '../../protocol.js';
 
 /**
  * A browser opens at most six connections to a server, so all tabs share one stream. The tab that holds the lock `STREAM` reads
@@ -37,7 +37,7 @@ const read = async (signal: AbortSignal, relay: (event: Relayed) => void): Promi
     source?.close();
     if (signal.aborted) return;
     const openedAt = Date.now();
-    source = new EventSource(`${STREAM_PATH}?${query}`);
+    source = new EventSource(`${CONSOLE_STREAM_PATH}?${query}`);
     source.onmessage = ({ data }) => relay({ openedAt, data: String(data) });
     source.onerror = () => {
       relay({ openedAt });
@@ -60,7 +60,7 @@ const read = async (signal: AbortSignal, relay: (event: Relayed) => void): Promi
  * Takes the stream over, so that it begins again with the full state and has this tab's group. `hear` gets the data of each event,
  * or `undefined` when the stream breaks. @returns the function that ends this.
  */
-export const joinStream = (group: string | undefined, hear: (data?: string) => void): (() => void) => {
+export const joinSharedStream = (group: string | undefined, hear: (data?: string) => void): (() => void) => {
   const left = new AbortController();
   const tabs = new BroadcastChannel(STREAM);
   let newest = Date.now();

@@ -1,12 +1,12 @@
-import { dialog, openDialog } from './dialogs.js';
-import { openPlan } from './draft.js';
-import { hashOf } from './place.js';
-import { faultsShown, isLocal, openCell, selected, shownGroups } from './store.js';
+import { currentDialog, openDialog } from './dialogs.js';
+import { openPlanDialog } from './draft.js';
+import { hashOfRoute } from './place.js';
+import { isFaultPanelShown, isLocalCloud, openCellKey, selectedGroupId, shownGroups } from './store.js';
 import { switchTheme } from './theme.js';
-import { switchZone } from './zone.js';
+import { toggleUtcDisplay } from './zone.js';
 
 /** Every shortcut, as the help lists it. */
-export const SHORTCUTS: readonly { readonly keys: readonly string[]; readonly does: string }[] = [
+export const KEYBOARD_SHORTCUTS: readonly { readonly keys: readonly string[]; readonly does: string }[] = [
   { keys: ['j', 'k'], does: 'next or previous group' },
   { keys: ['g'], does: 'show all groups' },
   { keys: ['p'], does: 'plan a config' },
@@ -21,13 +21,13 @@ export const SHORTCUTS: readonly { readonly keys: readonly string[]; readonly do
 ];
 
 const go = (group?: string): void => {
-  location.hash = hashOf(group === undefined ? {} : { group });
+  location.hash = hashOfRoute(group === undefined ? {} : { group });
 };
 
 const step = (by: number): void => {
   const ids = shownGroups.value.map(({ id }) => id);
   if (ids.length === 0) return;
-  const at = ids.indexOf(selected.value ?? '');
+  const at = ids.indexOf(selectedGroupId.value ?? '');
   go(ids[at === -1 ? (by > 0 ? 0 : ids.length - 1) : (at + by + ids.length) % ids.length]);
 };
 
@@ -35,13 +35,13 @@ const DOES: Readonly<Record<string, () => void>> = {
   j: () => step(1),
   k: () => step(-1),
   g: () => go(),
-  p: () => openPlan(),
+  p: () => openPlanDialog(),
   '/': () => document.querySelector<HTMLInputElement>('#event-filter, #main #group-filter')?.focus(),
   f: () => {
-    if (isLocal.value) faultsShown.value = !faultsShown.value;
+    if (isLocalCloud.value) isFaultPanelShown.value = !isFaultPanelShown.value;
   },
   t: switchTheme,
-  u: switchZone,
+  u: toggleUtcDisplay,
   '?': () => openDialog('help'),
 };
 
@@ -49,13 +49,13 @@ const DOES: Readonly<Record<string, () => void>> = {
 export const listenForShortcuts = (): void => {
   addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    if (event.key === 'Escape' && dialog.value === undefined) {
+    if (event.key === 'Escape' && currentDialog.value === undefined) {
       // The browser would empty a search field.
       if (isTyping(event.target)) event.preventDefault();
-      else openCell.value = undefined;
+      else openCellKey.value = undefined;
       return;
     }
-    if (dialog.value !== undefined || isTyping(event.target)) return;
+    if (currentDialog.value !== undefined || isTyping(event.target)) return;
     const does = DOES[event.key];
     if (does === undefined) return;
     event.preventDefault();

@@ -1,23 +1,23 @@
 import { plural } from '../../../core/text/plural.js';
-import type { Answer } from '../../protocol.js';
-import { act, tellOutcome } from './act.js';
-import { ask } from './dialogs.js';
-import { whilePending } from './notes.js';
-import { askPlanned } from './planned.js';
+import type { ActionResponse } from '../../protocol.js';
+import { postAction, showActionOutcome } from './act.js';
+import { openConfirmation } from './dialogs.js';
+import { showPendingDuring } from './notes.js';
+import { confirmPlannedAction } from './planned.js';
 
 const POLL_MS = 2_000;
 const MAX_POLLS = 30;
 
-const done = (message: string): Answer => ({ ok: true, result: { kind: 'done', message } });
+const done = (message: string): ActionResponse => ({ ok: true, result: { kind: 'done', message } });
 
 /** Orders a set, and waits until each pet has begun it: a pass takes it, and EC2 may refuse. */
-const takeSnapshot = async (group: string): Promise<Answer> => {
-  const ordered = await act({ kind: 'snapshot', group });
+const takeSnapshot = async (group: string): Promise<ActionResponse> => {
+  const ordered = await postAction({ kind: 'snapshot', group });
   if (!ordered.ok || ordered.result.kind !== 'set') return ordered;
   const { set, pets } = ordered.result;
   for (let polls = 0; polls < MAX_POLLS; polls += 1) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    const progress = await act({ kind: 'set-progress', group, set });
+    const progress = await postAction({ kind: 'set-progress', group, set });
     if (!progress.ok) return progress;
     if (progress.result.kind === 'set' && progress.result.pets >= pets)
       return done(
@@ -28,20 +28,20 @@ const takeSnapshot = async (group: string): Promise<Answer> => {
   return { ok: false, error: { code: 'Unanswered', message, issues: [] } };
 };
 
-export const askSnapshot = (group: string): void =>
-  ask({
+export const confirmSnapshot = (group: string): void =>
+  openConfirmation({
     title: `Take a snapshot of ${group}?`,
     lines: ["Takes a snapshot of each pet's disks, which stays, and is billed, until you delete it."],
     verb: 'Take snapshot',
-    run: async () => tellOutcome(await whilePending(takeSnapshot(group))),
+    run: async () => showActionOutcome(await showPendingDuring(takeSnapshot(group))),
   });
 
-export const askRestore = (
+export const confirmRestore = (
   group: string,
   pet: string,
   sources: { readonly from: readonly string[]; readonly only?: boolean },
 ): Promise<void> =>
-  askPlanned(
+  confirmPlannedAction(
     { kind: 'restore', group, ...sources },
     { title: `Restore ${pet} of ${group}?`, lines: [], verb: 'Restore' },
   );

@@ -1,83 +1,88 @@
 import { computed, signal } from '@preact/signals';
-import { byAttention, groupStatus } from '../format/group-status.js';
-import { headline } from '../format/headline.js';
+import { groupStatusBadge, sortGroupsByAttention } from '../format/group-status.js';
+import { fleetHeadlineOf } from '../format/headline.js';
 import { matchingGroups } from '../format/matching-groups.js';
-import { type Place, placeOf } from './place.js';
-import { EMPTY_WORLD, planeNow, type World } from './world.js';
+import { type PageRoute, routeFromHash } from './place.js';
+import { controlPlaneTimeAt, EMPTY_RECEIVED_STATE, type ReceivedState } from './world.js';
 
 /** The state of the event stream. `lost`: it broke at `since` (page time), and is reconnecting. */
-export type Link =
+export type StreamConnection =
   | { readonly kind: 'connecting' }
   | { readonly kind: 'live' }
   | { readonly kind: 'lost'; readonly since: number };
 
-export const world = signal<World>(EMPTY_WORLD);
-export const link = signal<Link>({ kind: 'connecting' });
-export const place = signal<Place>(placeOf(location.hash));
+export const receivedState = signal<ReceivedState>(EMPTY_RECEIVED_STATE);
+export const streamConnection = signal<StreamConnection>({ kind: 'connecting' });
+export const currentRoute = signal<PageRoute>(routeFromHash(location.hash));
 
 /** The page's own time, each second. */
-export const tick = signal(Date.now());
+export const pageTime = signal(Date.now());
 /** The control plane's time. */
-export const now = computed(() => planeNow(world.value, tick.value));
+export const controlPlaneTime = computed(() => controlPlaneTimeAt(receivedState.value, pageTime.value));
 
-export const hello = computed(() => world.value.hello);
-export const isLocal = computed(() => hello.value?.where === 'local');
+export const serverHello = computed(() => receivedState.value.hello);
+export const isLocalCloud = computed(() => serverHello.value?.where === 'local');
 /** The reason why the console is read-only, if it is. */
-export const readOnly = computed(() => hello.value?.readOnly);
+export const readOnlyReason = computed(() => serverHello.value?.readOnly);
 /** The stack of a group, if the console shows several. */
-export const stackOf = (group: string): string | undefined =>
-  hello.value?.stacks?.find((label) => group.startsWith(`${label}/`));
-export const groups = computed(() => world.value.groups);
-export const attention = computed(() => world.value.attention ?? []);
-export const sortedGroups = computed(() => byAttention([...(groups.value?.values() ?? [])]));
+export const stackOfGroup = (group: string): string | undefined =>
+  serverHello.value?.stacks?.find((label) => group.startsWith(`${label}/`));
+export const groupSummaries = computed(() => receivedState.value.groups);
+export const attentionItems = computed(() => receivedState.value.attention ?? []);
+export const sortedGroups = computed(() =>
+  sortGroupsByAttention([...(groupSummaries.value?.values() ?? [])]),
+);
 /** A larger fleet is shown as rows and tiles, with a filter. */
-export const FEW_GROUPS = 12;
+export const MAX_SMALL_FLEET_GROUPS = 12;
 /** Shows only groups that match it, when there are more than a few. */
 export const groupFilter = signal(new URLSearchParams(location.search).get('filter') ?? '');
 export const shownGroups = computed(() =>
-  sortedGroups.value.length > FEW_GROUPS
+  sortedGroups.value.length > MAX_SMALL_FLEET_GROUPS
     ? matchingGroups(sortedGroups.value, groupFilter.value)
     : sortedGroups.value,
 );
-export const selected = computed(() => place.value.group);
+export const selectedGroupId = computed(() => currentRoute.value.group);
 /** The open group, once it has been received. */
-export const detail = computed(() => {
-  const { detail: told } = world.value;
-  return told?.id === selected.value ? told : undefined;
+export const openGroupDetail = computed(() => {
+  const { detail: told } = receivedState.value;
+  return told?.id === selectedGroupId.value ? told : undefined;
 });
 /** The title of the browser's tab: the state of the open group, or of the fleet. */
 export const pageTitle = computed(() => {
-  const of = selected.value;
-  const group = of === undefined ? undefined : (detail.value ?? groups.value?.get(of));
-  if (group !== undefined) return `${group.id}: ${groupStatus(group).word} · Holdfast`;
-  if (of !== undefined || groups.value === undefined) return 'Holdfast';
-  return `${headline([...groups.value.values()]).title} · Holdfast`;
+  const of = selectedGroupId.value;
+  const group = of === undefined ? undefined : (openGroupDetail.value ?? groupSummaries.value?.get(of));
+  if (group !== undefined) return `${group.id}: ${groupStatusBadge(group).word} · Holdfast`;
+  if (of !== undefined || groupSummaries.value === undefined) return 'Holdfast';
+  return `${fleetHeadlineOf([...groupSummaries.value.values()]).title} · Holdfast`;
 });
-export const events = computed(() => (world.value.eventsOf === selected.value ? world.value.events : []));
-export const faults = computed(() => world.value.faults);
+export const openGroupEvents = computed(() =>
+  receivedState.value.eventsOf === selectedGroupId.value ? receivedState.value.events : [],
+);
+export const activeFaults = computed(() => receivedState.value.faults);
 /** The reason why the data may be stale. */
 export const staleReason = computed(() =>
-  link.value.kind === 'lost'
+  streamConnection.value.kind === 'lost'
     ? 'Not connected'
-    : world.value.trouble === undefined
+    : receivedState.value.trouble === undefined
       ? undefined
-      : `${isPartial.value ? 'A' : 'The'} control plane is not responding (${world.value.trouble})`,
+      : `${isPartial.value ? 'A' : 'The'} control plane is not responding (${receivedState.value.trouble})`,
 );
 
 /** Only some stacks do not respond. Their groups are marked, and the others are live. */
 const isPartial = computed(() => {
-  const told = [...(groups.value?.values() ?? [])].map(({ unobserved }) => unobserved === true);
-  return hello.value?.stacks !== undefined && new Set(told).size === 2;
+  const told = [...(groupSummaries.value?.values() ?? [])].map(({ unobserved }) => unobserved === true);
+  return serverHello.value?.stacks !== undefined && new Set(told).size === 2;
 });
 /** Whether all data may be stale. */
-export const isStale = computed(
-  () => link.value.kind === 'lost' || (world.value.trouble !== undefined && !isPartial.value),
+export const isDataStale = computed(
+  () =>
+    streamConnection.value.kind === 'lost' || (receivedState.value.trouble !== undefined && !isPartial.value),
 );
 
 /** The instance whose panel is open, by the cell's key. */
-export const openCell = signal<string | undefined>(undefined);
+export const openCellKey = signal<string | undefined>(undefined);
 /** Only events that contain this text are shown. */
 export const eventFilter = signal('');
 /** The panel beside the picture. */
 export const sideTab = signal<'events' | 'revisions' | 'spec'>('events');
-export const faultsShown = signal(false);
+export const isFaultPanelShown = signal(false);

@@ -1,18 +1,18 @@
 import type {
   AttentionItem,
-  Cell,
   ClockView,
   FaultsView,
   GroupDetail,
   GroupSummary,
-  Hello,
-  Message,
+  HelloMessage,
+  InstanceCell,
+  StreamMessage,
   TimelineEvent,
 } from '../../protocol.js';
 
 /** Everything that the server has sent. It is immutable; each message creates the next value. */
-export interface World {
-  readonly hello?: Hello;
+export interface ReceivedState {
+  readonly hello?: HelloMessage;
   /** Includes the page's time at which it was received. */
   readonly clock?: ClockView & { readonly toldAt: number };
   /** `undefined` until the first list came. */
@@ -29,13 +29,17 @@ export interface World {
   readonly trouble?: string;
 }
 
-export const EMPTY_WORLD: World = { events: [] };
+export const EMPTY_RECEIVED_STATE: ReceivedState = { events: [] };
 
 /** A page that stays open for days must not grow. */
-const MOST_EVENTS = 5_000;
+const MAX_LOADED_EVENTS = 5_000;
 
 /** The world after one message, which came at `toldAt` on the page's own clock. Pure. */
-export const afterMessage = (world: World, message: Message, toldAt: number): World => {
+export const applyServerMessage = (
+  world: ReceivedState,
+  message: StreamMessage,
+  toldAt: number,
+): ReceivedState => {
   switch (message.kind) {
     case 'hello': {
       // A new stream reports only trouble that still lasts.
@@ -70,8 +74,8 @@ export const afterMessage = (world: World, message: Message, toldAt: number): Wo
 };
 
 const afterGroups = (
-  world: World,
-  { changed, gone, all }: Extract<Message, { kind: 'groups' }>,
+  world: ReceivedState,
+  { changed, gone, all }: Extract<StreamMessage, { kind: 'groups' }>,
 ): ReadonlyMap<string, GroupSummary> => {
   const groups = new Map(all ? [] : world.groups);
   for (const id of gone) groups.delete(id);
@@ -81,19 +85,22 @@ const afterGroups = (
 
 /** A reset replaces the events of its period. Older events stay, unless that would leave a gap. */
 const afterEvents = (
-  { events, eventsOf }: World,
-  { group, events: told, reset }: Extract<Message, { kind: 'events' }>,
+  { events, eventsOf }: ReceivedState,
+  { group, events: told, reset }: Extract<StreamMessage, { kind: 'events' }>,
 ): readonly TimelineEvent[] => {
   const known = eventsOf === group ? events : [];
   const from = told[0]?.key ?? '';
   const meets = known.some(({ key }) => key === from);
   const old = !reset ? known : meets ? known.filter(({ key }) => key < from) : [];
-  return joined(old, told).slice(-MOST_EVENTS);
+  return joined(old, told).slice(-MAX_LOADED_EVENTS);
 };
 
 /** Prepends older events of the open group. */
-export const withOlder = (world: World, group: string, older: readonly TimelineEvent[]): World =>
-  world.eventsOf === group ? { ...world, events: joined(older, world.events) } : world;
+export const withOlderEvents = (
+  world: ReceivedState,
+  group: string,
+  older: readonly TimelineEvent[],
+): ReceivedState => (world.eventsOf === group ? { ...world, events: joined(older, world.events) } : world);
 
 /** Concatenates two lists, without duplicates. */
 const joined = (old: readonly TimelineEvent[], young: readonly TimelineEvent[]): readonly TimelineEvent[] => {
@@ -114,17 +121,17 @@ const withKnownCells = (group: GroupDetail, before: GroupDetail | undefined): Gr
   };
 };
 
-const isSame = (a: Cell, b: Cell): boolean => {
-  const keys = Object.keys(a) as (keyof Cell)[];
+const isSame = (a: InstanceCell, b: InstanceCell): boolean => {
+  const keys = Object.keys(a) as (keyof InstanceCell)[];
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
 };
 
 /** Drops the open group's data, when another group is opened. */
-export const withoutGroup = (world: World): World => {
+export const withoutOpenGroup = (world: ReceivedState): ReceivedState => {
   const { detail: _, unknown: __, eventsOf: ___, ...rest } = world;
   return { ...rest, events: [] };
 };
 
 /** The control plane's time, when the page's own is `pageNow`. */
-export const planeNow = ({ clock }: World, pageNow: number): number =>
+export const controlPlaneTimeAt = ({ clock }: ReceivedState, pageNow: number): number =>
   clock === undefined ? pageNow : clock.now + clock.speed * (pageNow - clock.toldAt);

@@ -1,12 +1,12 @@
 import { signal } from '@preact/signals';
-import { setting } from './setting.js';
+import { storedSetting } from './setting.js';
 
-const kept = setting('holdfast-time');
+const timeZoneSetting = storedSetting('holdfast-time');
 
 /** Whether times are shown in UTC, as the CLI shows them, instead of the reader's zone. */
-export const isUtc = signal(kept.read() === 'utc');
+export const showsUtc = signal(timeZoneSetting.read() === 'utc');
 
-export const switchZone = (): void => {
-  isUtc.value = !isUtc.value;
-  kept.keep(isUtc.value ? 'utc' : 'local');
+export const toggleUtcDisplay = (): void => {
+  showsUtc.value = !showsUtc.value;
+  timeZoneSetting.keep(showsUtc.value ? 'utc' : 'local');
 };

@@ -5,7 +5,7 @@ import type { Revision } from '../../spec/group-spec.js';
 import type { NetworkInterface } from '../../spec/network-interface.js';
 
 /** Says what holds a pet's address or network interface, and what to do. It never advises terminating a group's member. Without `holder`, no instance has it. */
-export const holderText = (
+export const addressHolderText = (
   slot: LogicalId | undefined,
   own: NetworkInterface | undefined,
   holder: InstanceDescription | undefined,
@@ -23,5 +23,5 @@ export const holderText = (
 };
 
 /** The key of the document that declares the addresses of a group's pets. */
-export const addressKey = ({ interfaces }: Pick<Revision, 'interfaces'>): string =>
+export const addressDocumentKey = ({ interfaces }: Pick<Revision, 'interfaces'>): string =>
   interfaces === undefined ? 'Allocation.LogicalIDs' : 'Instance.Properties.NetworkInterfaceIds';

@@ -1,17 +1,17 @@
 import type { Instant } from '../../base/ids.js';
-import { agreeAt } from '../../base/json-path.js';
-import { reached, untimed } from '../../base/plan-clock.js';
+import { areEqualAtPath } from '../../base/json-path.js';
+import { hasReached, nowWithoutTimer } from '../../base/plan-clock.js';
 import type { GroupRecord } from '../../group/group-record.js';
 import { DIVERGED_AFTER_MS } from '../../group/group-status.js';
-import { type InstanceRecord, isOff, isPresent, stopCause } from '../../member/instance.js';
-import { isEarly } from '../../member/stand-in.js';
+import { type InstanceRecord, isLiveMember, isStoppingOrStopped, stopCause } from '../../member/instance.js';
+import { isEarlyStandIn } from '../../member/stand-in.js';
 import type { Plan } from '../../plan.js';
-import { candidatesOf, failureKey, requestOf } from '../../revision/candidate.js';
-import { limitOfConfig } from '../../revision/fallback-limit.js';
-import { isHeld } from '../../rollout.js';
+import { launchCandidatesOf, launchFailureKey, runInstancesInputOf } from '../../revision/candidate.js';
+import { fallbackLimitOfConfig } from '../../revision/fallback-limit.js';
+import { isRolloutSuspended } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
-import { covers, openPools } from './holds.js';
-import { backoffOf } from './launch-backoff.js';
+import { holdCoversPool, poolsWithoutHold } from './holds.js';
+import { backoffOfRevision } from './launch-backoff.js';
 import { poolsForPet } from './successors.js';
 
 const CAPACITY_KEYS = [
@@ -26,14 +26,14 @@ const CAPACITY_KEYS = [
  * Whether the target of an interrupted rollback cannot fill the group, and the withdrawn release may. A shortage that affects both is
  * no reason to return to that release, and an outage is none until two stand-ins have failed.
  */
-export const needsWithdrawn = (
+export const needsWithdrawnRelease = (
   group: GroupRecord,
   { declared, target, withdrawn }: Readonly<Record<'declared' | 'target' | 'withdrawn', Revision>>,
   records: readonly InstanceRecord[],
   { counts, undone }: Pick<Plan, 'counts' | 'undone'>,
   now: Instant,
 ): boolean => {
-  const present = records.filter(isPresent);
+  const present = records.filter(isLiveMember);
   const membersOf = ({ spec }: Revision) => present.filter((it) => it.configHash === spec.configHash);
   const { allocation } = declared.spec;
   const empty =
@@ -43,20 +43,22 @@ export const needsWithdrawn = (
   // A shortage is recorded for one config, but it affects every request for the same capacity.
   const sharesCapacity =
     target.pins.capabilities === undefined &&
-    CAPACITY_KEYS.every((key) => agreeAt(requestOf(target), requestOf(withdrawn), [key]));
+    CAPACITY_KEYS.every((key) =>
+      areEqualAtPath(runInstancesInputOf(target), runInstancesInputOf(withdrawn), [key]),
+    );
   const holds = group.noRoom.map((hold) =>
     sharesCapacity && hold.configHash === target.spec.configHash ? { ...hold, configHash: undefined } : hold,
   );
   const canLaunch = (revision: Revision, closed = holds) =>
     [revision.pools, ...empty.map((slot) => poolsForPet(slot, revision, group.volumes ?? []))].every(
-      (pools) => openPools(candidatesOf(revision, pools), closed, now, revision).length > 0,
+      (pools) => poolsWithoutHold(launchCandidatesOf(revision, pools), closed, now, revision).length > 0,
     );
   const isAtLimit = (revision: Revision) =>
     membersOf(revision).length >=
-    (limitOfConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
+    (fallbackLimitOfConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
   // Like a lost member, one that a user has stopped says nothing against its release.
   const left = membersOf(withdrawn).filter(
-    (it) => it.everHealthy && !(isOff(it.state) && stopCause(it) === 'user'),
+    (it) => it.everHealthy && !(isStoppingOrStopped(it.state) && stopCause(it) === 'user'),
   );
   const isDown = left.length > 0 && left.every((it) => it.health === 'unhealthy');
   if (isAtLimit(withdrawn) || !canLaunch(withdrawn)) return false;
@@ -64,52 +66,60 @@ export const needsWithdrawn = (
   if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
     const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
     // No timer: this matters only while holds close the target's pools, and each of their retries is a pass.
-    const mayWait = isDown && left.every((it) => !reached(untimed(now), it.healthSince + DIVERGED_AFTER_MS));
+    const mayWait =
+      isDown && left.every((it) => !hasReached(nowWithoutTimer(now), it.healthSince + DIVERGED_AFTER_MS));
     if (haveStandInsFailed(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
   }
   if (isDown) return false;
-  const isBlocked = !canLaunch(target) || (isHeld(group.rollout) && isAtLimit(target));
+  const isBlocked = !canLaunch(target) || (isRolloutSuspended(group.rollout) && isAtLimit(target));
   if (isBlocked && counts.instances < counts.declared) return true;
   // One failure beside an instance that works may be chance.
   const works = membersOf(target).some((it) => it.health === 'healthy');
-  return backoffOf(group, target).failures > (works ? 1 : 0);
+  return backoffOfRevision(group, target).failures > (works ? 1 : 0);
 };
 
 /** Whether the target can be launched, but the withdrawn release cannot. A user may have deregistered its image, for example. */
-export const launchesOnlyTarget = (
+export const canLaunchOnlyTarget = (
   group: GroupRecord,
   { target, withdrawn }: Readonly<Record<'target' | 'withdrawn', Revision>>,
   now: Instant,
 ): boolean => {
   const canLaunch = (revision: Revision) =>
-    openPools(candidatesOf(revision), group.noRoom, now, revision).length > 0;
+    poolsWithoutHold(launchCandidatesOf(revision), group.noRoom, now, revision).length > 0;
   return (!canLaunch(withdrawn) || haveStandInsFailed(group, withdrawn)) && canLaunch(target);
 };
 
 /** A stand-in that is refused or never healthy leaves a back-off, but no hold. With one failure, a brief outage would undo the rollback. */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
-  backoff?.of === failureKey(revision) && backoff.failures > 1;
+  backoff?.of === launchFailureKey(revision) && backoff.failures > 1;
 
 /**
  * Whether the next empty place tries the target again: the group is full, a member shows that the target works, and it has failed only
  * at launch or in an outage from which that member has recovered. Another try after any other timeout would delay every repair. A cluster
  * does not risk another failed successor.
  */
-export const retriesTarget: typeof needsWithdrawn = (group, revisions, records, plan, now) => {
+export const shouldRetryRollbackTarget: typeof needsWithdrawnRelease = (
+  group,
+  revisions,
+  records,
+  plan,
+  now,
+) => {
   const { declared, target } = revisions;
   const isFull = group.orders.length === 0 && plan.counts.healthy >= plan.counts.declared;
   const own = records.filter((it) => it.configHash === target.spec.configHash);
-  const working = own.filter((it) => isPresent(it) && it.health === 'healthy');
+  const working = own.filter((it) => isLiveMember(it) && it.health === 'healthy');
   if (declared.quorum !== undefined || !isFull || working.length === 0) return false;
   const failed = own.filter((it) => it.failureCounted && !it.everHealthy);
   const wasShared = (it: InstanceRecord) =>
-    isEarly(it) && working.some(({ healthSince }) => healthSince > it.launchedAt);
+    isEarlyStandIn(it) && working.some(({ healthSince }) => healthSince > it.launchedAt);
   const mayBeOver =
     failed.length > 0
-      ? failed.every((it) => (!isPresent(it) && !it.destroyedByUs) || wasShared(it))
+      ? failed.every((it) => (!isLiveMember(it) && !it.destroyedByUs) || wasShared(it))
       : group.noRoom.some(
           (hold) =>
-            hold.failure?.stage !== 'boot' && candidatesOf(target).some((pool) => covers(hold, target, pool)),
+            hold.failure?.stage !== 'boot' &&
+            launchCandidatesOf(target).some((pool) => holdCoversPool(hold, target, pool)),
         );
-  return mayBeOver && !needsWithdrawn(group, revisions, records, plan, now);
+  return mayBeOver && !needsWithdrawnRelease(group, revisions, records, plan, now);
 };

@@ -4,17 +4,22 @@
  */
 
 import type { Instant } from '../../base/ids.js';
-import { type Now, reached } from '../../base/plan-clock.js';
+import { type ClockOrInstant, hasReached } from '../../base/plan-clock.js';
 import type { LaunchFailure, LaunchHold } from '../../group/launch-hold.js';
-import { failureKey, imageOf, marketIn, typeOf } from '../../revision/candidate.js';
-import type { Pool, Revision } from '../../spec/group-spec.js';
+import {
+  imageForPool,
+  instanceTypeForPool,
+  launchFailureKey,
+  marketForPool,
+} from '../../revision/candidate.js';
+import type { LaunchPool, Revision } from '../../spec/group-spec.js';
 import { exceedsSameQuota } from './quota-class.js';
 
 /** Longer than the longest back-off and a boot together, so that a failure is still known at the next one. */
 const SUSPECT_MS = 3_600_000;
 
 /** Terraform's AWS provider waits as long for IAM to propagate. */
-export const TRANSIENT_MS = 120_000;
+export const TRANSIENT_REFUSAL_MS = 120_000;
 export const TRANSIENT_RETRY_MS = 10_000;
 
 export type FailureHold = LaunchHold & { readonly failure: LaunchFailure };
@@ -22,76 +27,82 @@ export type FailureHold = LaunchHold & { readonly failure: LaunchFailure };
 const forgottenAt = ({ failure, until }: LaunchHold): Instant =>
   failure === undefined ? until : failure.at + SUSPECT_MS;
 
-export const covers = (hold: LaunchHold, revision: Revision, pool: Pool): boolean => {
+export const holdCoversPool = (hold: LaunchHold, revision: Revision, pool: LaunchPool): boolean => {
   const { failure, quota, market, subnet, instanceType, image, configHash } = hold;
   if (failure !== undefined)
     return (
       (market ?? pool.market) === pool.market &&
       (subnet ?? pool.subnet) === pool.subnet &&
       (instanceType ?? pool.instanceType) === pool.instanceType &&
-      (image === undefined || image === imageOf(revision, pool)) &&
-      failure.of === failureKey(revision)
+      (image === undefined || image === imageForPool(revision, pool)) &&
+      failure.of === launchFailureKey(revision)
     );
   if (configHash !== undefined && configHash !== revision.spec.configHash) return false;
   if (!quota) return market === pool.market && subnet === pool.subnet && instanceType === pool.instanceType;
   return (
-    market === marketIn(revision, pool) &&
-    (instanceType === undefined || exceedsSameQuota(typeOf(revision, pool) ?? '', instanceType))
+    market === marketForPool(revision, pool) &&
+    (instanceType === undefined || exceedsSameQuota(instanceTypeForPool(revision, pool) ?? '', instanceType))
   );
 };
 
 /** The hold of an evacuated zone exists only while the evacuation does, which has its own timer. */
-export const isActive = ({ evacuated, until }: LaunchHold, now: Now): boolean =>
-  evacuated === true || !reached(now, until);
+export const isHoldActive = ({ evacuated, until }: LaunchHold, now: ClockOrInstant): boolean =>
+  evacuated === true || !hasReached(now, until);
 
 /** The holds that close any of these candidates now. The one that lasts longest comes first. */
-export const holdsOn = (
-  pools: readonly Pool[],
+export const activeHoldsOnPools = (
+  pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
 ): readonly LaunchHold[] =>
   holds
-    .filter((hold) => pools.some((pool) => covers(hold, revision, pool)) && isActive(hold, now))
+    .filter((hold) => pools.some((pool) => holdCoversPool(hold, revision, pool)) && isHoldActive(hold, now))
     .sort((a, b) => b.until - a.until || (a.reason < b.reason ? -1 : 1));
 
 /** The candidates that may be tried now. */
-export const openPools = (
-  pools: readonly Pool[],
+export const poolsWithoutHold = (
+  pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
-): readonly Pool[] =>
-  pools.filter((pool) => !holds.some((hold) => covers(hold, revision, pool) && isActive(hold, now)));
+): readonly LaunchPool[] =>
+  pools.filter(
+    (pool) => !holds.some((hold) => holdCoversPool(hold, revision, pool) && isHoldActive(hold, now)),
+  );
 
 /** The failures of a revision that are still remembered. */
-export const failuresOf = (
+export const rememberedLaunchFailures = (
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
 ): readonly FailureHold[] =>
   holds.filter(
     (hold): hold is FailureHold =>
       hold.failure !== undefined &&
-      hold.failure.of === failureKey(revision) &&
-      !reached(now, forgottenAt(hold)),
+      hold.failure.of === launchFailureKey(revision) &&
+      !hasReached(now, forgottenAt(hold)),
   );
 
 /** How many failures count against a candidate. */
-export const failureCount = (failures: readonly FailureHold[], revision: Revision, pool: Pool): number =>
-  failures.reduce((sum, hold) => sum + (covers(hold, revision, pool) ? hold.failure.count : 0), 0);
+export const poolFailureCount = (
+  failures: readonly FailureHold[],
+  revision: Revision,
+  pool: LaunchPool,
+): number =>
+  failures.reduce((sum, hold) => sum + (holdCoversPool(hold, revision, pool) ? hold.failure.count : 0), 0);
 
 /** The open candidates with the fewest failures, in their order of preference. */
-export const bestPools = (
-  pools: readonly Pool[],
+export const poolsWithFewestFailures = (
+  pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
-): readonly Pool[] => {
-  const open = openPools(pools, holds, now, revision);
-  const failures = failuresOf(holds, now, revision);
+): readonly LaunchPool[] => {
+  const open = poolsWithoutHold(pools, holds, now, revision);
+  const failures = rememberedLaunchFailures(holds, now, revision);
   if (failures.length === 0) return open;
-  const counts = open.map((pool) => failureCount(failures, revision, pool));
+  const counts = open.map((pool) => poolFailureCount(failures, revision, pool));
   const fewest = Math.min(...counts);
   return open.filter((_, index) => counts[index] === fewest);
 };
@@ -99,37 +110,40 @@ export const bestPools = (
 /** The refusal of a revision that is being retried because it may be transient. */
 export const transientRefusal = (
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
 ): FailureHold | undefined =>
   holds.find(
     (hold): hold is FailureHold =>
       hold.failure?.stage === 'launch' &&
       hold.failure.count === 0 &&
-      hold.failure.of === failureKey(revision) &&
-      !reached(now, retriedUntil(hold.failure)),
+      hold.failure.of === launchFailureKey(revision) &&
+      !hasReached(now, refusalRetriedUntil(hold.failure)),
   );
 
-export const retriedUntil = ({ at }: LaunchFailure): Instant => at + TRANSIENT_MS + 2 * TRANSIENT_RETRY_MS;
+export const refusalRetriedUntil = ({ at }: LaunchFailure): Instant =>
+  at + TRANSIENT_REFUSAL_MS + 2 * TRANSIENT_RETRY_MS;
 
 /** The group's item has room for this many failures. A revision with as many refusals counts as refused everywhere. */
 const MAX_REFUSALS = 100;
 
 /** Whether the provider has refused each of these candidates. */
-export const areAllRefused = (
-  pools: readonly Pool[],
+export const areAllPoolsRefused = (
+  pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
   revision: Revision,
 ): boolean => {
-  const refusals = failuresOf(holds, now, revision).filter(({ failure }) => failure.stage === 'launch');
+  const refusals = rememberedLaunchFailures(holds, now, revision).filter(
+    ({ failure }) => failure.stage === 'launch',
+  );
   return (
     refusals.length >= MAX_REFUSALS ||
-    (pools.length > 0 && pools.every((pool) => failureCount(refusals, revision, pool) > 0))
+    (pools.length > 0 && pools.every((pool) => poolFailureCount(refusals, revision, pool) > 0))
   );
 };
 
-export const isSameScope = (a: LaunchHold, b: LaunchHold): boolean =>
+export const haveSameHoldScope = (a: LaunchHold, b: LaunchHold): boolean =>
   a.subnet === b.subnet &&
   a.instanceType === b.instanceType &&
   a.market === b.market &&
@@ -146,38 +160,38 @@ const isTypeShortage = ({ instanceType, quota, failure }: LaunchHold): boolean =
  * Adds holds, and drops those that they replace or that are forgotten. In a group with a list of types, a new capacity error extends
  * the others of its market. Otherwise a slow search through many types would begin again with the first, and never reach the last.
  */
-export const withHolds = (
+export const addLaunchHolds = (
   before: readonly LaunchHold[],
   added: readonly LaunchHold[],
-  now: Now,
+  now: ClockOrInstant,
 ): readonly LaunchHold[] => {
   const extended = (hold: LaunchHold): LaunchHold => {
     const later = added.find((it) => isTypeShortage(it) && it.market === hold.market);
     return later !== undefined && isTypeShortage(hold) ? { ...hold, until: later.until } : hold;
   };
-  const kept = before.filter(
-    (hold) => !reached(now, forgottenAt(hold)) && !added.some((it) => isSameScope(it, hold)),
+  const remainingHolds = before.filter(
+    (hold) => !hasReached(now, forgottenAt(hold)) && !added.some((it) => haveSameHoldScope(it, hold)),
   );
-  return [...kept.map(extended), ...added];
+  return [...remainingHolds.map(extended), ...added];
 };
 
 /**
  * Forgets a revision's failures at one stage when their cause has probably ended: a candidate that had failed works, or an instance
  * boots after boots had failed in several subnets. Otherwise the first zone that recovers would get every new instance.
  */
-export const afterSuccess = (
+export const holdsAfterSuccess = (
   holds: readonly LaunchHold[],
   revision: Revision,
-  pool: Pool,
+  pool: LaunchPool,
   stage: LaunchFailure['stage'],
   launchedAt: Instant,
 ): readonly LaunchHold[] => {
   const earlier = holds.filter(
     ({ failure }) =>
-      failure?.stage === stage && failure.at < launchedAt && failure.of === failureKey(revision),
+      failure?.stage === stage && failure.at < launchedAt && failure.of === launchFailureKey(revision),
   );
   const wasWidespread = stage === 'boot' && earlier.filter(({ subnet }) => subnet !== undefined).length > 1;
-  return wasWidespread || earlier.some((hold) => covers(hold, revision, pool))
+  return wasWidespread || earlier.some((hold) => holdCoversPool(hold, revision, pool))
     ? holds.filter((hold) => !earlier.includes(hold))
     : holds;
 };

@@ -1,10 +1,10 @@
-import type { Now } from '../../base/plan-clock.js';
+import type { ClockOrInstant } from '../../base/plan-clock.js';
 import type { GroupRecord } from '../../group/group-record.js';
 import type { Observation } from '../../group/observation.js';
-import { type InstanceDescription, type InstanceRecord, providerOf } from '../../member/instance.js';
+import { type InstanceDescription, type InstanceRecord, providerNameOf } from '../../member/instance.js';
 import { isNeverListed } from '../../member/standing.js';
-import { firstOf } from '../../text/first-of.js';
-import { type Blocker, blocked } from '../../wait.js';
+import { truncatedListText } from '../../text/first-of.js';
+import { operatorBlocker, type WorkBlocker } from '../../wait.js';
 
 /**
  * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run
@@ -13,7 +13,7 @@ import { type Blocker, blocked } from '../../wait.js';
 export const whyLaunchesAreBlocked = (
   { id, destroying }: Pick<GroupRecord, 'id' | 'destroying'>,
   members: readonly InstanceRecord[],
-  now: Now,
+  now: ClockOrInstant,
 ): string | undefined => {
   const named = new Set(destroying.map(({ instance }) => instance));
   const ids = members
@@ -22,31 +22,31 @@ export const whyLaunchesAreBlocked = (
     .sort();
   if (ids.length === 0) return undefined;
   const remedy = `holdfast group destroy-instance ${id} ${ids[0]}`;
-  const provider = providerOf(members[0] ?? {});
-  return `${provider} has never listed ${firstOf(ids, 3)}, launched over five minutes ago: nothing is launched until ${provider} lists each or reports its termination, or you give it up by ${remedy}`;
+  const provider = providerNameOf(members[0] ?? {});
+  return `${provider} has never listed ${truncatedListText(ids, 3)}, launched over five minutes ago: nothing is launched until ${provider} lists each or reports its termination, or you give it up by ${remedy}`;
 };
 
 /** A plugin's instances that share a member's identity. */
-export const duplicatesIn = ({
+export const duplicateInstancesIn = ({
   duplicates,
 }: Pick<Observation, 'duplicates'>): readonly InstanceDescription[] =>
   duplicates === undefined ? [] : [...duplicates.twins, ...duplicates.returned];
 
 /** Why the group may launch nothing: its plugin creates more instances than were ordered, or does not destroy them. */
-export const whyDuplicatesBlock = (observed: Observation): string | undefined => {
-  const all = duplicatesIn(observed);
+export const whyDuplicatesBlockLaunches = (observed: Observation): string | undefined => {
+  const all = duplicateInstancesIn(observed);
   if (all.length === 0) return undefined;
   const ids = all.map(({ provider }) => provider?.id ?? '');
   const what = all.length === 1 ? 'a duplicate of a member' : 'duplicates of members';
-  return `${providerOf(all[0] ?? {})} lists ${firstOf(ids, 3)}, ${what}: nothing is launched until you have deleted each at the provider`;
+  return `${providerNameOf(all[0] ?? {})} lists ${truncatedListText(ids, 3)}, ${what}: nothing is launched until you have deleted each at the provider`;
 };
 
 const whyBlockedBriefly = (observed: Observation): string =>
-  duplicatesIn(observed).length > 0
+  duplicateInstancesIn(observed).length > 0
     ? 'a member has a duplicate'
     : 'an earlier instance has never been listed';
 
-export const launchesBlocker = (observed: Observation): Blocker =>
-  blocked('unlisted', whyBlockedBriefly(observed), {
-    kind: duplicatesIn(observed).length > 0 ? 'duplicate-instance' : 'instance-missing',
+export const launchesBlocker = (observed: Observation): WorkBlocker =>
+  operatorBlocker('unlisted', whyBlockedBriefly(observed), {
+    kind: duplicateInstancesIn(observed).length > 0 ? 'duplicate-instance' : 'instance-missing',
   });

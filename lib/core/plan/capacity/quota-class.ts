@@ -1,7 +1,7 @@
-import type { Quota } from '../../group/quota-refusal.js';
+import type { VcpuQuota } from '../../group/quota-refusal.js';
 import type { InstanceRecord } from '../../member/instance.js';
-import { marketIn, typeOf } from '../../revision/candidate.js';
-import type { Market, Pool, Revision } from '../../spec/group-spec.js';
+import { instanceTypeForPool, marketForPool } from '../../revision/candidate.js';
+import type { LaunchPool, PurchaseMarket, Revision } from '../../spec/group-spec.js';
 
 /** The series that share a quota with another (EC2 User Guide, "Spot Instance quotas" and "On-Demand Instance quotas"). */
 const SHARED: ReadonlyMap<string, string> = new Map([
@@ -31,19 +31,23 @@ export const exceedsSameQuota = (type: string, refused: string): boolean =>
   (quotaClassOf(type) === quotaClassOf(refused) &&
     (vcpusOf(type) ?? 0) >= (vcpusOf(refused) ?? Number.POSITIVE_INFINITY));
 
-const quotaOf = (market: Market, type: string | undefined): Quota => ({
+const quotaOf = (market: PurchaseMarket, type: string | undefined): VcpuQuota => ({
   market,
   ...(type !== undefined && { class: quotaClassOf(type) }),
 });
 
-export const quotaOfMember = ({ spot, instanceType }: InstanceRecord): Quota =>
+export const quotaOfMember = ({ spot, instanceType }: InstanceRecord): VcpuQuota =>
   quotaOf(spot ? 'spot' : 'on-demand', instanceType);
 
 /** A launch template may name the type and the market. The newest member with the same config shows them. */
-export const quotaOfLaunch = (revision: Revision, pool: Pool, members: readonly InstanceRecord[]): Quota => {
+export const quotaOfLaunch = (
+  revision: Revision,
+  pool: LaunchPool,
+  members: readonly InstanceRecord[],
+): VcpuQuota => {
   const [newest] = members
     .filter(({ configHash }) => configHash === revision.spec.configHash)
     .sort((a, b) => b.launchedAt - a.launchedAt || (a.id < b.id ? -1 : 1));
-  const market = pool.market === undefined && newest?.spot ? 'spot' : marketIn(revision, pool);
-  return quotaOf(market, typeOf(revision, pool) ?? newest?.instanceType);
+  const market = pool.market === undefined && newest?.spot ? 'spot' : marketForPool(revision, pool);
+  return quotaOf(market, instanceTypeForPool(revision, pool) ?? newest?.instanceType);
 };

@@ -1,14 +1,24 @@
-import type { Refusal } from '../../base/errors.js';
+import type { LaunchRefusalDetails } from '../../base/errors.js';
 import type { Json } from '../../base/json.js';
 import type { Cause } from '../../problem/cause.js';
-import { imageOf, objectIn, requestOf, textIn, typeOf } from '../../revision/candidate.js';
-import type { Pool, Revision } from '../../spec/group-spec.js';
+import {
+  imageForPool,
+  instanceTypeForPool,
+  jsonObjectOrEmpty,
+  jsonStringOrUndefined,
+  runInstancesInputOf,
+} from '../../revision/candidate.js';
+import type { LaunchPool, Revision } from '../../spec/group-spec.js';
 import { architectureOf } from '../../spec/instance-types.js';
 
 /** The resource that EC2 has refused for a launch into this pool, and the key of the document that names it. */
-export const refusalCause = ({ subject, class: known }: Refusal, revision: Revision, pool: Pool): Cause => {
-  const properties = objectIn(revision.spec.instance.properties);
-  const request = requestOf(revision);
+export const refusalCause = (
+  { subject, class: known }: LaunchRefusalDetails,
+  revision: Revision,
+  pool: LaunchPool,
+): Cause => {
+  const properties = jsonObjectOrEmpty(revision.spec.instance.properties);
+  const request = runInstancesInputOf(revision);
   const inRequest = (key: string) =>
     `RunInstancesInput.${request[key] === undefined && request.LaunchTemplate !== undefined ? 'LaunchTemplate' : key}`;
   const declared = (...keys: readonly string[]) => keys.find((key) => properties[key] !== undefined);
@@ -16,7 +26,7 @@ export const refusalCause = ({ subject, class: known }: Refusal, revision: Revis
     case undefined:
       return { kind: known ?? 'launch-refused' };
     case 'image': {
-      const image = imageOf(revision, pool);
+      const image = imageForPool(revision, pool);
       const isAlias = Object.values(revision.pins.images).includes(image ?? '');
       const key = declared('ImageIds')
         ? `ImageIds.${architectureOf(revision.pins, pool.instanceType)}`
@@ -27,7 +37,7 @@ export const refusalCause = ({ subject, class: known }: Refusal, revision: Revis
       return cause(
         'launch-refused',
         declared('InstanceTypes', 'InstanceRequirements') ?? inRequest('InstanceType'),
-        typeOf(revision, pool),
+        instanceTypeForPool(revision, pool),
       );
     case 'subnet':
       return cause('resource-missing', declared('Subnets') ?? inRequest('SubnetId'), pool.subnet);
@@ -36,11 +46,11 @@ export const refusalCause = ({ subject, class: known }: Refusal, revision: Revis
     case 'security-group':
       return cause('resource-missing', inRequest('SecurityGroupIds'));
     case 'profile': {
-      const { Name, Arn } = objectIn(request.IamInstanceProfile);
+      const { Name, Arn } = jsonObjectOrEmpty(request.IamInstanceProfile);
       return cause('resource-missing', inRequest('IamInstanceProfile'), Name ?? Arn);
     }
     case 'template': {
-      const { LaunchTemplateId, LaunchTemplateName } = objectIn(request.LaunchTemplate);
+      const { LaunchTemplateId, LaunchTemplateName } = jsonObjectOrEmpty(request.LaunchTemplate);
       return cause('resource-missing', inRequest('LaunchTemplate'), LaunchTemplateId ?? LaunchTemplateName);
     }
   }
@@ -51,6 +61,6 @@ const cause = (
   key: string,
   named?: Json,
 ): Cause => {
-  const resource = textIn(named);
+  const resource = jsonStringOrUndefined(named);
   return { kind, key: `Instance.Properties.${key}`, ...(resource === undefined ? {} : { resource }) };
 };

@@ -3,7 +3,7 @@ import type { ChurnMemory } from '../../group/group-status.js';
 import type { InstanceRecord } from '../../member/instance.js';
 
 /** A terminated instance that failed or ended young. */
-export interface YoungEnd {
+export interface EarlyTermination {
   readonly member: InstanceRecord;
   /** When it began to need a successor. */
   readonly lostAt: Instant;
@@ -11,8 +11,8 @@ export interface YoungEnd {
   readonly why: string;
 }
 
-export interface Churn {
+export interface ChurnState {
   readonly stored: ChurnMemory;
   /** The young ends of a group that is churning, the latest last; otherwise none. */
-  readonly ends: readonly YoungEnd[];
+  readonly ends: readonly EarlyTermination[];
 }

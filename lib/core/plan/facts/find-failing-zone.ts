@@ -1,7 +1,7 @@
-import { type Now, reached } from '../../base/plan-clock.js';
-import type { Classified } from '../../member/classify.js';
+import { type ClockOrInstant, hasReached } from '../../base/plan-clock.js';
+import type { ClassifiedMember } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
-import { isStaying, runningSince, wasStartedAgain } from '../../member/standing.js';
+import { holdsPlaceInGroup, runningSince, wasStartedAgain } from '../../member/standing.js';
 
 /** One lost command makes a member unknown, so silence counts only after two more sweeps. */
 const SILENT_MS = 120_000;
@@ -11,10 +11,10 @@ const REPAIRED_MS = 600_000;
 const TOGETHER_MS = 60_000;
 
 /** The member is unhealthy or unknown, and neither a user's stop, its own shutdown, a drain nor a full volume explains that. */
-export const isFailing = (entry: Classified): boolean =>
+export const isFailingUnexplained = (entry: ClassifiedMember): boolean =>
   (entry.bucket === 'unhealthy' || entry.bucket === 'unknown') && !isExplained(entry);
 
-const isExplained = ({ member, bucket, standby, failedHook }: Classified): boolean =>
+const isExplained = ({ member, bucket, standby, failedHook }: ClassifiedMember): boolean =>
   // Only an EC2 event makes a healthy member unknown. The read that confirms it shows who stopped the member.
   (bucket === 'unknown' && member.health === 'healthy') ||
   member.excused === true ||
@@ -23,25 +23,27 @@ const isExplained = ({ member, bucket, standby, failedHook }: Classified): boole
   (member.state === 'stopped' || member.state === 'stopping' ? stopCause(member) !== undefined : false);
 
 /** A check that was denied or throttled says nothing about the member's zone. */
-export const wasChecked = ({ member }: Classified): boolean => member.unasked === undefined;
+export const didHealthCheckRun = ({ member }: ClassifiedMember): boolean => member.unasked === undefined;
 
 /**
  * The zone that all failures share, with the members that prove it: at least two, while the members elsewhere are healthy or new.
  * `known`: the zone that an earlier plan has found.
  */
 export const findFailingZone = (
-  members: readonly Classified[],
+  members: readonly ClassifiedMember[],
   known: string | undefined,
-  now: Now,
-): { readonly zone: string; readonly failed: readonly Classified[] } | undefined => {
-  const suspects = members.filter((entry) => (isFailing(entry) && wasChecked(entry)) || wasRepaired(entry));
+  now: ClockOrInstant,
+): { readonly zone: string; readonly failed: readonly ClassifiedMember[] } | undefined => {
+  const suspects = members.filter(
+    (entry) => (isFailingUnexplained(entry) && didHealthCheckRun(entry)) || wasRepaired(entry),
+  );
   if (suspects.length < 2) return undefined;
-  const live = suspects.filter(isStaying);
+  const live = suspects.filter(holdsPlaceInGroup);
   const zone = (live[0] ?? suspects.at(-1))?.member.zone;
-  const isThere = ({ member }: Classified) => member.zone === zone;
+  const isThere = ({ member }: ClassifiedMember) => member.zone === zone;
   if (zone === undefined || !live.every(isThere)) return undefined;
   // A peer still runs while it leaves, so the order to remove it does not clear a known zone.
-  const isPeer = ({ bucket, member }: Classified) =>
+  const isPeer = ({ bucket, member }: ClassifiedMember) =>
     bucket === 'healthy' || (zone === known && bucket === 'leaving' && member.health === 'healthy');
   const peers = members.filter((entry) => isPeer(entry) && !isThere(entry));
   const lastBoot = members.reduce(
@@ -52,15 +54,16 @@ export const findFailingZone = (
     (entry) =>
       isThere(entry) &&
       hasPeer(entry, peers, zone === known) &&
-      (isStaying(entry) || lastBoot < entry.member.healthSince),
+      (holdsPlaceInGroup(entry) || lastBoot < entry.member.healthSince),
   );
   if (candidates.length < 2) return undefined;
-  const failed = candidates.filter((entry) => counts(entry, now));
-  if (failed.length < 2 || suspects.some((entry) => !isThere(entry) && counts(entry, now))) return undefined;
+  const failed = candidates.filter((entry) => countsAsZoneFailure(entry, now));
+  if (failed.length < 2 || suspects.some((entry) => !isThere(entry) && countsAsZoneFailure(entry, now)))
+    return undefined;
   return { zone, failed };
 };
 
-const wasRepaired = (entry: Classified): boolean =>
+const wasRepaired = (entry: ClassifiedMember): boolean =>
   ['leaving', 'ending', 'gone'].includes(entry.bucket) &&
   (entry.member.destroyedByUs || entry.bucket === 'leaving') &&
   entry.member.health === 'unhealthy' &&
@@ -74,7 +77,11 @@ const wasRepaired = (entry: Classified): boolean =>
  * is repaired last would be blamed. For an instance that was never healthy it must be as new, since something that only a boot needs
  * may have broken. A zone that is known to fail stays so when those peers are replaced.
  */
-const hasPeer = ({ member, outdated }: Classified, peers: readonly Classified[], isKnown: boolean): boolean =>
+const hasPeer = (
+  { member, outdated }: ClassifiedMember,
+  peers: readonly ClassifiedMember[],
+  isKnown: boolean,
+): boolean =>
   peers.some(
     (peer) =>
       (isKnown
@@ -85,10 +92,13 @@ const hasPeer = ({ member, outdated }: Classified, peers: readonly Classified[],
         : peer.member.launchedAt >= member.launchedAt - TOGETHER_MS),
   );
 
-const counts = ({ bucket, member, graceEndsAt }: Classified, now: Now): boolean => {
+const countsAsZoneFailure = (
+  { bucket, member, graceEndsAt }: ClassifiedMember,
+  now: ClockOrInstant,
+): boolean => {
   if (bucket === 'unhealthy') return true;
   if (bucket !== 'unknown')
-    return !reached(now, (member.endingSince ?? member.goneAt ?? Infinity) + REPAIRED_MS);
+    return !hasReached(now, (member.endingSince ?? member.goneAt ?? Infinity) + REPAIRED_MS);
   const isBooting = wasStartedAgain(member) && member.healthSince <= runningSince(member) + TOGETHER_MS;
-  return reached(now, isBooting ? graceEndsAt : member.healthSince + SILENT_MS);
+  return hasReached(now, isBooting ? graceEndsAt : member.healthSince + SILENT_MS);
 };

@@ -1,4 +1,4 @@
-import type { Classified } from '../../member/classify.js';
+import type { ClassifiedMember } from '../../member/classify.js';
 
 /**
  * The order of removal in a scale-in: by `RANKS`, then the fullest zone, then the newest. The id breaks the last tie. Members in `first`
@@ -6,20 +6,20 @@ import type { Classified } from '../../member/classify.js';
  * The members that are `replaced`, and then the `spares`, precede all other members in service. With `keepsBooting`, the spares precede
  * booting members too, whose places they might leave to a refill again.
  */
-export const removalOrder = (
-  candidates: readonly Classified[],
-  first: ReadonlySet<Classified> = new Set(),
+export const sortForScaleIn = (
+  candidates: readonly ClassifiedMember[],
+  first: ReadonlySet<ClassifiedMember> = new Set(),
   early?: Readonly<
-    Record<'replaced' | 'spares', ReadonlySet<Classified | undefined>> & { keepsBooting?: boolean }
+    Record<'replaced' | 'spares', ReadonlySet<ClassifiedMember | undefined>> & { keepsBooting?: boolean }
   >,
-): readonly Classified[] => {
+): readonly ClassifiedMember[] => {
   const perZone = new Map<string, number>();
   for (const entry of candidates) perZone.set(zone(entry), (perZone.get(zone(entry)) ?? 0) + 1);
   const spare = early?.keepsBooting ? 'early spare' : 'spare';
-  const classes = new Map<number, Classified[]>();
+  const classes = new Map<number, ClassifiedMember[]>();
   for (const entry of candidates) {
     const latest = early?.replaced.has(entry) ? 'replaced' : early?.spares.has(entry) ? spare : 'current';
-    const rank = Math.min(RANKS.indexOf(latest), RANKS.indexOf(rankOf(entry)));
+    const rank = Math.min(SCALE_IN_RANKS.indexOf(latest), SCALE_IN_RANKS.indexOf(rankOf(entry)));
     const turn = 3 * rank + (first.has(entry) ? 0 : entry.isBack ? 2 : 1);
     const entries = classes.get(turn);
     if (entries) entries.push(entry);
@@ -27,11 +27,14 @@ export const removalOrder = (
   }
   return [...classes]
     .sort(([a], [b]) => a - b)
-    .reduce<Classified[]>((ordered, [, entries]) => ordered.concat(fromFullestZone(entries, perZone)), []);
+    .reduce<ClassifiedMember[]>(
+      (ordered, [, entries]) => ordered.concat(fromFullestZone(entries, perZone)),
+      [],
+    );
 };
 
 /** "Other" is another config than the declared one. */
-const RANKS = [
+const SCALE_IN_RANKS = [
   'ending',
   'other unhealthy',
   'unhealthy',
@@ -45,7 +48,7 @@ const RANKS = [
   'current',
 ] as const;
 
-const rankOf = (entry: Classified): (typeof RANKS)[number] => {
+const rankOf = (entry: ClassifiedMember): (typeof SCALE_IN_RANKS)[number] => {
   const { bucket } = entry;
   const isOther = entry.outdated || entry.adoptedAsIs;
   if (entry.reportedEnding) return 'ending';
@@ -56,18 +59,21 @@ const rankOf = (entry: Classified): (typeof RANKS)[number] => {
 };
 
 /** A rollout's booting member. It does not count as surplus, so its removal would save no healthy member. */
-export const isBootingForRollout = ({ isSuccessor, bucket, outdated }: Classified): boolean =>
+export const isBootingForRollout = ({ isSuccessor, bucket, outdated }: ClassifiedMember): boolean =>
   isSuccessor === true && bucket === 'booting' && !outdated;
 
 /** Repeatedly takes the newest member of the fullest zone. `perZone` counts the members left in each zone. */
-const fromFullestZone = (entries: readonly Classified[], perZone: Map<string, number>): Classified[] => {
-  const queues = new Map<string, Classified[]>();
+const fromFullestZone = (
+  entries: readonly ClassifiedMember[],
+  perZone: Map<string, number>,
+): ClassifiedMember[] => {
+  const queues = new Map<string, ClassifiedMember[]>();
   for (const entry of [...entries].sort(oldestFirst)) {
     const queue = queues.get(zone(entry));
     if (queue) queue.push(entry);
     else queues.set(zone(entry), [entry]);
   }
-  const ordered: Classified[] = [];
+  const ordered: ClassifiedMember[] = [];
   while (ordered.length < entries.length) {
     const next = fullest(queues, perZone)?.pop();
     if (next === undefined) break;
@@ -78,10 +84,12 @@ const fromFullestZone = (entries: readonly Classified[], perZone: Map<string, nu
 };
 
 const fullest = (
-  queues: ReadonlyMap<string, Classified[]>,
+  queues: ReadonlyMap<string, ClassifiedMember[]>,
   perZone: ReadonlyMap<string, number>,
-): Classified[] | undefined => {
-  let best: { readonly queue: Classified[]; readonly last: Classified; readonly count: number } | undefined;
+): ClassifiedMember[] | undefined => {
+  let best:
+    | { readonly queue: ClassifiedMember[]; readonly last: ClassifiedMember; readonly count: number }
+    | undefined;
   for (const [name, queue] of queues) {
     const last = queue.at(-1);
     if (last === undefined) continue;
@@ -94,7 +102,7 @@ const fullest = (
   return best?.queue;
 };
 
-const oldestFirst = (a: Classified, b: Classified): number =>
+const oldestFirst = (a: ClassifiedMember, b: ClassifiedMember): number =>
   a.member.launchedAt - b.member.launchedAt || (a.member.id < b.member.id ? 1 : -1);
 
-const zone = (entry: Classified): string => entry.member.zone ?? '';
+const zone = (entry: ClassifiedMember): string => entry.member.zone ?? '';

@@ -1,13 +1,13 @@
 import type { InstanceId } from '../../base/ids.js';
-import { instantOf, type Now } from '../../base/plan-clock.js';
+import { type ClockOrInstant, instantOf } from '../../base/plan-clock.js';
 import type { GroupRecord } from '../../group/group-record.js';
 import type { Observation } from '../../group/observation.js';
-import { type InstanceRecord, isPresent } from '../../member/instance.js';
-import { transition } from '../../member/transition.js';
-import { type Order, type StartOrder, terminatesInstance } from '../../order.js';
+import { type InstanceRecord, isLiveMember } from '../../member/instance.js';
+import { applyMemberEvent } from '../../member/transition.js';
+import { type LedgerOrder, type StartOrder, terminatesInstance } from '../../order.js';
 
 /** A group split into its warm pool and the rest. */
-export interface WarmSplit {
+export interface WarmPoolSplit {
   /** The group without the orders that concern only the warm pool. */
   readonly group: GroupRecord;
   readonly members: readonly InstanceRecord[];
@@ -21,23 +21,23 @@ export interface WarmSplit {
 export const splitWarmPool = (
   group: GroupRecord,
   { members }: Pick<Observation, 'members'>,
-  now: Now,
-): WarmSplit => {
+  now: ClockOrInstant,
+): WarmPoolSplit => {
   const starting = new Map(
     group.orders.flatMap((order): [InstanceId, StartOrder][] =>
       order.kind === 'start' ? [[order.instance, order]] : [],
     ),
   );
   const orderFor = (member: InstanceRecord): StartOrder | undefined =>
-    member.warm === undefined || !isPresent(member) ? undefined : starting.get(member.id);
+    member.warm === undefined || !isLiveMember(member) ? undefined : starting.get(member.id);
   const warm = members.filter((member) => member.warm !== undefined && orderFor(member) === undefined);
-  if (warm.length === 0 && !group.orders.some(isForWarm)) return { group, members, warm };
+  if (warm.length === 0 && !group.orders.some(isWarmPoolOrder)) return { group, members, warm };
   const ids = new Set(warm.map(({ id }) => id));
   return {
     group: {
       ...group,
       orders: group.orders.filter(
-        (order) => !isForWarm(order) && !(terminatesInstance(order) && ids.has(order.instance)),
+        (order) => !isWarmPoolOrder(order) && !(terminatesInstance(order) && ids.has(order.instance)),
       ),
     },
     members: members
@@ -46,11 +46,11 @@ export const splitWarmPool = (
         const order = orderFor(member);
         return order === undefined
           ? member
-          : transition(member, { kind: 'warm-started', order }, instantOf(now));
+          : applyMemberEvent(member, { kind: 'warm-started', order }, instantOf(now));
       }),
     warm,
   };
 };
 
-export const isForWarm = (order: Order): boolean =>
+export const isWarmPoolOrder = (order: LedgerOrder): boolean =>
   order.kind === 'start' || (order.kind === 'launch' && order.warm === true);

@@ -1,17 +1,17 @@
-import { isObserved } from '../../group/freeze.js';
-import { wasHealthy } from '../../member/instance.js';
+import { isObserveOnly } from '../../group/freeze.js';
+import { wasEverHealthy } from '../../member/instance.js';
 import type { VolumeAction } from '../../plan.js';
-import type { Situation } from '../facts/situation.js';
+import type { PlanSituation } from '../facts/situation.js';
 
 /** Later, a user may have detached the volume of a pet that does not boot, to repair it elsewhere. */
 const LAUNCH_MS = 3 * 60_000;
 
 /** The attachments that a freeze does not hold: those of a pet that was launched just before it, and cannot boot without them. */
-export const finishingLaunch = (
-  { group, members, now }: Situation,
+export const attachmentsDespiteFreeze = (
+  { group, members, now }: PlanSituation,
   volumes: readonly VolumeAction[],
 ): readonly VolumeAction[] =>
-  isObserved(group) || group.adopting.length > 0
+  isObserveOnly(group) || group.adopting.length > 0
     ? []
     : volumes.filter(
         (action) =>
@@ -19,7 +19,7 @@ export const finishingLaunch = (
           members.some(
             ({ member }) =>
               member.id === action.instance &&
-              !wasHealthy(member) &&
+              !wasEverHealthy(member) &&
               !now.reached(member.launchedAt + LAUNCH_MS),
           ),
       );

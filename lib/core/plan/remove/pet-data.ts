@@ -1,23 +1,26 @@
 /** The cause and the guards that concern a pet's data (docs/internals/protocol/snapshots.md). */
 
-import type { Classified } from '../../member/classify.js';
-import { restoreOf } from '../../volumes/pet-restore.js';
-import { SET_READY_MS } from '../../volumes/snapshot-schedule.js';
-import { type Blocker, deferred } from '../../wait.js';
-import type { Situation } from '../facts/situation.js';
+import type { ClassifiedMember } from '../../member/classify.js';
+import { openRestoreOf } from '../../volumes/pet-restore.js';
+import { SNAPSHOT_FRESH_MS } from '../../volumes/snapshot-schedule.js';
+import { deferredBlocker, type WorkBlocker } from '../../wait.js';
+import type { PlanSituation } from '../facts/situation.js';
 
-export const isDueForRestore = ({ group }: Situation, { member }: Classified): boolean =>
-  restoreOf(group, member.logicalId)?.isReady === true;
+export const isDueForRestore = ({ group }: PlanSituation, { member }: ClassifiedMember): boolean =>
+  openRestoreOf(group, member.logicalId)?.isReady === true;
 
 /** A restore that fails leaves the pet untouched, and one that works replaces it anyway. */
-export const keptForRestore = ({ group }: Situation, { member }: Classified): Blocker | undefined =>
-  restoreOf(group, member.logicalId) && deferred('restore', 'its restore comes first');
+export const openRestoreBlocker = (
+  { group }: PlanSituation,
+  { member }: ClassifiedMember,
+): WorkBlocker | undefined =>
+  openRestoreOf(group, member.logicalId) && deferredBlocker('restore', 'its restore comes first');
 
 /** AWS does not promise that a pending snapshot survives its volume, so a set has to complete before a disk is deleted. */
-export const keptForSnapshot = (
-  { spec, now }: Situation,
-  { member, service }: Classified,
-): Blocker | undefined => {
+export const pendingSnapshotBlocker = (
+  { spec, now }: PlanSituation,
+  { member, service }: ClassifiedMember,
+): WorkBlocker | undefined => {
   const {
     since,
     losesData,
@@ -28,13 +31,13 @@ export const keptForSnapshot = (
     pending = [],
   } = member.snapshots ?? {};
   if (spec.snapshots === undefined || since === undefined || !losesData) return undefined;
-  if (!now.reached(readyAt + SET_READY_MS)) return undefined;
+  if (!now.reached(readyAt + SNAPSHOT_FRESH_MS)) return undefined;
   const ids = pending.flatMap((set) => set.ids).join(', ');
   const why = `its termination deletes a disk, so a snapshot has to complete first${ids && ` (${ids} is pending)`}`;
   const [oldest] = pending;
   // A set of a disk in a failed zone may stay pending for as long as the zone fails.
-  const isOutage = service === 'no' && oldest !== undefined && now.reached(oldest.at + SET_READY_MS);
-  if (failure === undefined && !isOutage) return deferred('snapshot', why);
+  const isOutage = service === 'no' && oldest !== undefined && now.reached(oldest.at + SNAPSHOT_FRESH_MS);
+  if (failure === undefined && !isOutage) return deferredBlocker('snapshot', why);
   const failed = failure === undefined ? '' : `; the last one failed: ${failure}`;
   const wayOut =
     service === 'no'
@@ -45,7 +48,7 @@ export const keptForSnapshot = (
     instances: member.id,
     ...(isDenied && { calls: 'ec2:CreateSnapshots' }),
   } as const;
-  return deferred(
+  return deferredBlocker(
     'snapshot',
     `${why}${failed}${wayOut}`,
     failure !== undefined && isTransient && !isOutage ? {} : { problem: 'action refused', cause },

@@ -1,15 +1,15 @@
 /** The clock of each pet that is out of service (docs/internals/protocol/health.md#pets-in-a-rollout). */
 
 import type { LogicalId } from '../../base/ids.js';
-import { DIVERGED_AFTER_MS, type DownPet, type Shortfall } from '../../group/group-status.js';
-import type { Classified } from '../../member/classify.js';
-import { wasHealthy } from '../../member/instance.js';
-import { isAside, isStaying } from '../../member/standing.js';
+import { DIVERGED_AFTER_MS, type DownPet, type ServiceShortfall } from '../../group/group-status.js';
+import type { ClassifiedMember } from '../../member/classify.js';
+import { wasEverHealthy } from '../../member/instance.js';
+import { holdsPlaceInGroup, isStoppedOrStandby } from '../../member/standing.js';
 import type { Problem } from '../../problem/problem.js';
 import { rollbackTarget } from '../../revision/rollback-target.js';
-import { isRolling } from '../../rollout.js';
-import type { Situation } from '../facts/situation.js';
-import { isCounted } from './shortfall.js';
+import { isRolloutRunning } from '../../rollout.js';
+import type { PlanSituation } from '../facts/situation.js';
+import { countsAsInService } from './shortfall.js';
 
 /** The status stores the longest outages. The clock of a further pet starts when one of these ends. */
 export const MAX_DOWN_PETS = 5;
@@ -17,17 +17,19 @@ export const MAX_DOWN_PETS = 5;
 const USUAL_DRAIN_SECONDS = 300;
 
 /** The pets that have served and no longer do, longest first. Neither a commit nor a launch restarts a pet's clock. */
-export const downPetsOf = (situation: Situation): readonly DownPet[] => {
+export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
   const { group, allocation, members, declared, now } = situation;
   if (group.watch !== 'watched' || allocation.kind === 'size') return [];
-  const placesOf = (holds: (entry: Classified) => boolean): ReadonlySet<LogicalId | undefined> =>
+  const placesOf = (holds: (entry: ClassifiedMember) => boolean): ReadonlySet<LogicalId | undefined> =>
     new Set(members.filter(holds).map(({ member }) => member.logicalId));
-  const up = placesOf((it) => isCounted(it) || isAside(it) || servesWhileDraining(situation, it));
+  const up = placesOf(
+    (it) => countsAsInService(it) || isStoppedOrStandby(it) || servesWhileDraining(situation, it),
+  );
   const down = allocation.logicalIds.filter((name) => declared.has(name) && !up.has(name));
   if (down.length === 0) return [];
-  const served = placesOf(({ member }) => wasHealthy(member));
+  const served = placesOf(({ member }) => wasEverHealthy(member));
   // A rollout's budget does not excuse a failed member that is still in its place.
-  const unreplaced = placesOf((it) => isStaying(it) && it.member.everHealthy && !it.proving);
+  const unreplaced = placesOf((it) => holdsPlaceInGroup(it) && it.member.everHealthy && !it.proving);
   const stored = new Map(group.status.downPets?.map((pet) => [pet.name, pet]));
   return down
     .flatMap(
@@ -36,25 +38,25 @@ export const downPetsOf = (situation: Situation): readonly DownPet[] => {
     .sort((a, b) => a.since - b.since || Number(stored.has(b.name)) - Number(stored.has(a.name)))
     .slice(0, MAX_DOWN_PETS)
     .map((pet) => {
-      const isHeld = isRolling(group.rollout) && !unreplaced.has(pet.name);
+      const isHeld = isRolloutRunning(group.rollout) && !unreplaced.has(pet.name);
       const next = isHeld ? { rolloutAt: now.instant, ...pet } : pet;
       if (next.rolloutAt === undefined || next.overdueAt !== undefined) return next;
-      return now.reached(next.since + patienceMs(situation)) ? { ...next, overdueAt: now.instant } : next;
+      return now.reached(next.since + maxPetDownMs(situation)) ? { ...next, overdueAt: now.instant } : next;
     });
 };
 
 /** Until its deregistration, a member that waits for its hook or its drain is still at work. */
-const servesWhileDraining = ({ group }: Situation, { bucket, member }: Classified): boolean =>
+const servesWhileDraining = ({ group }: PlanSituation, { bucket, member }: ClassifiedMember): boolean =>
   bucket === 'leaving' &&
   member.state === 'running' &&
   member.health !== 'unhealthy' &&
-  wasHealthy(member) &&
+  wasEverHealthy(member) &&
   group.orders.some(
     (it) => it.kind === 'drain' && it.instance === member.id && it.deregisteredAt === undefined,
   );
 
 /** `HealthTimeout`, plus the longer waits that the document asks for. Otherwise each healthy rollout with them would raise the alarm. */
-const patienceMs = ({ spec: { updating, hooks }, revision }: Situation): number => {
+const maxPetDownMs = ({ spec: { updating, hooks }, revision }: PlanSituation): number => {
   const afterDeregistration =
     Math.max(0, updating.drainTimeoutSeconds - USUAL_DRAIN_SECONDS) + (hooks?.beforeEnd?.timeoutSeconds ?? 0);
   const seconds =
@@ -66,10 +68,10 @@ const patienceMs = ({ spec: { updating, hooks }, revision }: Situation): number 
 };
 
 /** An overdue pet is a shortfall that no budget excuses. */
-export const withDownPets = (
-  shortfall: Shortfall | undefined,
+export const shortfallWithDownPets = (
+  shortfall: ServiceShortfall | undefined,
   pets: readonly DownPet[],
-): Shortfall | undefined => {
+): ServiceShortfall | undefined => {
   const pet = pets.find(({ overdueAt }) => overdueAt !== undefined);
   if (pet === undefined || shortfall?.overdueAt !== undefined) return shortfall;
   return { since: pet.since, places: shortfall?.places ?? 1, overdueAt: pet.overdueAt };
@@ -83,14 +85,14 @@ export const downPetsText = (pets: readonly DownPet[]): string | undefined => {
 };
 
 /** The notice of a running rollout. A rollout that has stopped, and a lost quorum, have problems of their own. */
-export const petDown = (situation: Situation): Problem | undefined => {
+export const petDownProblem = (situation: PlanSituation): Problem | undefined => {
   const { group, members, now } = situation;
   const { rollout } = group;
-  if (!isRolling(rollout) || group.status.quorumLost !== undefined) return undefined;
-  const pets = downPetsOf(situation);
+  if (!isRolloutRunning(rollout) || group.status.quorumLost !== undefined) return undefined;
+  const pets = findDownPets(situation);
   const pet = pets.find(({ rolloutAt }) => rolloutAt !== undefined);
   if (pet?.rolloutAt === undefined || !now.reached(pet.since + DIVERGED_AFTER_MS)) return undefined;
-  const successor = members.find((it) => it.member.logicalId === pet.name && isStaying(it))?.member;
+  const successor = members.find((it) => it.member.logicalId === pet.name && holdsPlaceInGroup(it))?.member;
   const state =
     successor === undefined
       ? 'it has no successor yet'

@@ -2,20 +2,20 @@ import { freezeInForce } from '../../group/freeze.js';
 import type { DiskFault } from '../../member/disk-fault.js';
 import type { InstanceRecord } from '../../member/instance.js';
 import type { Cause } from '../../problem/cause.js';
-import { needsGrowth } from '../../volumes/growth.js';
-import type { Situation } from '../facts/situation.js';
+import { volumeNeedsGrowth } from '../../volumes/growth.js';
+import type { PlanSituation } from '../facts/situation.js';
 
 /** The additions to a full disk's problem that say how large its volume is, and why growth has not ended it. */
-export interface GrowthState {
+export interface VolumeGrowthDetails {
   readonly note?: string;
   readonly cause?: Partial<Pick<Cause<'disk-not-grown'>, 'kind' | 'key' | 'retryAt'>>;
 }
 
-export const growthState = (
-  { group, revision, observed, now }: Situation,
+export const volumeGrowthDetails = (
+  { group, revision, observed, now }: PlanSituation,
   { logicalId }: InstanceRecord,
   { volume: name, usedGib, state, growthError }: DiskFault,
-): GrowthState => {
+): VolumeGrowthDetails => {
   const declared = revision.volumes?.find((it) => it.name === name);
   const record = group.volumes?.find((it) => it.name === name && it.slot === logicalId);
   const size = observed.volumes?.find(({ id }) => id === record?.id)?.sizeGib;
@@ -29,7 +29,7 @@ export const growthState = (
   const { unchangedUntil: last } = record;
   const isChanging = last !== undefined && last.refused === undefined && !now.reached(last.at);
   const changing = { note: `${has}, and is being enlarged`, cause: { retryAt: last?.at } };
-  if (!needsGrowth(used, size)) {
+  if (!volumeNeedsGrowth(used, size)) {
     const note = `${has}, which the file system does not use yet`;
     if (isChanging) return { ...changing, note };
     return state === 'nearly-full' ? { note, cause: { kind: 'disk-not-grown' } } : { note };

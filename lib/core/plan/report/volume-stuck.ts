@@ -1,36 +1,36 @@
 import { freezeInForce } from '../../group/freeze.js';
 
 import {
-  ATTACHED_WITHIN_MS,
   type InstanceRecord,
-  isPresent,
-  OLDEST_READ_MS,
-  volumeWait,
+  isLiveMember,
+  MAX_READ_LAG_MS,
+  USUAL_ATTACH_MS,
+  volumeWaitReason,
 } from '../../member/instance.js';
 
-import { isStaying } from '../../member/standing.js';
+import { holdsPlaceInGroup } from '../../member/standing.js';
 import type { Cause } from '../../problem/cause.js';
-import { findingOf } from '../../problem/lasting-problems.js';
+import { findingByName } from '../../problem/lasting-problems.js';
 import type { Problem } from '../../problem/problem.js';
 import type { VolumeDescription } from '../../volumes/volume.js';
-import type { Situation } from '../facts/situation.js';
+import type { PlanSituation } from '../facts/situation.js';
 
 /** The status names this many members and volumes. The next status has the rest. */
-const MOST_NAMED = 5;
+const MAX_NAMED_VOLUMES = 5;
 
 /** New members have been running without their volumes for longer than any read lags. */
-export const volumeStuck = (situation: Situation): Problem | undefined => {
+export const volumeStuckProblem = (situation: PlanSituation): Problem | undefined => {
   const waiting = situation.members
-    .filter((entry) => isStaying(entry) && volumeWait(entry.member) !== undefined)
+    .filter((entry) => holdsPlaceInGroup(entry) && volumeWaitReason(entry.member) !== undefined)
     .map(({ member }) => ({ member, volumes: awaitedBy(situation, member) }))
     .filter(({ member, volumes }) => volumes.length > 0 && isDue(situation, member))
     .sort((one, other) => (one.member.id < other.member.id ? -1 : 1));
-  const named = waiting.slice(0, MOST_NAMED);
+  const named = waiting.slice(0, MAX_NAMED_VOLUMES);
   const [first] = named;
   if (first === undefined) return undefined;
-  const cause = causeOf(situation, named.flatMap(({ volumes }) => volumes).slice(0, MOST_NAMED));
+  const cause = causeOf(situation, named.flatMap(({ volumes }) => volumes).slice(0, MAX_NAMED_VOLUMES));
   const whys = [
-    ...named.map(({ member }) => `${member.id} (${member.logicalId}): ${volumeWait(member)}`),
+    ...named.map(({ member }) => `${member.id} (${member.logicalId}): ${volumeWaitReason(member)}`),
     ...(waiting.length > named.length ? [`${waiting.length - named.length} more like it`] : []),
     ...(cause.kind === 'frozen' ? ['no volume is attached during a freeze'] : []),
   ];
@@ -49,19 +49,25 @@ export const volumeStuck = (situation: Situation): Problem | undefined => {
 };
 
 /** EC2's own error needs no wait for its reads. Without a quorum it is reported after a minute, so that its cure stands above a recovery. */
-const isDue = ({ revision, observed, now }: Situation, { disks, launchedAt }: InstanceRecord): boolean => {
+const isDue = (
+  { revision, observed, now }: PlanSituation,
+  { disks, launchedAt }: InstanceRecord,
+): boolean => {
   const hasError = disks?.since === undefined && (disks?.why === 'refused' || disks?.why === 'deferred');
   const isDown =
     revision.quorum !== undefined && observed.cluster !== undefined && observed.cluster.kind !== 'read';
   // The timer brings the pass that sees the error, which is recorded after a plan.
   return (
-    (isDown && now.reached(launchedAt + ATTACHED_WITHIN_MS) && hasError) ||
-    now.reached(launchedAt + OLDEST_READ_MS)
+    (isDown && now.reached(launchedAt + USUAL_ATTACH_MS) && hasError) ||
+    now.reached(launchedAt + MAX_READ_LAG_MS)
   );
 };
 
 /** A volume that is not found, or is in error, is reported as `volume missing`. */
-const awaitedBy = ({ group, observed }: Situation, member: InstanceRecord): readonly VolumeDescription[] => {
+const awaitedBy = (
+  { group, observed }: PlanSituation,
+  member: InstanceRecord,
+): readonly VolumeDescription[] => {
   // The record of a refusal lists no volumes until the next read.
   const own =
     member.disks?.volumes ??
@@ -78,17 +84,17 @@ const awaitedBy = ({ group, observed }: Situation, member: InstanceRecord): read
 };
 
 const causeOf = (
-  situation: Situation,
+  situation: PlanSituation,
   volumes: readonly VolumeDescription[],
 ): Cause<'volume-stuck' | 'volume-conflict' | 'frozen'> => {
   const { group, members, now } = situation;
   const attachments = volumes.flatMap(({ id, attachments }) =>
     attachments.map((it) => ({ ...it, volume: id })),
   );
-  const before = findingOf(group.status, 'volume stuck')?.cause;
+  const before = findingByName(group.status, 'volume stuck')?.cause;
   // The record of a terminated member expires after two hours.
   const hasEnded = (id: string) =>
-    members.some(({ member }) => member.id === id && !isPresent(member)) ||
+    members.some(({ member }) => member.id === id && !isLiveMember(member)) ||
     (before?.kind === 'volume-stuck' && before.instances?.split(' ').includes(id));
   // A forced detach can damage the file system of an instance that still writes (EC2 API Reference, "DetachVolume").
   const inUse = attachments.find(({ instance, state }) => state !== 'attaching' && !hasEnded(instance));

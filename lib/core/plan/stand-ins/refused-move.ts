@@ -1,18 +1,18 @@
 /** A move whose drain has failed is undone (docs/internals/protocol/stand-ins.md#moves). */
 
-import type { Classified } from '../../member/classify.js';
+import type { ClassifiedMember } from '../../member/classify.js';
 
 /** The member is still marked as the spare of a move, although its drain has failed. */
-export const isBackFromMove = ({ member }: Classified): boolean =>
+export const isBackFromFailedMove = ({ member }: ClassifiedMember): boolean =>
   member.standIn !== undefined && member.movedTo !== undefined && member.moveRefused !== undefined;
 
 /**
  * The members that are marked as stand-ins. A member that is back from a move swaps roles with the instance that took its place, or
  * with the newest one if that has been replaced since. `present` is ordered oldest first.
  */
-export const recordedStandIns = (present: readonly Classified[]): ReadonlySet<Classified> => {
+export const recordedStandIns = (present: readonly ClassifiedMember[]): ReadonlySet<ClassifiedMember> => {
   const recorded = new Set(present.filter(({ member }) => member.standIn !== undefined));
-  for (const back of present.filter(isBackFromMove)) {
+  for (const back of present.filter(isBackFromFailedMove)) {
     const { movedTo, launchedAt } = back.member;
     const others = present.filter((it) => !recorded.has(it));
     const taker =

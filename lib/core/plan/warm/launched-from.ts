@@ -3,7 +3,7 @@ import type { InstanceRecord } from '../../member/instance.js';
 import { differsFromDeclared } from '../../member/outdated.js';
 
 /** Whether a warm member was launched from the declared revision or, with `steady`, from the steady one. */
-export const isLaunchedFrom = (
+export const isWarmMemberOfRevision = (
   member: InstanceRecord,
   group: GroupRecord,
   steady: true | undefined,

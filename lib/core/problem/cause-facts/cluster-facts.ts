@@ -1,5 +1,5 @@
-import type { WayToReplace } from '../../cluster/lone-member.js';
-import type { OldData } from '../../cluster/old-data.js';
+import type { LoneMemberReplacement } from '../../cluster/lone-member.js';
+import type { SetAsideData } from '../../cluster/old-data.js';
 import type { NoFacts, OldCopyFacts, OutageFacts } from './shared-facts.js';
 
 /** The facts that each cause of a lost quorum may have. */
@@ -34,7 +34,7 @@ interface DiskSpaceFacts extends FailingDiskFacts {
   /** The key that makes the disk larger; absent if a larger size would have no effect now. */
   readonly key?: string;
   /** The data that the node has set aside on this disk. */
-  readonly oldData?: OldData;
+  readonly oldData?: SetAsideData;
 }
 
 /** The causes that concern a cluster's quorum, member list, certificates, backups or disks, each with its facts. */
@@ -109,7 +109,7 @@ export interface ClusterCauseFacts {
   'quorum-too-small': NoFacts;
   'last-copy': {
     /** How the member can be replaced without a loss. */
-    readonly way: WayToReplace;
+    readonly way: LoneMemberReplacement;
   };
   /** A group's only voter gives no member list, and the cluster's other groups show no copy of its data. */
   'peers-unhealthy': NoFacts;

@@ -1,4 +1,4 @@
-import type { TargetAnswer } from '../../member/instance.js';
+import type { TargetCheckAnswer } from '../../member/instance.js';
 import type { NoFacts, OldCopyFacts, OutageFacts } from './shared-facts.js';
 
 /** Whether a further subnet would help a launch, and how to declare it. */
@@ -29,7 +29,7 @@ interface FailedBootFacts {
   /** The image, instance type or subnet that launches avoid, if the revision has others. */
   readonly resource?: string;
   /** The answer to a target group's health check, if the instances fail only because of it. */
-  readonly targetAnswer?: TargetAnswer;
+  readonly targetAnswer?: TargetCheckAnswer;
 }
 
 /** The causes that keep an instance from being launched or from entering service, each with its facts. `RefusalClass` explains some. */

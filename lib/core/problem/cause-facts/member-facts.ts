@@ -1,11 +1,11 @@
 import type { Instant } from '../../base/ids.js';
-import type { TargetAnswer } from '../../member/instance.js';
+import type { TargetCheckAnswer } from '../../member/instance.js';
 import type { NoFacts, OutageFacts } from './shared-facts.js';
 
 /** The facts of members that fail together. */
 export interface SharedFailureFacts {
   /** The answer to a target group's health check, if all these members fail only because of it. */
-  readonly targetAnswer?: TargetAnswer;
+  readonly targetAnswer?: TargetCheckAnswer;
 }
 
 interface TargetGroupFacts extends OutageFacts {

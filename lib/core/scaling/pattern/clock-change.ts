@@ -1,7 +1,7 @@
-import { DAY_MINUTES } from '../forecaster.js';
-import { firstMinute, type History, medianOf, upTo } from './history.js';
-import { type LeastStep, stepAbove } from './noise.js';
-import { WEEK_DAYS } from './recurs.js';
+import { MINUTES_PER_DAY } from '../forecaster.js';
+import { firstHistoryMinute, historyUpTo, type LoadRootHistory, medianOf } from './history.js';
+import { type StepThreshold, stepThresholdAt } from './noise.js';
+import { DAYS_PER_WEEK } from './recurs.js';
 
 /*
  * Finds a change of daylight saving time in the load itself, since a group does not know its users' time zone.
@@ -16,52 +16,59 @@ export interface ClockChange {
 const HOUR = 60;
 const COMPARED_MINUTES = 4 * HOUR;
 /** A suspected change is confirmed or dropped after this time, when its first step has had to come again. */
-export const SUSPECTED_MINUTES = DAY_MINUTES + COMPARED_MINUTES + HOUR;
+export const CLOCK_CHANGE_CONFIRM_MINUTES = MINUTES_PER_DAY + COMPARED_MINUTES + HOUR;
 /** A shift must explain at least this many minutes. */
-const LEAST_MINUTES = 10;
+const MIN_SHIFT_MINUTES = 10;
 const STRIDE = 2;
 
 /** The last hours have a step and match no day of the past week, but do match one that is shifted by an hour. */
-export const suspectChange = (history: History, leastStep: LeastStep): ClockChange | undefined => {
+export const suspectedClockChange = (
+  history: LoadRootHistory,
+  leastStep: StepThreshold,
+): ClockChange | undefined => {
   let lowest = Number.POSITIVE_INFINITY;
   let highest = 0;
   for (const root of history.roots.subarray(-COMPARED_MINUTES)) {
     if (root < lowest) lowest = root;
     if (root > highest) highest = root;
   }
-  if (!(highest - lowest > 2 * stepAbove(leastStep, lowest))) return undefined;
+  if (!(highest - lowest > 2 * stepThresholdAt(leastStep, lowest))) return undefined;
   const at = history.through - COMPARED_MINUTES;
   const by = shiftSince(history, leastStep, at);
   return by === undefined ? undefined : { at, by };
 };
 
 /** Whether the shift explains all the time since it was suspected. A job that was late once does not pass. */
-export const isConfirmed = (history: History, leastStep: LeastStep, { at, by }: ClockChange): boolean =>
-  shiftSince(history, leastStep, at) === by;
+export const isClockChangeConfirmed = (
+  history: LoadRootHistory,
+  leastStep: StepThreshold,
+  { at, by }: ClockChange,
+): boolean => shiftSince(history, leastStep, at) === by;
 
-const shiftSince = (history: History, leastStep: LeastStep, at: number): number | undefined => {
+const shiftSince = (history: LoadRootHistory, leastStep: StepThreshold, at: number): number | undefined => {
   const unshifted = mismatch(history, leastStep, { at, by: 0 });
-  if (unshifted < LEAST_MINUTES || !Number.isFinite(unshifted)) return undefined;
+  if (unshifted < MIN_SHIFT_MINUTES || !Number.isFinite(unshifted)) return undefined;
   // A load that differed as much before would match some shifted day by chance.
-  const back = daysSince(history, at) * DAY_MINUTES;
-  const usual = mismatch(upTo(history, history.through - back), leastStep, { at: at - back, by: 0 });
-  if (unshifted < LEAST_MINUTES + 2 * usual) return undefined;
+  const back = daysSince(history, at) * MINUTES_PER_DAY;
+  const usual = mismatch(historyUpTo(history, history.through - back), leastStep, { at: at - back, by: 0 });
+  if (unshifted < MIN_SHIFT_MINUTES + 2 * usual) return undefined;
   const earlier = mismatch(history, leastStep, { at, by: -HOUR });
   const later = mismatch(history, leastStep, { at, by: HOUR });
   if (Math.min(earlier, later) >= unshifted / 2) return undefined;
   return earlier < later ? -HOUR : HOUR;
 };
 
-const daysSince = ({ through }: History, at: number): number => Math.ceil((through - at) / DAY_MINUTES);
+const daysSince = ({ through }: LoadRootHistory, at: number): number =>
+  Math.ceil((through - at) / MINUTES_PER_DAY);
 
 /** The minutes since `at` that differ by a step from the most similar earlier day, whatever the level of that day was. */
-const mismatch = (history: History, leastStep: LeastStep, { at, by }: ClockChange): number => {
+const mismatch = (history: LoadRootHistory, leastStep: StepThreshold, { at, by }: ClockChange): number => {
   const { roots } = history;
-  const first = at + 1 - firstMinute(history);
+  const first = at + 1 - firstHistoryMinute(history);
   const nearest = daysSince(history, at);
   let least = Number.POSITIVE_INFINITY;
-  for (let day = nearest; day < nearest + WEEK_DAYS && least > 0; day += 1) {
-    const back = day * DAY_MINUTES + by;
+  for (let day = nearest; day < nearest + DAYS_PER_WEEK && least > 0; day += 1) {
+    const back = day * MINUTES_PER_DAY + by;
     const [today, ratios]: [number[], number[]] = [[], []];
     for (let index = Math.max(first, back); index < roots.length; index += STRIDE) {
       const ratio = (1 + (roots[index - back] ?? 0)) / (1 + (roots[index] ?? 0));
@@ -72,7 +79,8 @@ const mismatch = (history: History, leastStep: LeastStep, { at, by }: ClockChang
     if (STRIDE * ratios.length < 0.9 * (history.through - at)) continue;
     const level = medianOf(ratios);
     const differing = today.filter(
-      (root, place) => (1 + root) * Math.abs((ratios[place] ?? 0) / level - 1) > stepAbove(leastStep, root),
+      (root, place) =>
+        (1 + root) * Math.abs((ratios[place] ?? 0) / level - 1) > stepThresholdAt(leastStep, root),
     );
     least = Math.min(least, STRIDE * differing.length);
   }
@@ -80,8 +88,11 @@ const mismatch = (history: History, leastStep: LeastStep, { at, by }: ClockChang
 };
 
 /** Moves the history before a change to the new clock. The hour in between is dropped, or unknown. */
-export const onNewClock = (history: History, { at, by }: ClockChange): History => {
-  const split = Math.max(HOUR, at - firstMinute(history));
+export const shiftHistoryToNewClock = (
+  history: LoadRootHistory,
+  { at, by }: ClockChange,
+): LoadRootHistory => {
+  const split = Math.max(HOUR, at - firstHistoryMinute(history));
   const roots = new Float32Array(history.roots.length - by).fill(Number.NaN);
   roots.set(history.roots.subarray(0, split - Math.max(0, by)));
   roots.set(history.roots.subarray(split), split - by);

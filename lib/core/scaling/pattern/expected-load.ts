@@ -1,7 +1,7 @@
-import { DAY_MINUTES } from '../forecaster.js';
-import type { Points } from '../read-points.js';
-import { DAYS_COMPARED, type History, medianOf, rootAt } from './history.js';
-import { WEEK_DAYS } from './recurs.js';
+import { MINUTES_PER_DAY } from '../forecaster.js';
+import type { MetricPoints } from '../read-points.js';
+import { type LoadRootHistory, loadRootAt, medianOf, PATTERN_DAYS_COMPARED } from './history.js';
+import { DAYS_PER_WEEK } from './recurs.js';
 
 const SAMPLES = 3;
 const STRIDE = 13;
@@ -10,7 +10,11 @@ const STRIDE = 13;
  * The load in instances that earlier days suggest for `count` minutes, for display: the highest of any source. It is the median of
  * three days or of three weeks, whichever predicted the last week better.
  */
-export const expectedLoad = (histories: readonly History[], from: number, count: number): Points => {
+export const expectedLoad = (
+  histories: readonly LoadRootHistory[],
+  from: number,
+  count: number,
+): MetricPoints => {
   const fitted = histories.map((history) => ({ history, days: periodOf(history) }));
   return Array.from({ length: count }, (_, index) => {
     const roots = fitted.map(({ history, days }) => {
@@ -22,28 +26,32 @@ export const expectedLoad = (histories: readonly History[], from: number, count:
   });
 };
 
-const usualAt = (history: History, minute: number, days: number): number => {
+const usualAt = (history: LoadRootHistory, minute: number, days: number): number => {
   const roots: number[] = [];
-  for (let back = days; back <= DAYS_COMPARED && roots.length < SAMPLES; back += days) {
-    const root = rootAt(history, minute - back * DAY_MINUTES);
+  for (let back = days; back <= PATTERN_DAYS_COMPARED && roots.length < SAMPLES; back += days) {
+    const root = loadRootAt(history, minute - back * MINUTES_PER_DAY);
     if (root >= 0) roots.push(root);
   }
   return medianOf(roots);
 };
 
 /** 1 or 7 days. */
-const periodOf = (history: History): number => {
+const periodOf = (history: LoadRootHistory): number => {
   let lead = 0;
-  for (let minute = history.through; minute > history.through - WEEK_DAYS * DAY_MINUTES; minute -= STRIDE) {
+  for (
+    let minute = history.through;
+    minute > history.through - DAYS_PER_WEEK * MINUTES_PER_DAY;
+    minute -= STRIDE
+  ) {
     const errorBy = (days: number): number =>
-      Math.abs(rootAt(history, minute) - usualAt(history, minute, days));
-    lead += errorBy(1) - errorBy(WEEK_DAYS) || 0;
+      Math.abs(loadRootAt(history, minute) - usualAt(history, minute, days));
+    lead += errorBy(1) - errorBy(DAYS_PER_WEEK) || 0;
   }
-  return lead > 0 ? WEEK_DAYS : 1;
+  return lead > 0 ? DAYS_PER_WEEK : 1;
 };
 
 /** The highest point of each interval, so that a chart hides no peak; `null` without one. */
-export const peaksOf = (points: Points, minutes: number): readonly (number | null)[] =>
+export const peaksPerInterval = (points: MetricPoints, minutes: number): readonly (number | null)[] =>
   Array.from({ length: Math.ceil(points.length / minutes) }, (_, index) => {
     const known = points.slice(index * minutes, (index + 1) * minutes).filter((point) => point !== undefined);
     return known.length === 0 ? null : Math.max(...known);

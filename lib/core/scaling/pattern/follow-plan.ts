@@ -1,10 +1,10 @@
-import { type Goal, type Hint, learnLoad, type TrainingInput } from '../forecaster.js';
-import type { Forecast } from '../load-source.js';
-import { TOLERANCE } from './past-day.js';
-import type { Plan } from './plan-steps.js';
+import { type ForecastGoal, type PatternHint, type TrainingInput, trainForecaster } from '../forecaster.js';
+import type { LoadForecast } from '../load-source.js';
+import { STEP_TOLERANCE_MINUTES } from './past-day.js';
+import type { LoadStepPlan } from './plan-steps.js';
 
 /** A forecaster that is told the planned steps. */
-export interface Follower {
+export interface PatternForecaster {
   readonly state?: string;
   readonly rise?: AwaitedRise;
   /** The last minute in which a step was near. */
@@ -22,34 +22,34 @@ interface AwaitedRise {
 }
 
 /** A follower with its plan, which begins at minute `from`. */
-export interface Following {
-  readonly follower: Follower;
+export interface ForecasterWithPlan {
+  readonly follower: PatternForecaster;
   readonly from: number;
-  readonly plan: Plan;
+  readonly plan: LoadStepPlan;
 }
 
 /** A follower aims at this part of the allowed share, and leaves the rest for the days on which the pattern fails. */
 const AIM = 0.8;
 
 /** Like `learnLoad`, with the planned steps. `awaited` is the root that the last minute prepares for, or 0. */
-export const followPlan = (
-  { follower: before, from: first, plan }: Following,
-  goal: Goal,
+export const trainPatternForecaster = (
+  { follower: before, from: first, plan }: ForecasterWithPlan,
+  goal: ForecastGoal,
   { from, loads, settled, isDown, tally }: TrainingInput,
-): { readonly follower: Follower; readonly forecast: Forecast; readonly awaited: number } => {
+): { readonly follower: PatternForecaster; readonly forecast: LoadForecast; readonly awaited: number } => {
   let { rise, nearAt } = before;
-  let kept = { rise, nearAt };
-  const hints: Hint[] = [];
+  let settledState = { rise, nearAt };
+  const hints: PatternHint[] = [];
   for (const [index, load] of loads.entries()) {
     const minute = from + index;
     const step = plan[minute - first] ?? -1;
     rise = riseAfter(rise, minute, step, Math.sqrt(load ?? 0));
     const root = rootToCover(rise, minute);
     if (step >= 0 || root > 0) nearAt = minute;
-    if (index < settled) kept = { rise, nearAt };
+    if (index < settled) settledState = { rise, nearAt };
     hints.push({ root, isNear: nearAt === minute, wasNear: minute - nearAt <= goal.ahead });
   }
-  const { packed: state, forecast } = learnLoad(
+  const { packed: state, forecast } = trainForecaster(
     before.state,
     { share: AIM * goal.share, ahead: goal.ahead },
     {
@@ -61,9 +61,9 @@ export const followPlan = (
       tally,
     },
   );
-  const follower = kept.rise
-    ? { state, nearAt: kept.nearAt, rise: kept.rise }
-    : { state, nearAt: kept.nearAt };
+  const follower = settledState.rise
+    ? { state, nearAt: settledState.nearAt, rise: settledState.rise }
+    : { state, nearAt: settledState.nearAt };
   return { follower, forecast, awaited: hints.at(-1)?.root ?? 0 };
 };
 
@@ -74,7 +74,7 @@ const riseAfter = (
   root: number,
 ): AwaitedRise | undefined => {
   if (step > 0 && rise?.at !== minute - 1) return { from: root, to: step, seen: root, at: minute };
-  if (rise === undefined || minute - rise.at > TOLERANCE) return undefined;
+  if (rise === undefined || minute - rise.at > STEP_TOLERANCE_MINUTES) return undefined;
   const seen = Math.max(rise.seen, root);
   return step > 0 ? { from: rise.from, to: step, seen, at: minute } : { ...rise, seen };
 };

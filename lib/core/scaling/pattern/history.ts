@@ -1,31 +1,33 @@
-import { DAY_MINUTES, MOST_LOAD } from '../forecaster.js';
-import type { Points } from '../read-points.js';
+import { MAX_FORECAST_LOAD, MINUTES_PER_DAY } from '../forecaster.js';
+import type { MetricPoints } from '../read-points.js';
 
 /** The square root of a source's load in instances, for each minute up to `through`; `NaN` where it is unknown. */
-export interface History {
+export interface LoadRootHistory {
   /** Counted from 1970. */
   readonly through: number;
   readonly roots: Float32Array;
 }
 
 /** Three weeks, so that two of them outvote a holiday. */
-export const DAYS_COMPARED = 21;
-const KEPT_MINUTES = (DAYS_COMPARED + 1) * DAY_MINUTES;
+export const PATTERN_DAYS_COMPARED = 21;
+const MAX_HISTORY_MINUTES = (PATTERN_DAYS_COMPARED + 1) * MINUTES_PER_DAY;
 
 /** A stored root has 16 bits, in steps of one over this. */
 const STEPS = 500;
 const UNKNOWN = 0xffff;
 
-export const firstMinute = ({ through, roots }: History): number => through + 1 - roots.length;
+export const firstHistoryMinute = ({ through, roots }: LoadRootHistory): number => through + 1 - roots.length;
 
-export const rootAt = (history: History, minute: number): number =>
-  history.roots[minute - firstMinute(history)] ?? Number.NaN;
+export const loadRootAt = (history: LoadRootHistory, minute: number): number =>
+  history.roots[minute - firstHistoryMinute(history)] ?? Number.NaN;
 
 /** Rounds down, so that a load that just fills its instances never needs another one. */
-export const rootOf = (load: number | undefined): number =>
-  load === undefined ? Number.NaN : Math.floor(STEPS * Math.sqrt(Math.min(load, MOST_LOAD)) + 1e-3) / STEPS;
+export const quantizedLoadRoot = (load: number | undefined): number =>
+  load === undefined
+    ? Number.NaN
+    : Math.floor(STEPS * Math.sqrt(Math.min(load, MAX_FORECAST_LOAD)) + 1e-3) / STEPS;
 
-export const loadsOf = (roots: Float32Array): Points => {
+export const loadsFromRoots = (roots: Float32Array): MetricPoints => {
   const loads: (number | undefined)[] = [];
   for (const root of roots)
     loads.push(Number.isNaN(root) ? undefined : (Math.round(root * STEPS) / STEPS) ** 2);
@@ -33,38 +35,45 @@ export const loadsOf = (roots: Float32Array): Points => {
 };
 
 /** The loads of these minutes. A metric whose silence means zero seems idle before it existed, so a new history begins with a load. */
-export const historyOf = (
+export const loadHistoryOf = (
   loadAt: (minute: number) => number | undefined,
   from: number,
   through: number,
   isNew: boolean,
-): History => {
+): LoadRootHistory => {
   let first = from;
   while (isNew && first <= through && !loadAt(first)) first += 1;
   const roots = new Float32Array(Math.max(0, through + 1 - first));
-  return { through, roots: roots.map((_, index) => rootOf(loadAt(first + index))) };
+  return { through, roots: roots.map((_, index) => quantizedLoadRoot(loadAt(first + index))) };
 };
 
 /** The part of a history up to a minute. */
-export const upTo = (history: History, through: number): History => ({
+export const historyUpTo = (history: LoadRootHistory, through: number): LoadRootHistory => ({
   through,
-  roots: history.roots.subarray(0, Math.max(0, through + 1 - firstMinute(history))),
+  roots: history.roots.subarray(0, Math.max(0, through + 1 - firstHistoryMinute(history))),
 });
 
 /** Appends the minutes of `later` that the history lacks, and drops the oldest. Minutes between the two are unknown. */
-export const appended = (history: History, later: History, most = KEPT_MINUTES): History => {
+export const appendLoadHistory = (
+  history: LoadRootHistory,
+  later: LoadRootHistory,
+  most = MAX_HISTORY_MINUTES,
+): LoadRootHistory => {
   const added = later.through - history.through;
   if (added <= 0) return history;
-  const kept = history.roots.subarray(Math.max(0, history.roots.length + added - most));
-  const length = Math.min(most, kept.length > 0 ? kept.length + added : Math.min(added, later.roots.length));
-  const roots = new Float32Array(length).fill(Number.NaN, kept.length);
-  const fresh = later.roots.subarray(Math.max(0, later.roots.length - (length - kept.length)));
-  roots.set(kept);
+  const older = history.roots.subarray(Math.max(0, history.roots.length + added - most));
+  const length = Math.min(
+    most,
+    older.length > 0 ? older.length + added : Math.min(added, later.roots.length),
+  );
+  const roots = new Float32Array(length).fill(Number.NaN, older.length);
+  const fresh = later.roots.subarray(Math.max(0, later.roots.length - (length - older.length)));
+  roots.set(older);
   roots.set(fresh, length - fresh.length);
   return { through: later.through, roots };
 };
 
-export const packRoots = (roots: Float32Array): string => {
+export const packLoadRoots = (roots: Float32Array): string => {
   const steps = new Uint16Array(roots.length);
   for (let index = 0; index < roots.length; index += 1) {
     const root = roots[index] ?? Number.NaN;
@@ -73,7 +82,7 @@ export const packRoots = (roots: Float32Array): string => {
   return Buffer.from(steps.buffer).toString('base64');
 };
 
-export const unpackRoots = (packed: string): Float32Array => {
+export const unpackLoadRoots = (packed: string): Float32Array => {
   const bytes = Buffer.from(packed, 'base64');
   const roots = new Float32Array(bytes.length >> 1);
   for (let index = 0; index < roots.length; index += 1) {

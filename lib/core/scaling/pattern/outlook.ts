@@ -1,16 +1,16 @@
-import { type Goal, LAG_MINUTES, type TrainingInput } from '../forecaster.js';
-import type { Forecast } from '../load-source.js';
-import { wholeInstances } from '../whole-instances.js';
-import { type Following, followPlan } from './follow-plan.js';
-import { type History, rootOf } from './history.js';
-import type { Growth } from './next-growths.js';
-import { type Profile, planOf } from './profile.js';
+import { type ForecastGoal, METRIC_LAG_MINUTES, type TrainingInput } from '../forecaster.js';
+import type { LoadForecast } from '../load-source.js';
+import { roundUpInstances } from '../whole-instances.js';
+import { type ForecasterWithPlan, trainPatternForecaster } from './follow-plan.js';
+import { type LoadRootHistory, quantizedLoadRoot } from './history.js';
+import type { PlannedScaleOut } from './next-growths.js';
+import { type LoadProfile, loadStepPlanOf } from './profile.js';
 
 /**
  * The part of a source's profile that the group's status holds. The sweep and most passes need nothing else, so the profile's item is read and
  * written only about once an hour.
  */
-export interface Outlook {
+export interface PatternOutlook {
   /** The key of the source's model. */
   readonly key: string;
   /** The last minute of `unsaved`, and of the follower. */
@@ -18,34 +18,34 @@ export interface Outlook {
   /** The roots that the profile does not have yet; `null` where the load is unknown. */
   readonly unsaved: readonly (number | null)[];
   /** The goal at the last renewal; absent before the first. */
-  readonly goal?: Goal;
+  readonly goal?: ForecastGoal;
   /** Set while the pattern decides the size. */
   readonly used?: UsedPattern;
 }
 
-interface UsedPattern extends Following {
+interface UsedPattern extends ForecasterWithPlan {
   /** The share of instance-hours that the pattern saved in its trial. */
   readonly saving: number;
-  readonly growths: readonly Growth[];
+  readonly growths: readonly PlannedScaleOut[];
 }
 
 /** A pass comes at least once an hour, so an outlook is renewed after at most 105 minutes. */
-export const RENEWED_MINUTES = 45;
+export const OUTLOOK_RENEWAL_MINUTES = 45;
 /** If renewals fail for this long, the plain forecaster decides again. */
 export const OUTLOOK_MINUTES = 180;
 
 /** The outlook from the end of a profile's history on. */
-export const outlookOf = (
+export const patternOutlookOf = (
   key: string,
-  profile: Profile,
+  profile: LoadProfile,
   minutes: number,
-  growthsOf: () => readonly Growth[],
-): Outlook => {
+  growthsOf: () => readonly PlannedScaleOut[],
+): PatternOutlook => {
   const { through } = profile.history;
   const { share, ahead, isUsed, follower, without, with: withPlan } = profile.trial;
   const outlook = { key, through, unsaved: [], goal: { share, ahead } };
   if (!isUsed) return outlook;
-  const plan = planOf(profile, minutes);
+  const plan = loadStepPlanOf(profile, minutes);
   const saving = Math.round(100 * (1 - withPlan.instances / without.instances)) / 100;
   return { ...outlook, used: { from: through + 1, plan, follower, saving, growths: growthsOf() } };
 };
@@ -54,29 +54,29 @@ export const outlookOf = (
  * Continues an outlook with the minutes that its model learns from. It has a forecast while its pattern is used, and its plan reaches
  * to `minute`, the current one.
  */
-export const followOutlook = (
-  outlook: Outlook,
+export const continueOutlook = (
+  outlook: PatternOutlook,
   given: TrainingInput,
   minute: number,
-): { readonly outlook: Outlook; readonly forecast?: Forecast } => {
+): { readonly outlook: PatternOutlook; readonly forecast?: LoadForecast } => {
   const input = after(given, outlook.through);
   const { key, goal, used } = outlook;
   const isContinuous = input.from === outlook.through + 1;
   const through = input.from + input.settled - 1;
   const unsaved = isContinuous ? outlook.unsaved.slice() : [];
   for (const load of input.loads.slice(0, input.settled))
-    unsaved.push(load === undefined ? null : rootOf(load));
+    unsaved.push(load === undefined ? null : quantizedLoadRoot(load));
   unsaved.splice(0, unsaved.length - OUTLOOK_MINUTES);
   if (goal === undefined) return { outlook: { key, through, unsaved } };
   if (used === undefined || !isContinuous || minute > used.from + used.plan.length)
     return { outlook: { key, through, unsaved, goal } };
-  const { follower, forecast, awaited } = followPlan(used, goal, input);
+  const { follower, forecast, awaited } = trainPatternForecaster(used, goal, input);
   // The plan follows the clock, also while points are late or missing.
-  const load = Math.max(awaited, used.plan[minute - LAG_MINUTES - used.from] ?? 0) ** 2;
+  const load = Math.max(awaited, used.plan[minute - METRIC_LAG_MINUTES - used.from] ?? 0) ** 2;
   const { expected, minutes } = forecast;
   const { from, plan, saving, growths } = used;
-  const size = Math.max(forecast.size, wholeInstances(load));
-  const latest = wholeInstances(given.loads.findLast((known) => known !== undefined) ?? 0);
+  const size = Math.max(forecast.size, roundUpInstances(load));
+  const latest = roundUpInstances(given.loads.findLast((known) => known !== undefined) ?? 0);
   return {
     outlook: { key, through, unsaved, goal, used: { follower, from, plan, saving, growths } },
     forecast:
@@ -95,20 +95,24 @@ const after = (input: TrainingInput, through: number): TrainingInput => {
 };
 
 /** The forecast from the plan alone, for a source that cannot be read. */
-export const plannedForecast = (outlook: Outlook, minute: number): Forecast | undefined =>
-  followOutlook(outlook, { from: outlook.through + 1, loads: [], settled: 0, isDown: () => false }, minute)
+export const plannedForecast = (outlook: PatternOutlook, minute: number): LoadForecast | undefined =>
+  continueOutlook(outlook, { from: outlook.through + 1, loads: [], settled: 0, isDown: () => false }, minute)
     .forecast;
 
 /** Whether a pass has to bring the source's profile up to date; `through` is the last minute that it will have learned. */
-export const isRenewalDue = (outlook: Outlook | undefined, goal: Goal, through: number): boolean =>
+export const isOutlookRenewalDue = (
+  outlook: PatternOutlook | undefined,
+  goal: ForecastGoal,
+  through: number,
+): boolean =>
   outlook === undefined ||
-  through - savedThrough(outlook) >= RENEWED_MINUTES ||
+  through - lastSavedMinute(outlook) >= OUTLOOK_RENEWAL_MINUTES ||
   (outlook.goal !== undefined && (outlook.goal.ahead !== goal.ahead || outlook.goal.share !== goal.share));
 
 /** The last minute that the profile must have for `unsaved` to continue it. */
-export const savedThrough = ({ through, unsaved }: Outlook): number => through - unsaved.length;
+export const lastSavedMinute = ({ through, unsaved }: PatternOutlook): number => through - unsaved.length;
 
-export const unsavedOf = ({ through, unsaved }: Outlook): History => ({
+export const unsavedHistoryOf = ({ through, unsaved }: PatternOutlook): LoadRootHistory => ({
   through,
   roots: new Float32Array(unsaved.map((root) => root ?? Number.NaN)),
 });

@@ -1,11 +1,11 @@
-import { firstMinute, type History, medianOf, rootAt } from './history.js';
-import { type LeastStep, stepAbove } from './noise.js';
+import { firstHistoryMinute, type LoadRootHistory, loadRootAt, medianOf } from './history.js';
+import { type StepThreshold, stepThresholdAt } from './noise.js';
 
 /** Steps on different days are the same step if they are at most this many minutes apart. */
-export const TOLERANCE = 10;
+export const STEP_TOLERANCE_MINUTES = 10;
 
 /** The steps that followed within the horizon, for each minute of a period on an earlier day. */
-export interface PastDay {
+export interface PastDaySteps {
   /** The root that the load was about to rise to; 0 if it was not. It goes on for the tolerance after the period. */
   readonly rises: readonly number[];
   /** The highest of `rises` within the tolerance. */
@@ -14,14 +14,14 @@ export interface PastDay {
   readonly near: readonly number[];
 }
 
-export const FALL = 1;
-export const GAP = 2;
+export const LOAD_FALL_FLAG = 1;
+export const METRIC_GAP_FLAG = 2;
 
-export interface Period {
+export interface PlanningPeriod {
   readonly from: number;
   readonly count: number;
   readonly ahead: number;
-  readonly leastStep: LeastStep;
+  readonly leastStep: StepThreshold;
 }
 
 /** The minutes whose mean is the load before a step. */
@@ -30,18 +30,29 @@ const BASE_MINUTES = 3;
 const BLOCK = 10;
 
 /** A period without a step or a gap, as most are. */
-export const QUIET: PastDay = { rises: [], risesNear: [], near: [] };
+export const QUIET_DAY: PastDaySteps = { rises: [], risesNear: [], near: [] };
 
 /** The period as it was `back` minutes earlier; `undefined` if the history has no minute of that. */
-export const pastDay = (history: History, period: Period, back: number): PastDay | undefined => {
+export const pastDaySteps = (
+  history: LoadRootHistory,
+  period: PlanningPeriod,
+  back: number,
+): PastDaySteps | undefined => {
   const { from, count, ahead, leastStep } = period;
   const { roots } = history;
-  const first = from - back - firstMinute(history);
+  const first = from - back - firstHistoryMinute(history);
   if (first + count <= 0 || first >= roots.length) return undefined;
-  if (isFlat(roots, first - TOLERANCE - BASE_MINUTES, first + count + TOLERANCE + ahead, leastStep))
-    return QUIET;
+  if (
+    isFlat(
+      roots,
+      first - STEP_TOLERANCE_MINUTES - BASE_MINUTES,
+      first + count + STEP_TOLERANCE_MINUTES + ahead,
+      leastStep,
+    )
+  )
+    return QUIET_DAY;
   let day: { rises: number[]; risesNear: number[]; near: number[] } | undefined;
-  for (let index = -TOLERANCE; index < count + TOLERANCE; index += 1) {
+  for (let index = -STEP_TOLERANCE_MINUTES; index < count + STEP_TOLERANCE_MINUTES; index += 1) {
     const start = first + index + 1 - BASE_MINUTES;
     if (index % BLOCK === 0 && isFlat(roots, start, first + index + BLOCK + ahead, leastStep)) {
       index += BLOCK - 1;
@@ -63,25 +74,34 @@ export const pastDay = (history: History, period: Period, back: number): PastDay
       }
     }
     const base = sum / known;
-    const flag = known === 0 || top < 0 ? GAP : base - bottom > stepAbove(leastStep, bottom) ? FALL : 0;
-    const rise = top - base > stepAbove(leastStep, base) ? top : 0;
+    const flag =
+      known === 0 || top < 0
+        ? METRIC_GAP_FLAG
+        : base - bottom > stepThresholdAt(leastStep, bottom)
+          ? LOAD_FALL_FLAG
+          : 0;
+    const rise = top - base > stepThresholdAt(leastStep, base) ? top : 0;
     if (flag === 0 && rise === 0) continue;
     day ??= {
-      rises: Array(count + TOLERANCE).fill(0),
+      rises: Array(count + STEP_TOLERANCE_MINUTES).fill(0),
       risesNear: Array(count).fill(0),
       near: Array(count).fill(0),
     };
     if (index >= 0) day.rises[index] = rise;
-    for (let at = Math.max(0, index - TOLERANCE); at <= Math.min(count - 1, index + TOLERANCE); at += 1) {
+    for (
+      let at = Math.max(0, index - STEP_TOLERANCE_MINUTES);
+      at <= Math.min(count - 1, index + STEP_TOLERANCE_MINUTES);
+      at += 1
+    ) {
       day.near[at] = (day.near[at] ?? 0) | flag;
       if (rise > (day.risesNear[at] ?? 0)) day.risesNear[at] = rise;
     }
   }
-  return day ?? QUIET;
+  return day ?? QUIET_DAY;
 };
 
 /** Whether all these minutes are known and lie within one step, as in most hours. */
-const isFlat = (roots: Float32Array, from: number, until: number, leastStep: LeastStep): boolean => {
+const isFlat = (roots: Float32Array, from: number, until: number, leastStep: StepThreshold): boolean => {
   if (from < 0 || until > roots.length) return false;
   let top = 0;
   let bottom = Number.POSITIVE_INFINITY;
@@ -91,17 +111,17 @@ const isFlat = (roots: Float32Array, from: number, until: number, leastStep: Lea
     if (root > top) top = root;
     if (root < bottom) bottom = root;
   }
-  return top - bottom <= stepAbove(leastStep, bottom);
+  return top - bottom <= stepThresholdAt(leastStep, bottom);
 };
 
 const LEVEL_MINUTES = 120;
 const LEVEL_STRIDE = 7;
 
 /** The roots of the last two hours over those `back` minutes earlier. An added instance keeps a tiny load from giving a huge ratio. */
-export const levelAgainst = (history: History, back: number): number => {
+export const loadLevelRatio = (history: LoadRootHistory, back: number): number => {
   const ratios: number[] = [];
   for (let minute = history.through; minute > history.through - LEVEL_MINUTES; minute -= LEVEL_STRIDE) {
-    const ratio = (1 + rootAt(history, minute) ** 2) / (1 + rootAt(history, minute - back) ** 2);
+    const ratio = (1 + loadRootAt(history, minute) ** 2) / (1 + loadRootAt(history, minute - back) ** 2);
     if (!Number.isNaN(ratio)) ratios.push(ratio);
   }
   return Math.sqrt(medianOf(ratios)) || 1;

@@ -1,14 +1,22 @@
-import { DAY_MINUTES } from '../forecaster.js';
+import { MINUTES_PER_DAY } from '../forecaster.js';
 import type { ClockChange } from './clock-change.js';
-import { DAYS_COMPARED, type History, rootOf } from './history.js';
-import { FALL, GAP, levelAgainst, type PastDay, type Period, pastDay, QUIET } from './past-day.js';
-import { recurs, WEEK_DAYS } from './recurs.js';
+import { type LoadRootHistory, PATTERN_DAYS_COMPARED, quantizedLoadRoot } from './history.js';
+import {
+  LOAD_FALL_FLAG,
+  loadLevelRatio,
+  METRIC_GAP_FLAG,
+  type PastDaySteps,
+  type PlanningPeriod,
+  pastDaySteps,
+  QUIET_DAY,
+} from './past-day.js';
+import { DAYS_PER_WEEK, recursToday } from './recurs.js';
 
 /**
  * One value for each minute of a period, which applies when that minute has the newest point. A positive value is the root that the
  * load is expected to rise to within the horizon. 0 means that a rise or a fall is near, and `null` that no step is expected.
  */
-export type Plan = readonly (number | null)[];
+export type LoadStepPlan = readonly (number | null)[];
 
 /** The days whose times and heights are used. Older days only show whether a step recurs. */
 const SAMPLES = 7;
@@ -19,14 +27,18 @@ const FEW = 2;
 const FEW_MARGIN = 0.02;
 
 /** Plans the steps that recur at the same time of day. While a clock change is suspected, a step is expected at both times. */
-export const planSteps = (history: History, period: Period, change: ClockChange | undefined): Plan => {
+export const planRecurringSteps = (
+  history: LoadRootHistory,
+  period: PlanningPeriod,
+  change: ClockChange | undefined,
+): LoadStepPlan => {
   const plan = new Array<number | null>(period.count).fill(null);
   addSteps(plan, history, period, undefined);
   if (change !== undefined) addSteps(plan, history, period, change);
   return plan;
 };
 
-interface Compared extends PastDay {
+interface Compared extends PastDaySteps {
   readonly daysBack: number;
   /** Today's level over that day's. */
   readonly level: number;
@@ -34,25 +46,25 @@ interface Compared extends PastDay {
 
 const addSteps = (
   plan: (number | null)[],
-  history: History,
-  period: Period,
+  history: LoadRootHistory,
+  period: PlanningPeriod,
   change: ClockChange | undefined,
 ): void => {
   // Only the days with a step or a gap are compared. Those before the history are unknown throughout.
   const days: Compared[] = [];
   let missing = 0;
-  for (let daysBack = 1; daysBack <= DAYS_COMPARED; daysBack += 1) {
-    const isShifted = change !== undefined && period.from - daysBack * DAY_MINUTES < change.at;
-    const back = daysBack * DAY_MINUTES + (isShifted ? change.by : 0);
-    const day = pastDay(history, period, back);
+  for (let daysBack = 1; daysBack <= PATTERN_DAYS_COMPARED; daysBack += 1) {
+    const isShifted = change !== undefined && period.from - daysBack * MINUTES_PER_DAY < change.at;
+    const back = daysBack * MINUTES_PER_DAY + (isShifted ? change.by : 0);
+    const day = pastDaySteps(history, period, back);
     if (day === undefined) missing |= 1 << (daysBack - 1);
-    if (day === undefined || day === QUIET) continue;
+    if (day === undefined || day === QUIET_DAY) continue;
     const { rises, risesNear, near } = day;
-    const level = risesNear.some(Boolean) ? levelAgainst(history, back) : 1;
+    const level = risesNear.some(Boolean) ? loadLevelRatio(history, back) : 1;
     days.push({ rises, risesNear, near, daysBack, level });
   }
   if (days.length === 0) return;
-  const [riseRecurs, fallRecurs] = [remembered(), remembered()];
+  const [riseRecurs, fallRecurs] = [memoizedRecurrence(), memoizedRecurrence()];
   for (let index = 0; index < plan.length; index += 1) {
     let rose = 0;
     let fell = 0;
@@ -60,34 +72,37 @@ const addSteps = (
     for (const day of days) {
       const bit = 1 << (day.daysBack - 1);
       const near = day.near[index] ?? 0;
-      if (near & GAP) unknown |= bit;
-      if (near & FALL) fell |= bit;
+      if (near & METRIC_GAP_FLAG) unknown |= bit;
+      if (near & LOAD_FALL_FLAG) fell |= bit;
       if (day.risesNear[index]) rose |= bit;
     }
     const rises = riseRecurs(rose, unknown);
     if (!rises && !fallRecurs(fell, unknown)) continue;
     const risen = rises ? days.filter((day) => day.risesNear[index]) : [];
-    plan[index] = Math.max(plan[index] ?? 0, risen.length === 0 ? 0 : rootOf(heightAt(risen, index) ** 2));
+    plan[index] = Math.max(
+      plan[index] ?? 0,
+      risen.length === 0 ? 0 : quantizedLoadRoot(heightAt(risen, index) ** 2),
+    );
   }
 };
 
 /** `recurs` for days given as bits. Neighboring minutes mostly have the same days, so it keeps its last answer. */
-const remembered = (): ((came: number, unknown: number) => boolean) => {
+const memoizedRecurrence = (): ((came: number, unknown: number) => boolean) => {
   let last = { came: 0, unknown: 0, answer: false };
   return (came, unknown) => {
     if (came === 0) return false;
     if (came === last.came && unknown === last.unknown) return last.answer;
     const seen: (boolean | undefined)[] = [];
-    for (let back = 0; back < DAYS_COMPARED; back += 1)
+    for (let back = 0; back < PATTERN_DAYS_COMPARED; back += 1)
       seen.push((came >> back) & 1 ? true : (unknown >> back) & 1 ? undefined : false);
-    last = { came, unknown, answer: recurs(seen) };
+    last = { came, unknown, answer: recursToday(seen) };
     return last.answer;
   };
 };
 
 /** The earliest day gives the time of a rise. Its height is the second highest of the last days, or this weekday's if that is higher. */
 const heightAt = (risen: readonly Compared[], index: number): number => {
-  const days = risen.filter(({ daysBack }, place) => place < SAMPLES || daysBack % WEEK_DAYS === 0);
+  const days = risen.filter(({ daysBack }, place) => place < SAMPLES || daysBack % DAYS_PER_WEEK === 0);
   // A few days do not show how early a rise can be.
   const early = Math.floor(EARLY_MINUTES / days.length);
   const due = days.map(({ rises }) => Math.max(...rises.slice(index, index + early + 1)));
@@ -102,7 +117,7 @@ const heightAt = (risen: readonly Compared[], index: number): number => {
     return followsLevel ? level : least;
   });
   const heights = plain.map((root, place) => root * (factors[place] ?? 1));
-  const weekly = heights.filter((_, place) => (days[place]?.daysBack ?? 1) % WEEK_DAYS === 0);
+  const weekly = heights.filter((_, place) => (days[place]?.daysBack ?? 1) % DAYS_PER_WEEK === 0);
   const usual = Math.max(secondHighest(heights.slice(0, SAMPLES)), secondHighest(weekly));
   return Math.min(usual, Math.max(...due.map((root, place) => root * (factors[place] ?? 1))));
 };

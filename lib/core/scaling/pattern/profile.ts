@@ -1,16 +1,22 @@
-import { DAY_MINUTES, type Goal, learnLoad, type Tally } from '../forecaster.js';
+import { type ForecastGoal, type ForecastTally, MINUTES_PER_DAY, trainForecaster } from '../forecaster.js';
 import {
+  CLOCK_CHANGE_CONFIRM_MINUTES,
   type ClockChange,
-  isConfirmed,
-  onNewClock,
-  SUSPECTED_MINUTES,
-  suspectChange,
+  isClockChangeConfirmed,
+  shiftHistoryToNewClock,
+  suspectedClockChange,
 } from './clock-change.js';
-import { type Follower, followPlan } from './follow-plan.js';
-import { appended, firstMinute, type History, loadsOf, upTo } from './history.js';
-import { leastStepOf } from './noise.js';
-import { type Plan, planSteps } from './plan-steps.js';
-import { WEEK_DAYS } from './recurs.js';
+import { type PatternForecaster, trainPatternForecaster } from './follow-plan.js';
+import {
+  appendLoadHistory,
+  firstHistoryMinute,
+  historyUpTo,
+  type LoadRootHistory,
+  loadsFromRoots,
+} from './history.js';
+import { stepThresholdOf } from './noise.js';
+import { type LoadStepPlan, planRecurringSteps } from './plan-steps.js';
+import { DAYS_PER_WEEK } from './recurs.js';
 
 /*
  * Learns the daily and weekly pattern of a load. For a smooth load, the last points say nearly as much as earlier days do. So a pattern
@@ -34,18 +40,18 @@ import { WEEK_DAYS } from './recurs.js';
  */
 
 /** The past of one load source, and a trial of its pattern. It is too large for the group's item. */
-export interface Profile {
-  readonly history: History;
-  readonly trial: Trial;
+export interface LoadProfile {
+  readonly history: LoadRootHistory;
+  readonly trial: PatternTrial;
 }
 
 /** Two forecasters that have seen the same history, one of them with the plan. */
-export interface Trial extends Goal {
+export interface PatternTrial extends ForecastGoal {
   readonly plain?: string;
-  readonly follower: Follower;
+  readonly follower: PatternForecaster;
   /** The costs of forecasting without and with the pattern. Both fade over a week. */
-  readonly without: Tally;
-  readonly with: Tally;
+  readonly without: ForecastTally;
+  readonly with: ForecastTally;
   /** Whether the pattern decides the group's size. */
   readonly isUsed: boolean;
   /** Suspected, and not yet confirmed. */
@@ -53,76 +59,100 @@ export interface Trial extends Goal {
 }
 
 /** A trial renews its plan this often, as a running group does. */
-export const PLAN_MINUTES = 60;
-const SCORE_MINUTES = WEEK_DAYS * DAY_MINUTES;
+export const PLAN_RENEWAL_MINUTES = 60;
+const SCORE_MINUTES = DAYS_PER_WEEK * MINUTES_PER_DAY;
 /** A pattern is used from this saving on, and until its saving falls below the second. */
 const [SAVING_TO_START, SAVING_TO_GO_ON] = [0.03, 0.01];
 /** The share of short minutes varies around the allowed one, so a pattern in use is dropped only above this multiple. */
 const SHORT_TO_GO_ON = 1.3;
 
-const NOTHING: Tally = { minutes: 0, instances: 0, short: 0 };
+const NOTHING: ForecastTally = { minutes: 0, instances: 0, short: 0 };
 
 /** Adds newer minutes to a profile, or begins one. With another goal, the trial is repeated on the whole history. */
-export const learnProfile = (before: Profile | undefined, goal: Goal, later: History): Profile => {
-  const history = appended(before?.history ?? { through: 0, roots: new Float32Array() }, later);
+export const learnLoadProfile = (
+  before: LoadProfile | undefined,
+  goal: ForecastGoal,
+  later: LoadRootHistory,
+): LoadProfile => {
+  const history = appendLoadHistory(before?.history ?? { through: 0, roots: new Float32Array() }, later);
   const fits = before !== undefined && before.trial.ahead === goal.ahead && before.trial.share === goal.share;
   const trial = fits
     ? before.trial
     : { ...goal, follower: { nearAt: 0 }, without: NOTHING, with: NOTHING, isUsed: false };
-  const first = Math.max(firstMinute(history), fits ? before.history.through + 1 : 0);
-  let profile: Profile = { history, trial };
-  for (let from = first; from <= history.through; from += PLAN_MINUTES) {
-    const through = Math.min(history.through, from + PLAN_MINUTES - 1);
-    const next = tried(profile.trial, upTo(profile.history, through), from);
+  const first = Math.max(firstHistoryMinute(history), fits ? before.history.through + 1 : 0);
+  let profile: LoadProfile = { history, trial };
+  for (let from = first; from <= history.through; from += PLAN_RENEWAL_MINUTES) {
+    const through = Math.min(history.through, from + PLAN_RENEWAL_MINUTES - 1);
+    const next = runPatternTrial(profile.trial, historyUpTo(profile.history, through), from);
     profile = withClockChange({ history: profile.history, trial: next }, through);
   }
   return profile;
 };
 
 /** The plan for `count` minutes, by default those after the history. */
-export const planOf = ({ history, trial }: Profile, count: number, from = history.through + 1): Plan => {
+export const loadStepPlanOf = (
+  { history, trial }: LoadProfile,
+  count: number,
+  from = history.through + 1,
+): LoadStepPlan => {
   const { ahead, change } = trial;
-  return planSteps(history, { from, count, ahead, leastStep: leastStepOf(history, ahead) }, change);
+  return planRecurringSteps(
+    history,
+    { from, count, ahead, leastStep: stepThresholdOf(history, ahead) },
+    change,
+  );
 };
 
 /** Runs both forecasters over the minutes from `from` on, with a plan that knows only the earlier ones. */
-const tried = (trial: Trial, history: History, from: number): Trial => {
-  const loads = loadsOf(history.roots.subarray(from - firstMinute(history)));
-  const plan = planOf({ history: upTo(history, from - 1), trial }, loads.length);
+const runPatternTrial = (trial: PatternTrial, history: LoadRootHistory, from: number): PatternTrial => {
+  const loads = loadsFromRoots(history.roots.subarray(from - firstHistoryMinute(history)));
+  const plan = loadStepPlanOf({ history: historyUpTo(history, from - 1), trial }, loads.length);
   const input = { from, loads, settled: loads.length, isDown: () => false };
   const [without, withPlan] = [faded(trial.without, loads.length), faded(trial.with, loads.length)];
-  const plain = learnLoad(trial.plain, trial, { ...input, tally: without }).packed;
-  const { follower } = followPlan({ follower: trial.follower, from, plan }, trial, {
+  const plain = trainForecaster(trial.plain, trial, { ...input, tally: without }).packed;
+  const { follower } = trainPatternForecaster({ follower: trial.follower, from, plan }, trial, {
     ...input,
     tally: withPlan,
   });
   const next = { ...trial, plain, follower };
   // On the first day there is no earlier one to plan from.
-  if (from - firstMinute(history) < DAY_MINUTES) return next;
+  if (from - firstHistoryMinute(history) < MINUTES_PER_DAY) return next;
   return { ...next, without, with: withPlan, isUsed: isWorthUsing(trial, without, withPlan) };
 };
 
-const faded = ({ minutes, instances, short }: Tally, by: number): Tally => {
+const faded = ({ minutes, instances, short }: ForecastTally, by: number): ForecastTally => {
   const kept = Math.exp(-by / SCORE_MINUTES);
   return { minutes: kept * minutes, instances: kept * instances, short: kept * short };
 };
 
 /** Looks for a clock change in the history up to a minute, and applies one that is confirmed. */
-const withClockChange = ({ history, trial: { change, ...trial } }: Profile, through: number): Profile => {
-  const known = upTo(history, through);
-  const leastStep = leastStepOf(known, trial.ahead);
-  if (change !== undefined && through >= change.at + SUSPECTED_MINUTES)
-    return { history: isConfirmed(known, leastStep, change) ? onNewClock(history, change) : history, trial };
+const withClockChange = (
+  { history, trial: { change, ...trial } }: LoadProfile,
+  through: number,
+): LoadProfile => {
+  const known = historyUpTo(history, through);
+  const leastStep = stepThresholdOf(known, trial.ahead);
+  if (change !== undefined && through >= change.at + CLOCK_CHANGE_CONFIRM_MINUTES)
+    return {
+      history: isClockChangeConfirmed(known, leastStep, change)
+        ? shiftHistoryToNewClock(history, change)
+        : history,
+      trial,
+    };
   // A step that fails to come suggests a later clock, until another one comes early.
-  const found = suspectChange(known, leastStep);
+  const found = suspectedClockChange(known, leastStep);
   const suspected = found === undefined || found.by === change?.by ? change : found;
   return { history, trial: suspected === undefined ? trial : { ...trial, change: suspected } };
 };
 
-const isWorthUsing = ({ isUsed, share }: Trial, without: Tally, withPlan: Tally): boolean => {
+const isWorthUsing = (
+  { isUsed, share }: PatternTrial,
+  without: ForecastTally,
+  withPlan: ForecastTally,
+): boolean => {
   const allowed = (isUsed ? SHORT_TO_GO_ON : 1) * Math.max(share * withPlan.minutes, without.short);
   return (
-    withPlan.minutes >= DAY_MINUTES / 2 &&
+    withPlan.minutes >= MINUTES_PER_DAY / 2 &&
     withPlan.instances < (1 - (isUsed ? SAVING_TO_GO_ON : SAVING_TO_START)) * without.instances &&
     withPlan.short <= allowed
   );

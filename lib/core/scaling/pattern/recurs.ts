@@ -1,26 +1,26 @@
 /** Whether a step of the load came at this time of day, from yesterday backwards; `undefined` where the metric has a gap. */
-export type Sightings = readonly (boolean | undefined)[];
+export type StepOccurrences = readonly (boolean | undefined)[];
 
-export const WEEK_DAYS = 7;
+export const DAYS_PER_WEEK = 7;
 /** A pattern has ended when it has failed to come this many times in a row. */
 const MISSES = 3;
 /** A step that came on this many days is no accident, so one sighting on today's weekday is enough. */
 const OFTEN = 4;
 
-const count = (seen: Sightings): number => seen.filter(Boolean).length;
+const count = (seen: StepOccurrences): number => seen.filter(Boolean).length;
 
 /** Whether the step is expected today. */
-export const recurs = (seen: Sightings): boolean => {
-  const weeks = seen.filter((came, index) => (index + 1) % WEEK_DAYS === 0 && came !== undefined);
+export const recursToday = (seen: StepOccurrences): boolean => {
+  const weeks = seen.filter((came, index) => (index + 1) % DAYS_PER_WEEK === 0 && came !== undefined);
   const days = seen.filter((came) => came !== undefined).slice(0, MISSES);
   const isDaily = count(days) >= Math.min(2, Math.max(1, days.length));
   // A step that is older than a week, and never came on this weekday, has its day off.
-  if (isDaily) return weeks.length < 2 || count(weeks) > 0 || count(seen.slice(WEEK_DAYS)) < OFTEN;
+  if (isDaily) return weeks.length < 2 || count(weeks) > 0 || count(seen.slice(DAYS_PER_WEEK)) < OFTEN;
   const isWeekly = count(weeks) >= (weeks.length === 1 || count(seen) >= OFTEN ? 1 : 2);
   return isWeekly && !hasEnded(seen);
 };
 
-const hasEnded = (seen: Sightings): boolean => {
+const hasEnded = (seen: StepOccurrences): boolean => {
   const since = seen.slice(0, seen.indexOf(true));
-  return since.filter((came, index) => came === false && seen[index + WEEK_DAYS]).length >= MISSES;
+  return since.filter((came, index) => came === false && seen[index + DAYS_PER_WEEK]).length >= MISSES;
 };

@@ -1,25 +1,25 @@
-import { packRoots, unpackRoots } from './history.js';
-import type { Profile, Trial } from './profile.js';
+import { packLoadRoots, unpackLoadRoots } from './history.js';
+import type { LoadProfile, PatternTrial } from './profile.js';
 
 /** A profile as JSON, in an item of its own. */
-export interface StoredProfile {
+export interface StoredLoadProfile {
   readonly format: number;
   readonly through: number;
   readonly roots: string;
-  readonly trial: Trial;
+  readonly trial: PatternTrial;
 }
 
 const FORMAT = 1;
 
-export const packProfile = ({ history: { through, roots }, trial }: Profile): StoredProfile => ({
+export const packLoadProfile = ({ history: { through, roots }, trial }: LoadProfile): StoredLoadProfile => ({
   format: FORMAT,
   through,
-  roots: packRoots(roots),
+  roots: packLoadRoots(roots),
   trial,
 });
 
 /** A profile of another format counts as lost, and is learned again. */
-export const unpackProfile = (stored: StoredProfile | undefined): Profile | undefined =>
+export const unpackLoadProfile = (stored: StoredLoadProfile | undefined): LoadProfile | undefined =>
   stored?.format === FORMAT
-    ? { history: { through: stored.through, roots: unpackRoots(stored.roots) }, trial: stored.trial }
+    ? { history: { through: stored.through, roots: unpackLoadRoots(stored.roots) }, trial: stored.trial }
     : undefined;

@@ -1,28 +1,32 @@
 import type { CauseKind } from '../../problem/cause.js';
 import {
-  change,
-  checkMembers,
-  type Incident,
+  type AdviceFacts,
+  type AdviceStep,
+  accountStep,
+  asFollowUpStep,
+  checkMembersStep,
+  commandStep,
   type IncidentOf,
-  losing,
-  next,
-  run,
-  type Step,
-  wait,
+  waitStep,
+  withDataLossRisk,
 } from './step.js';
 
 const RESTORE = 'Flavor.Properties.Restore';
 const PAGE = 'docs/tasks/postgres-restore.md#restore-to-a-point-in-time';
 
 /** Only the first founder creates or restores the database, so no replacement of an instance repeats that. */
-const foundAgain = (it: IncidentOf<CauseKind>, precondition: string, correction: string): readonly Step[] => [
-  losing(
-    run(`group destroy ${it.group}`, 'ends this attempt'),
+const refoundArchiveSteps = (
+  it: IncidentOf<CauseKind>,
+  precondition: string,
+  correction: string,
+): readonly AdviceStep[] => [
+  withDataLossRisk(
+    commandStep(`group destroy ${it.group}`, 'ends this attempt'),
     precondition,
     'its instances; they have no data yet',
   ),
-  next(
-    change(
+  asFollowUpStep(
+    accountStep(
       'document',
       it.kind === 'never-founded'
         ? `${correction}, rename Instance.Properties.Volumes.${it.resource}, and commit the document again. A cluster is founded only on new volumes`
@@ -31,40 +35,40 @@ const foundAgain = (it: IncidentOf<CauseKind>, precondition: string, correction:
   ),
 ];
 
-const failedFounding = (it: IncidentOf<CauseKind>): readonly Step[] =>
+const failedFounding = (it: IncidentOf<CauseKind>): readonly AdviceStep[] =>
   it.cluster?.archive === 'restoring'
     ? [
-        checkMembers(it),
-        ...foundAgain(
+        checkMembersStep(it),
+        ...refoundArchiveSteps(
           it,
           'the restore has failed',
           `correct Time or From in ${RESTORE}, or the fault that the reason names`,
         ),
       ]
     : [
-        checkMembers(it),
-        change(
+        checkMembersStep(it),
+        accountStep(
           'dependency',
           'give the members what they wait for, such as packages, parameters or etcd; they continue by themselves',
         ),
-        ...foundAgain(it, 'a member has failed for good', 'correct the image or Version'),
+        ...refoundArchiveSteps(it, 'a member has failed for good', 'correct the image or Version'),
       ];
 
-const slowRestore = (it: IncidentOf<'copy-slow'>): readonly Step[] => [
-  wait('a restore takes as long as its base backup and its WAL need, and nothing terminates it'),
-  checkMembers(it),
-  ...foundAgain(it, 'the restore makes no progress', 'choose a faster instance type or volume'),
+const slowRestore = (it: IncidentOf<'copy-slow'>): readonly AdviceStep[] => [
+  waitStep('a restore takes as long as its base backup and its WAL need, and nothing terminates it'),
+  checkMembersStep(it),
+  ...refoundArchiveSteps(it, 'the restore makes no progress', 'choose a faster instance type or volume'),
 ];
 
-const restoreArchive = (it: Incident, from: string): readonly Step[] => [
-  checkMembers(it),
-  losing(
-    run(`group destroy ${it.group}`, 'gives the cluster up'),
+const restoreArchive = (it: AdviceFacts, from: string): readonly AdviceStep[] => [
+  checkMembersStep(it),
+  withDataLossRisk(
+    commandStep(`group destroy ${it.group}`, 'gives the cluster up'),
     'no volume with its data is left',
     'the writes that its archive lacks',
   ),
-  next(
-    change(
+  asFollowUpStep(
+    accountStep(
       'document',
       `rename the volume, set ${RESTORE} to {"From": "${from}"}, and commit the document (${PAGE})`,
     ),
@@ -74,15 +78,19 @@ const restoreArchive = (it: Incident, from: string): readonly Step[] => [
 const OF_FOUNDING: readonly CauseKind[] = ['never-healthy', 'health-unknown', 'never-founded'];
 
 /** The steps for a cluster with an archive, where they differ from those of their cause. */
-export const archiveSteps = (it: IncidentOf<CauseKind>): readonly Step[] | undefined => {
+export const archiveSteps = (it: IncidentOf<CauseKind>): readonly AdviceStep[] | undefined => {
   const archive = it.cluster?.archive;
   if (archive === undefined) return undefined;
   if (it.kind === 'all-terminated')
     return it.resource === undefined ? undefined : restoreArchive(it, it.resource);
   if (archive === 'restoring' && it.kind === 'disk-too-small')
     return [
-      checkMembers(it),
-      ...foundAgain(it, 'the restore has failed', `raise ${it.key} above the size of the restored data`),
+      checkMembersStep(it),
+      ...refoundArchiveSteps(
+        it,
+        'the restore has failed',
+        `raise ${it.key} above the size of the restored data`,
+      ),
     ];
   if (archive === 'restoring' && it.kind === 'copy-slow') return slowRestore(it);
   return archive !== 'founded' && OF_FOUNDING.includes(it.kind) ? failedFounding(it) : undefined;

@@ -1,17 +1,22 @@
-import type { FailureRecord } from '../failure.js';
-import type { Step } from './step.js';
+import type { ControlPlaneFailureSeries } from '../failure.js';
+import type { AdviceStep } from './step.js';
 
 /** The denied action can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
 const DENIED_ACTION = /not authorized to perform:? ([a-z0-9-]{1,40}:\w{1,80})/;
 
-export const readLog = (name: string): Step => ({
+export const readLogStep = (name: string): AdviceStep => ({
   kind: 'inspect',
   does: `read the log of the function ${name} in CloudWatch Logs`,
 });
 
-export const failureSteps = ({ function: name, action, kind, message }: FailureRecord): readonly Step[] => {
-  const wait: Step = { kind: 'wait', does: 'Holdfast keeps trying' };
-  const account = (does: string, target = action): Step => ({ kind: 'account', target, does });
+export const controlPlaneFailureSteps = ({
+  function: name,
+  action,
+  kind,
+  message,
+}: ControlPlaneFailureSeries): readonly AdviceStep[] => {
+  const wait: AdviceStep = { kind: 'wait', does: 'Holdfast keeps trying' };
+  const account = (does: string, target = action): AdviceStep => ({ kind: 'account', target, does });
   switch (kind) {
     case 'denied': {
       const permission = DENIED_ACTION.exec(message)?.[1] ?? action;
@@ -35,6 +40,6 @@ export const failureSteps = ({ function: name, action, kind, message }: FailureR
         ),
       ];
     default:
-      return [readLog(name)];
+      return [readLogStep(name)];
   }
 };

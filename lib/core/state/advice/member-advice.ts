@@ -1,47 +1,51 @@
-import { SERIES_GAP_MINUTES } from '../../member/failure-series.js';
+import { FAILURE_SERIES_GAP_MINUTES } from '../../member/failure-series.js';
 import { GROUP_TAG, STACK_TAG } from '../../member/tags.js';
 import type { MemberCause } from '../../problem/cause.js';
 import { targetGroupName } from '../../text/target-group-name.js';
-import { preserveArguments } from '../../volumes/delete-on-termination.js';
+import { preserveVolumeArguments } from '../../volumes/delete-on-termination.js';
 import {
-  type Advice,
-  bootOutput,
-  change,
-  checkMembers,
-  describe,
-  ec2,
-  edit,
-  events,
-  type Incident,
+  type AdviceByCause,
+  type AdviceFacts,
+  accountStep,
+  asFollowUpStep,
+  bootOutputStep,
+  checkMembersStep,
+  commandStep,
+  describeGroupStep,
+  ec2CliCommand,
+  editStep,
   type IncidentOf,
-  inspect,
-  losing,
-  next,
-  overrideBreaker,
-  repairAgent,
-  risking,
-  rollBack,
-  run,
-  terminate,
-  unhealthy,
-  wait,
+  inspectStep,
+  listEventsStep,
+  listUnhealthyStep,
+  overrideBreakerStep,
+  repairAgentStep,
+  rollbackStep,
+  terminateInstanceStep,
+  waitStep,
+  withDataLossRisk,
+  withRiskSparingVolumes,
 } from './step.js';
-import { fixTargetCheck } from './target-advice.js';
+import { fixTargetCheckStep } from './target-advice.js';
 
-const fixCommonCause = change(
+const fixCommonCause = accountStep(
   'dependency',
   'fix what the failing instances share, such as a network, a service or the health check',
 );
 
-const waitForQuiet = ({ retryAt }: Incident) =>
-  next(wait('the warning ends an hour after the last loss, or with a successful rollout', retryAt));
+const waitForQuiet = ({ retryAt }: AdviceFacts) =>
+  asFollowUpStep(
+    waitStep('the warning ends an hour after the last loss, or with a successful rollout', retryAt),
+  );
 
-const waitForStable = next(wait(`the warning ends after ${SERIES_GAP_MINUTES} minutes without a failure`));
+const waitForStable = asFollowUpStep(
+  waitStep(`the warning ends after ${FAILURE_SERIES_GAP_MINUTES} minutes without a failure`),
+);
 
 const restoreChecks = ({ unreached, instance }: IncidentOf<'health-unknown'>) =>
   unreached === undefined
-    ? change('instance', `fix what the check of ${instance} reports`)
-    : change(
+    ? accountStep('instance', `fix what the check of ${instance} reports`)
+    : accountStep(
         'agent',
         `restore the SSM agent, the instance profile or the network of the instances that do not answer (${unreached})`,
       );
@@ -51,26 +55,29 @@ const protectionOf = ({ key }: IncidentOf<'termination-refused'>) =>
   key === undefined ? 'termination' : 'stop';
 
 const removeProtection = (it: IncidentOf<'termination-refused'>) =>
-  losing(
-    change(
+  withDataLossRisk(
+    accountStep(
       'protection',
       `remove the ${protectionOf(it)} protection of ${it.resource}`,
-      ec2(it, `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-${protectionOf(it)}`),
+      ec2CliCommand(
+        it,
+        `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-${protectionOf(it)}`,
+      ),
     ),
     'the instance may be terminated',
     'its data outside Volumes',
   );
 
 const preserveVolume = (it: IncidentOf<'termination-refused'>, device: string) =>
-  change(
+  accountStep(
     'volume',
     `clear DeleteOnTermination of ${device} yourself, or allow Holdfast's role ec2:ModifyInstanceAttribute`,
-    ec2(it, preserveArguments(it.resource, device)),
+    ec2CliCommand(it, preserveVolumeArguments(it.resource, device)),
   );
 
 const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 'reboot-scheduled'>) =>
-  losing(
-    run(
+  withDataLossRisk(
+    commandStep(
       `group destroy-instance ${group} ${instances}`,
       'drains and replaces them before that date, within the budget',
     ),
@@ -79,12 +86,12 @@ const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 
   );
 
 /** A rollback passes the breaker, so it terminates the pets and quorum members that the breaker keeps. */
-const rollBackKept = (it: Incident) => {
-  const step = rollBack(it);
+const rollbackLosingDataStep = (it: AdviceFacts) => {
+  const step = rollbackStep(it);
   return (
     step &&
     it.kept?.breaker !== undefined &&
-    losing(
+    withDataLossRisk(
       step,
       'the release is the cause, and its software can be downgraded',
       `the data outside Volumes of each member that it replaces, such as ${it.kept.breaker}`,
@@ -92,62 +99,72 @@ const rollBackKept = (it: Incident) => {
   );
 };
 
-export const MEMBER_ADVICE: Advice<MemberCause> = {
-  'members-failing': (it) => [fixTargetCheck(it), checkMembers(it), fixCommonCause],
+export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
+  'members-failing': (it) => [fixTargetCheckStep(it), checkMembersStep(it), fixCommonCause],
   'many-failures': (it) => [
-    !it.canRollBack && fixTargetCheck(it),
-    unhealthy(it),
-    it.kept?.breaker === undefined && rollBack(it),
+    !it.canRollBack && fixTargetCheckStep(it),
+    listUnhealthyStep(it),
+    it.kept?.breaker === undefined && rollbackStep(it),
     it.retryAt !== undefined &&
       it.retryAt > it.now &&
-      wait('repair continues by itself if the stand-ins stay healthy', it.retryAt),
+      waitStep('repair continues by itself if the stand-ins stay healthy', it.retryAt),
     fixCommonCause,
-    rollBackKept(it),
-    overrideBreaker(it),
+    rollbackLosingDataStep(it),
+    overrideBreakerStep(it),
   ],
   'zone-failing': (it) => [
-    unhealthy(it),
+    listUnhealthyStep(it),
     it.count > 0 &&
-      run(
+      commandStep(
         `evacuate --zone ${it.resource} --reason failing`,
         'moves all groups out of the zone for four hours',
       ),
-    change(
+    accountStep(
       'zone',
       `fix what the instances in ${it.resource} share, such as a subnet, a route or a NAT gateway`,
     ),
-    it.since !== undefined && overrideBreaker(it),
+    it.since !== undefined && overrideBreakerStep(it),
   ],
   'one-zone': (it) =>
     it.retryAt === undefined
       ? [
-          edit(
+          editStep(
             it,
             'Repair.Rebalance',
             'set it to true, so that members move to the other zones one at a time',
           ),
         ]
-      : [events(it), wait('a move is tried an hour after the last failure in the other zone', it.retryAt)],
+      : [
+          listEventsStep(it),
+          waitStep('a move is tried an hour after the last failure in the other zone', it.retryAt),
+        ],
   'move-refused': (it) => [
-    change('drain', 'let its pods move, for example by adding a replica or relaxing their disruption budget'),
-    next(wait('the next move is tried a day after the failed drain', it.retryAt)),
+    accountStep(
+      'drain',
+      'let its pods move, for example by adding a replica or relaxing their disruption budget',
+    ),
+    asFollowUpStep(waitStep('the next move is tried a day after the failed drain', it.retryAt)),
   ],
-  'zone-avoided': (it) => [wait(`launches use ${it.resource} again`, it.retryAt)],
+  'zone-avoided': (it) => [waitStep(`launches use ${it.resource} again`, it.retryAt)],
   'spot-reclaimed': (it) => [
     it.key === undefined
-      ? edit(it, 'Spot', 'use it instead of InstanceMarketOptions, so that on-demand instances can take over')
-      : edit(it, it.key, 'allow more on-demand instances in place of Spot'),
-    edit(
+      ? editStep(
+          it,
+          'Spot',
+          'use it instead of InstanceMarketOptions, so that on-demand instances can take over',
+        )
+      : editStep(it, it.key, 'allow more on-demand instances in place of Spot'),
+    editStep(
       it,
       'Instance.Properties.InstanceTypes',
       'allow more instance types, and remove RunInstancesInput.InstanceType',
     ),
   ],
   'failing-young': (it) => [
-    rollBack(it),
-    events(it),
-    bootOutput(it),
-    edit(
+    rollbackStep(it),
+    listEventsStep(it),
+    bootOutputStep(it),
+    editStep(
       it,
       'Instance.Properties',
       'correct or undo what makes instances fail after their boot, here or in Flavor',
@@ -156,41 +173,44 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     waitForQuiet(it),
   ],
   'terminated-young': (it) => [
-    change(
+    accountStep(
       'automation',
       `find the tool or person that terminated ${it.instance}${it.plugin === undefined ? ' in CloudTrail' : ''}, and exempt the group`,
     ),
-    events(it),
+    listEventsStep(it),
     waitForQuiet(it),
   ],
-  'replaced-young': (it) => [events(it), describe(it), waitForQuiet(it)],
+  'replaced-young': (it) => [listEventsStep(it), describeGroupStep(it), waitForQuiet(it)],
   'member-flapping': (it) => [
-    inspect(`group events ${it.group} --instance ${it.instance}`, 'shows why it failed'),
+    inspectStep(`group events ${it.group} --instance ${it.instance}`, 'shows why it failed'),
     it.offers === undefined
-      ? terminate(it, 'you cannot repair it in place')
-      : change('instance', `repair ${it.instance} in place, because its cluster cannot lose a member`),
+      ? terminateInstanceStep(it, 'you cannot repair it in place')
+      : accountStep('instance', `repair ${it.instance} in place, because its cluster cannot lose a member`),
     waitForStable,
   ],
   'members-flapping': (it) => [
-    events(it),
-    it.key !== undefined && edit(it, it.key, 'raise the size if the members are overloaded'),
+    listEventsStep(it),
+    it.key !== undefined && editStep(it, it.key, 'raise the size if the members are overloaded'),
     fixCommonCause,
     waitForStable,
   ],
-  'repair-disabled': (it) => [unhealthy(it), terminate(it, 'you cannot repair it in place')],
+  'repair-disabled': (it) => [
+    listUnhealthyStep(it),
+    terminateInstanceStep(it, 'you cannot repair it in place'),
+  ],
   'health-unknown': (it) => [
-    checkMembers(it),
+    checkMembersStep(it),
     it.offers === 'call' &&
-      change(
+      accountStep(
         'control-plane',
         'fix the call that fails, or wait for its service; the instances may be healthy',
       ),
-    it.agent ? repairAgent(it.agent) : it.offers !== 'call' && restoreChecks(it),
+    it.agent ? repairAgentStep(it.agent) : it.offers !== 'call' && restoreChecks(it),
     it.offers === undefined &&
-      terminate(it, it.agent ? 'you want it replaced instead' : 'it no longer works'),
+      terminateInstanceStep(it, it.agent ? 'you want it replaced instead' : 'it no longer works'),
     it.offers === 'report' &&
-      losing(
-        run(
+      withDataLossRisk(
+        commandStep(
           `group report-unhealthy ${it.group} ${it.instance} --now --reason silent`,
           'replaces it without waiting for the others',
         ),
@@ -199,73 +219,73 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
       ),
   ],
   'managers-unavailable': (it) => [
-    checkMembers(it),
-    change(
+    checkMembersStep(it),
+    accountStep(
       'managers',
       "restore the cluster's managers: workers are checked through them, and may be healthy",
     ),
   ],
   'check-never-passed': (it) => [
-    checkMembers(it),
-    change(
+    checkMembersStep(it),
+    accountStep(
       'agent',
       'start the software that the check tests; if an instance does not answer the check at all, let Systems Manager reach it',
     ),
-    losing(
-      run(`group restart ${it.group}`, 'replaces all members with instances of the declared config'),
+    withDataLossRisk(
+      commandStep(`group restart ${it.group}`, 'replaces all members with instances of the declared config'),
       'the adopted instances cannot pass the check',
       'their data outside Volumes',
     ),
   ],
   'target-group-missing': (it) => [
-    edit(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`),
+    editStep(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`),
   ],
   // ELB API Reference, TargetHealth: `Target.NotInUse` has these two causes.
   'target-group-unused': (it) => [
-    change(
+    accountStep(
       'load-balancer',
       `enable the zone ${it.zone ?? 'of the instances'} on the load balancer${it.key === undefined ? `, or add a listener rule that forwards to target group ${targetGroupName(it.resource)}` : ''}`,
     ),
-    rollBack(it),
+    rollbackStep(it),
     it.key === undefined
-      ? edit(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`)
-      : edit(it, it.key, `remove the subnets in ${it.zone ?? 'that zone'}`),
+      ? editStep(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`)
+      : editStep(it, it.key, `remove the subnets in ${it.zone ?? 'that zone'}`),
   ],
   'target-group-failing': (it) => [
-    change(
+    accountStep(
       'target-group',
       `let Holdfast's role read target group ${targetGroupName(it.resource)} and register targets, and enable its health checks; in an outage of the load balancer's API, wait`,
     ),
-    rollBack(it),
-    edit(
+    rollbackStep(it),
+    editStep(
       it,
       'Instance.Properties.TargetGroupARNs',
       `replace ${it.resource} with a target group of instances in the group's VPC`,
     ),
   ],
   'drain-refused': (it) => [
-    change(
+    accountStep(
       'iam',
       'allow that action for the role of the function reconcile, or wait until the service accepts calls again',
     ),
-    events(it),
+    listEventsStep(it),
   ],
   'deregistration-refused': (it) => [
-    change(
+    accountStep(
       'target-group',
       "allow Holdfast's role elasticloadbalancing:DeregisterTargets on the target group, or wait until the load balancer's API works again",
     ),
-    events(it),
+    listEventsStep(it),
   ],
   // EC2 User Guide, "Delayed instance termination" (EC2 forces it after several hours) and "Methods for terminating an instance".
   'instance-hanging': (it) => {
-    const patience = wait(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
+    const patience = waitStep(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
     const skips = it.resource !== undefined && it.plugin === undefined;
-    const force = risking(
-      change(
+    const force = withRiskSparingVolumes(
+      accountStep(
         'instance',
         `force the termination of ${it.instance}${skips ? ', and skip its shutdown unless it has a Xen type, which refuses that' : ''}`,
-        ec2(
+        ec2CliCommand(
           it,
           `terminate-instances --instance-ids ${it.instance} --force${skips ? ' --skip-os-shutdown' : ''}`,
         ),
@@ -273,68 +293,71 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
       'its shutdown makes no progress',
       'the writes that it has not flushed',
     );
-    return it.resource === undefined ? [patience, describe(it), force] : [force, patience];
+    return it.resource === undefined ? [patience, describeGroupStep(it), force] : [force, patience];
   },
   'instance-stopped': (it) => [
-    change(
+    accountStep(
       'instance',
       `start ${it.instance} again`,
-      ec2(it, `start-instances --instance-ids ${it.instance}`),
+      ec2CliCommand(it, `start-instances --instance-ids ${it.instance}`),
     ),
-    describe(it),
-    terminate(it, 'you do not need it'),
+    describeGroupStep(it),
+    terminateInstanceStep(it, 'you do not need it'),
   ],
   // A start moves an instance to new hardware (EC2 User Guide, "Instance retirement").
   'retirement-scheduled': (it) => [
     it.key !== undefined &&
-      wait('Holdfast replaces them one at a time, when the window and the budget allow it'),
-    describe(it),
+      waitStep('Holdfast replaces them one at a time, when the window and the budget allow it'),
+    describeGroupStep(it),
     replaceEarly(it),
-    losing(
-      change('instance', 'to keep a root volume instead, stop and start one instance at a time'),
+    withDataLossRisk(
+      accountStep('instance', 'to keep a root volume instead, stop and start one instance at a time'),
       'the group can do without it for some minutes',
       'the data on its instance store',
     ),
   ],
   'reboot-scheduled': (it) => [
-    wait('EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy', it.retryAt),
-    describe(it),
+    waitStep('EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy', it.retryAt),
+    describeGroupStep(it),
     replaceEarly(it),
   ],
   'instance-retained': (it) => [
-    describe(it),
-    losing(
-      run(`group destroy-instance ${it.group} ${it.instances}`, 'terminates the retained instances'),
+    describeGroupStep(it),
+    withDataLossRisk(
+      commandStep(`group destroy-instance ${it.group} ${it.instances}`, 'terminates the retained instances'),
       'you have saved what the hook was to save',
       'their logs and data',
     ),
   ],
   'termination-refused': (it) => [
-    describe(it),
+    describeGroupStep(it),
     it.device === undefined ? removeProtection(it) : preserveVolume(it, it.device),
   ],
   'tags-lost': (it) => {
     const { instances, resource: stack, group } = it;
-    if (instances === undefined || stack === undefined) return [describe(it)];
+    if (instances === undefined || stack === undefined) return [describeGroupStep(it)];
     const tags = `Key=${STACK_TAG},Value=${stack} Key=${GROUP_TAG},Value=${group}`;
     return [
-      change(
+      accountStep(
         'tags',
         `set the tags ${STACK_TAG}=${stack} and ${GROUP_TAG}=${group} on ${instances}`,
-        ec2(it, `create-tags --resources ${instances} --tags ${tags}`),
+        ec2CliCommand(it, `create-tags --resources ${instances} --tags ${tags}`),
       ),
     ];
   },
-  'no-logical-id': (it) => [describe(it), terminate({ ...it, instance: it.resource }, 'you do not need it')],
+  'no-logical-id': (it) => [
+    describeGroupStep(it),
+    terminateInstanceStep({ ...it, instance: it.resource }, 'you do not need it'),
+  ],
   'instance-missing': (it) => [
-    wait(`Holdfast continues when ${it.plugin ?? 'EC2'} lists the instance`),
-    describe(it),
-    terminate(it, 'you know that it is gone'),
+    waitStep(`Holdfast continues when ${it.plugin ?? 'EC2'} lists the instance`),
+    describeGroupStep(it),
+    terminateInstanceStep(it, 'you know that it is gone'),
   ],
   'duplicate-instance': (it) => [
-    describe(it),
-    losing(
-      change('instance', 'delete the duplicate at the provider'),
+    describeGroupStep(it),
+    withDataLossRisk(
+      accountStep('instance', 'delete the duplicate at the provider'),
       'it is not the member in service',
       'its data',
     ),

@@ -1,5 +1,13 @@
-import { causeOf, type Problem, type ProblemName } from '../../problem/problem.js';
-import { change, checkMembers, ec2, next, type Step, type Surroundings, wait } from './step.js';
+import { causeOfProblem, type Problem, type ProblemName } from '../../problem/problem.js';
+import {
+  type AdviceStep,
+  accountStep,
+  asFollowUpStep,
+  checkMembersStep,
+  ec2CliCommand,
+  type GroupAdviceFacts,
+  waitStep,
+} from './step.js';
 
 /** A running restore or recovery causes these, or ends them. */
 const SYMPTOMS: readonly ProblemName[] = [
@@ -15,39 +23,47 @@ const SYMPTOMS: readonly ProblemName[] = [
 ];
 
 /** Another recovery or restore is refused while a silent member may still be running one, so that member is stopped first. */
-const afterSilentRestorer = (steps: readonly Step[], where: Surroundings): readonly Step[] => {
+const afterSilentRestorer = (
+  steps: readonly AdviceStep[],
+  where: GroupAdviceFacts,
+): readonly AdviceStep[] => {
   const instance = where.cluster?.silentRestorer;
   const at = steps.findIndex(({ command = '' }) => /flavor (?:recover|restore) /.test(command));
   const refused = steps[at];
   if (instance === undefined || refused === undefined) return steps;
-  const stop = change(
+  const stop = accountStep(
     'host',
     `stop ${instance} if its host has failed. It has become silent during a recovery or restore, and no other member can begin one while it runs`,
-    ec2(where, `stop-instances --instance-ids ${instance}`),
+    ec2CliCommand(where, `stop-instances --instance-ids ${instance}`),
   );
-  return steps.toSpliced(at, 1, { ...stop, ...(refused.isNext && { isNext: true }) }, next(refused));
+  return steps.toSpliced(
+    at,
+    1,
+    { ...stop, ...(refused.isNext && { isNext: true }) },
+    asFollowUpStep(refused),
+  );
 };
 
 /** While a member restores or recovers its cluster, the outage's only step is to wait, and no other problem offers to remove that member. */
-export const whileRestoring = (
-  steps: readonly Step[],
+export const stepsWhileRestoring = (
+  steps: readonly AdviceStep[],
   problem: Problem,
-  where: Surroundings,
-): readonly Step[] => {
+  where: GroupAdviceFacts,
+): readonly AdviceStep[] => {
   const { cluster, group, now } = where;
   if (cluster?.restoring === undefined || now >= cluster.restoring.until)
     return afterSilentRestorer(steps, where);
   const { instance, until } = cluster.restoring;
-  if (!SYMPTOMS.includes(problem.name) && causeOf(problem).kind !== 'never-healthy')
+  if (!SYMPTOMS.includes(problem.name) && causeOfProblem(problem).kind !== 'never-healthy')
     return steps.filter(
       ({ command = '' }) =>
         !(/(?:destroy|terminate|stop)-instance/.test(command) && command.includes(instance)),
     );
   return [
-    wait(
+    waitStep(
       `${instance} is restoring or recovering the cluster, and a server with much data needs long to start. Do not stop or terminate it`,
       until,
     ),
-    checkMembers({ group }),
+    checkMembersStep({ group }),
   ];
 };

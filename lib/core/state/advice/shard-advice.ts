@@ -1,52 +1,52 @@
 import type { ShardCause } from '../../problem/cause.js';
 import type { MoveFacts } from '../../problem/cause-facts/shard-facts.js';
 import {
-  type Advice,
-  change,
-  checkMembers,
-  ec2,
-  edit,
-  type Incident,
-  losing,
-  next,
-  run,
-  type Step,
-  type Surroundings,
-  wait,
+  type AdviceByCause,
+  type AdviceFacts,
+  type AdviceStep,
+  accountStep,
+  asFollowUpStep,
+  checkMembersStep,
+  commandStep,
+  ec2CliCommand,
+  editStep,
+  type GroupAdviceFacts,
+  waitStep,
+  withDataLossRisk,
 } from './step.js';
 
 /** A stack that has removed a member's interface has also removed the permission to launch on it, and cannot adopt it again. */
-const addRoom = (it: Incident & MoveFacts): Step =>
+const addShardCapacityStep = (it: AdviceFacts & MoveFacts): AdviceStep =>
   it.inStack && it.key !== undefined
-    ? change(
+    ? accountStep(
         'stack',
         "add a member at another address to the group's stack and deploy it, if the shards have nowhere to go. This member cannot return, because the stack has removed its network interface",
       )
-    : edit(it, 'Allocation', 'add a member if the shards have nowhere to go, or declare this one again');
+    : editStep(it, 'Allocation', 'add a member if the shards have nowhere to go, or declare this one again');
 
-export const SHARD_ADVICE: Advice<ShardCause> = {
+export const SHARD_ADVICE: AdviceByCause<ShardCause> = {
   'shard-unavailable': (it) => [
-    checkMembers(it),
-    change(
+    checkMembersStep(it),
+    accountStep(
       'store',
       'ask the store which shards have no current copy, and bring back the members that had one',
     ),
-    edit(it, 'Flavor.Properties.Members', 'if every shard is available, let it print "Complete": true'),
-    losing(
-      change('data', 'restore the affected data from your backup, or delete it in the store'),
+    editStep(it, 'Flavor.Properties.Members', 'if every shard is available, let it print "Complete": true'),
+    withDataLossRisk(
+      accountStep('data', 'restore the affected data from your backup, or delete it in the store'),
       'no copy of those shards can return',
       'the writes to them since that backup',
     ),
   ],
   'last-shard': (it) => [
-    change(
+    accountStep(
       'instance',
       `start or reboot ${it.resource}, or restart its software`,
-      ec2(it, `reboot-instances --instance-ids ${it.resource}`),
+      ec2CliCommand(it, `reboot-instances --instance-ids ${it.resource}`),
     ),
-    checkMembers(it),
-    losing(
-      run(
+    checkMembersStep(it),
+    withDataLossRisk(
+      commandStep(
         `group destroy-instance ${it.group} ${it.resource}`,
         'terminates the instance; stop it first if its Leave refuses',
       ),
@@ -54,26 +54,33 @@ export const SHARD_ADVICE: Advice<ShardCause> = {
       'the data that only it has',
     ),
   ],
-  moving: () => [wait('the member is terminated when its data has moved and its Leave succeeds')],
+  moving: () => [waitStep('the member is terminated when its data has moved and its Leave succeeds')],
   'move-slow': (it) => [
-    checkMembers(it),
-    change('store', "check the move's progress in the store, and raise its rate limit if it has one"),
-    addRoom(it),
+    checkMembersStep(it),
+    accountStep('store', "check the move's progress in the store, and raise its rate limit if it has one"),
+    addShardCapacityStep(it),
   ],
   'move-stuck': (it) => [
-    checkMembers(it),
-    change('log', `read the output of Leave in /var/log/holdfast.log on ${it.instance}`),
-    next(
-      edit(it, 'Flavor.Properties.Leave', 'correct the command if it is broken, which replaces no member'),
+    checkMembersStep(it),
+    accountStep('log', `read the output of Leave in /var/log/holdfast.log on ${it.instance}`),
+    asFollowUpStep(
+      editStep(
+        it,
+        'Flavor.Properties.Leave',
+        'correct the command if it is broken, which replaces no member',
+      ),
     ),
-    addRoom(it),
+    addShardCapacityStep(it),
   ],
 };
 
 const SHARD = ', which can include the last copy of a shard';
 
 /** Applies to the steps of every cause: in a sharded store, the other members being healthy does not make a loss harmless. */
-export const withShardRisks = (steps: readonly Step[], { cluster }: Surroundings): readonly Step[] => {
+export const withShardRisks = (
+  steps: readonly AdviceStep[],
+  { cluster }: GroupAdviceFacts,
+): readonly AdviceStep[] => {
   const moving = cluster?.shards?.moving;
   if (moving === undefined) return steps;
   return steps.flatMap((step) => {

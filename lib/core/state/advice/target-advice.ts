@@ -1,10 +1,10 @@
 import type { SharedFailureFacts } from '../../problem/cause-facts/member-facts.js';
-import { change, type Step } from './step.js';
+import { type AdviceStep, accountStep } from './step.js';
 
 /** A redirect or a client error usually means that the target group checks the wrong path. */
-export const fixTargetCheck = ({ targetAnswer }: SharedFailureFacts): Step | undefined =>
+export const fixTargetCheckStep = ({ targetAnswer }: SharedFailureFacts): AdviceStep | undefined =>
   targetAnswer &&
-  change(
+  accountStep(
     'target-group',
     `the instances answer the health check of target group ${targetAnswer.targetGroup} with ${targetAnswer.httpStatus}. If they work, correct the path or the success codes of that check`,
   );

@@ -1,7 +1,7 @@
 import { CfnResource, Stack, Stage, Token } from 'aws-cdk-lib';
 import { CfnRole, type IRole } from 'aws-cdk-lib/aws-iam';
 import type { Construct } from 'constructs';
-import { matchesId } from '../../../core/base/id-pattern.js';
+import { matchesIdPattern } from '../../../core/base/id-pattern.js';
 import { TemplateGraph } from '../template-graph.js';
 
 interface Statement {
@@ -11,14 +11,14 @@ interface Statement {
 }
 
 /** An ingress rule, as CloudFormation will read it. */
-export interface Ingress {
+export interface IngressRule {
   readonly protocol: unknown;
   readonly ports: readonly [from: unknown, to: unknown];
   /** Whether the source is an address range, a prefix list, or one of the security groups that were asked for. */
   readonly mayAdmitMembers: boolean;
 }
 
-export interface TargetGroup {
+export interface AppTargetGroup {
   readonly path: string;
   readonly properties: Readonly<Record<string, unknown>>;
 }
@@ -58,14 +58,14 @@ export class AppResources {
     );
     return [own, ...others]
       .flatMap((it) => statementsIn(this.#graph.rendered(it)?.Properties))
-      .filter(({ Action }) => [Action].flat().some((it) => matchesId(String(it), action)));
+      .filter(({ Action }) => [Action].flat().some((it) => matchesIdPattern(String(it), action)));
   }
 
   /** The ingress rules of these security groups; `undefined` if one is not defined in the app. */
-  ingress(securityGroupIds: readonly string[]): readonly Ingress[] | undefined {
+  ingress(securityGroupIds: readonly string[]): readonly IngressRule[] | undefined {
     const isOurs = (resource: CfnResource, value: unknown) =>
       securityGroupIds.some((id) => JSON.stringify(resource.stack.resolve(id)) === JSON.stringify(value));
-    const rulesOf = (resource: CfnResource, rules: unknown): readonly Ingress[] =>
+    const rulesOf = (resource: CfnResource, rules: unknown): readonly IngressRule[] =>
       [rules ?? []]
         .flat()
         .map(Object)
@@ -89,7 +89,7 @@ export class AppResources {
   }
 
   /** The paths and properties of these target groups, as far as the app defines them. */
-  targetGroups(arns: readonly unknown[]): readonly TargetGroup[] {
+  targetGroups(arns: readonly unknown[]): readonly AppTargetGroup[] {
     return this.#ofType(/^AWS::ElasticLoadBalancingV2::TargetGroup$/)
       .filter((it) => arns.includes(it.ref))
       .map((it) => ({

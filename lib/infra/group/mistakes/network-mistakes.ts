@@ -1,12 +1,12 @@
 import { Token } from 'aws-cdk-lib';
 import type { ISubnet } from 'aws-cdk-lib/aws-ec2';
-import { inRange, isIpv4, isReserved } from '../../../core/base/ip-range.js';
-import { portsOf } from '../../../flavors/ports.js';
-import type { Ingress, TargetGroup } from './app-resources.js';
-import type { GroupFacts, MistakeCheck } from './group-facts.js';
+import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../../../core/base/ip-range.js';
+import { flavorPortsOf } from '../../../flavors/ports.js';
+import type { AppTargetGroup, IngressRule } from './app-resources.js';
+import type { InstanceGroupFacts, MistakeCheck } from './group-facts.js';
 
 /** A port or protocol that is not a literal may be any. */
-const opens = ({ protocol, ports: [from, to] }: Ingress, port: number): boolean =>
+const opens = ({ protocol, ports: [from, to] }: IngressRule, port: number): boolean =>
   String(protocol) === '-1' ||
   ((typeof protocol === 'object' || ['tcp', '6'].includes(String(protocol))) &&
     !(Number(from) > port || Number(to) < port));
@@ -31,7 +31,7 @@ export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups,
   const [missing, ...otherwise] = (
     cluster.encryption ? [cluster.encryption] : (['required', 'none'] as const)
   ).map((step) =>
-    portsOf(cluster.flavor, step)?.members.filter((port) => !rules.some((it) => opens(it, port))),
+    flavorPortsOf(cluster.flavor, step)?.members.filter((port) => !rules.some((it) => opens(it, port))),
   );
   if (missing === undefined)
     return rules.length > 0
@@ -42,7 +42,7 @@ export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups,
 };
 
 /** A Network Load Balancer only connects unless it is given a protocol, and gRPC has a default path of its own. */
-const checksRootByDefault = ({ properties: it }: TargetGroup): boolean =>
+const checksRootByDefault = ({ properties: it }: AppTargetGroup): boolean =>
   it.HealthCheckPath === undefined &&
   it.ProtocolVersion !== 'GRPC' &&
   ['HTTP', 'HTTPS'].includes(String(it.HealthCheckProtocol ?? it.Protocol));
@@ -77,19 +77,19 @@ function zoneOf(subnet: ISubnet | undefined): string | undefined {
 }
 
 /** The subnets that the construct has selected, unless the members may be in others. */
-function subnetsOf({ properties, subnets }: GroupFacts): readonly ISubnet[] | undefined {
+function subnetsOf({ properties, subnets }: InstanceGroupFacts): readonly ISubnet[] | undefined {
   const { Subnets } = properties.Instance?.Properties ?? {};
   return !subnets.isPendingLookup && Subnets?.length === subnets.subnets.length ? subnets.subnets : undefined;
 }
 
-const addressesOf = ({ properties }: GroupFacts): readonly string[] =>
+const addressesOf = ({ properties }: InstanceGroupFacts): readonly string[] =>
   [Object(properties.Allocation).LogicalIDs ?? []].flat().map(String).filter(isIpv4);
 
 export const addressOutsideSubnets: MistakeCheck = (facts) => {
   const ranges = subnetsOf(facts)?.map(rangeOf);
   if (!ranges?.every((it) => it !== undefined)) return undefined;
   const outside = addressesOf(facts).filter(
-    (it) => !ranges.some((range) => inRange(it, range) && !isReserved(it, range)),
+    (it) => !ranges.some((range) => isIpInCidr(it, range) && !isAwsReservedIp(it, range)),
   );
   if (outside.length === 0) return undefined;
   return `logicalIds: the selected subnets (${ranges.join(', ')}) have no usable address ${outside.join(', ')}, so the commit is refused: change the addresses or vpcSubnets. AWS reserves a subnet's first four addresses and its last`;
@@ -100,7 +100,7 @@ export const quorumInOneZone: MistakeCheck = (facts) => {
   const subnets = subnetsOf(facts);
   if (!cluster?.needsMajority || cluster.members < 3 || !subnets?.length) return undefined;
   const zones = addressesOf(facts).map((address) =>
-    zoneOf(subnets.find((it) => inRange(address, rangeOf(it) ?? ''))),
+    zoneOf(subnets.find((it) => isIpInCidr(address, rangeOf(it) ?? ''))),
   );
   const available = new Set(subnets.map(zoneOf));
   if (zones.includes(undefined) || available.has(undefined)) return undefined;

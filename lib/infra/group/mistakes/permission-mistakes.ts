@@ -1,5 +1,5 @@
 import { Token } from 'aws-cdk-lib';
-import { matchesId } from '../../../core/base/id-pattern.js';
+import { matchesIdPattern } from '../../../core/base/id-pattern.js';
 import type { MistakeCheck } from './group-facts.js';
 
 const shown = (value: string): string => (Token.isUnresolved(value) ? '' : ` "${value}"`);
@@ -64,7 +64,8 @@ export const imageParameterNotAllowed: MistakeCheck = ({ properties, controlPlan
     .filter((it) => it.startsWith(ALIAS) && !it.startsWith(`${ALIAS}arn:`) && !Token.isUnresolved(it))
     .map((it) => it.slice(ALIAS.length).split(':')[0] ?? '')
     .find(
-      (it) => !allowed.some((pattern) => Token.isUnresolved(pattern) || matchesId(pattern, relative(it))),
+      (it) =>
+        !allowed.some((pattern) => Token.isUnresolved(pattern) || matchesIdPattern(pattern, relative(it))),
     );
   if (name === undefined) return undefined;
   const grants = app.statements(controlPlane.functions['group-api'].role, 'ssm:GetParameters');

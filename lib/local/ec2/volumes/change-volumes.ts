@@ -6,16 +6,22 @@ import type {
   Volume,
   VolumeAttachment,
 } from '@aws-sdk/client-ec2';
-import { canonical } from '../client-tokens.js';
+import { canonicalParameters } from '../client-tokens.js';
 import type { Ec2Context } from '../context.js';
-import { invalidCombination, invalidValue, notFound, refusal, wouldSucceed } from '../errors.js';
-import { named } from '../filter-instances.js';
-import { truth } from '../instance-item.js';
-import { checkedTags } from '../tag-rules.js';
-import { describedVolume } from './describe-volumes.js';
+import {
+  dryRunSucceededError,
+  ec2NotFoundError,
+  invalidCombinationError,
+  invalidValueError,
+  refusal,
+} from '../errors.js';
+import { instancesByIds } from '../filter-instances.js';
+import { currentInstanceVersion } from '../instance-item.js';
+import { validateEc2Tags } from '../tag-rules.js';
+import { toSdkVolume } from './describe-volumes.js';
 import { snapshotState } from './snapshots.js';
-import { type VolumeItem, volumeAsOf, volumeTruth } from './volume-item.js';
-import { volumeShape } from './volume-shape.js';
+import { currentVolumeVersion, type StoredVolume, volumeVersionAsOf } from './volume-item.js';
+import { validateVolumeSettings } from './volume-shape.js';
 
 /** The scope of volume tokens, which is separate from those of launches. */
 const TOKENS = 'volumes';
@@ -40,12 +46,12 @@ export const createVolume =
       throw refusal('InvalidParameterDependency', 'The parameter KmsKeyId requires the parameter Encrypted.');
     const source = volumes.snapshots.get(snapshot ?? '');
     if (source !== undefined && input.Size !== undefined && input.Size < source.sizeGib)
-      throw invalidValue(
+      throw invalidValueError(
         'size',
         input.Size,
         `The snapshot '${source.id}' needs at least ${source.sizeGib} GiB.`,
       );
-    const shape = volumeShape({
+    const shape = validateVolumeSettings({
       size: input.Size ?? source?.sizeGib ?? SNAPSHOT_GIB,
       type: input.VolumeType ?? 'gp2',
       iops: input.Iops,
@@ -53,14 +59,14 @@ export const createVolume =
     });
     const specifications = input.TagSpecifications ?? [];
     if (specifications.some(({ ResourceType }) => ResourceType !== 'volume'))
-      throw invalidValue('resourceType', specifications[0]?.ResourceType);
-    const tags = checkedTags(specifications.flatMap(({ Tags }) => Tags ?? []));
-    if (input.DryRun) throw wouldSucceed();
-    const parameters = canonical({ ...input, ClientToken: undefined });
+      throw invalidValueError('resourceType', specifications[0]?.ResourceType);
+    const tags = validateEc2Tags(specifications.flatMap(({ Tags }) => Tags ?? []));
+    if (input.DryRun) throw dryRunSucceededError();
+    const parameters = canonicalParameters({ ...input, ClientToken: undefined });
     const earlier = token === undefined ? undefined : context.tokens().repeated(token, TOKENS, parameters);
     if (earlier) return repeated(context, earlier.reservation);
     if (snapshot !== undefined && volumes.isDeletedSnapshot(snapshot))
-      throw notFound('InvalidSnapshot.NotFound', 'snapshot', [snapshot]);
+      throw ec2NotFoundError('InvalidSnapshot.NotFound', 'snapshot', [snapshot]);
     if (source !== undefined && snapshotState(source, clock.now()) !== 'completed')
       throw refusal('IncorrectState', `Snapshot is in invalid state - ${snapshotState(source, clock.now())}`);
     const facts = {
@@ -75,25 +81,29 @@ export const createVolume =
     const item = volumes.make(facts, shape, tags);
     if (token !== undefined)
       context.tokens().bind({ token, scope: TOKENS, parameters, reservation: facts.id, instances: [] });
-    return describedVolume(facts, volumeTruth(item));
+    return toSdkVolume(facts, currentVolumeVersion(item));
   };
 
 const repeated = ({ volumes }: Ec2Context, id: string): Volume => {
   const item = volumes.get(id);
-  const now = item && volumeTruth(item);
+  const now = item && currentVolumeVersion(item);
   if (item === undefined || now === undefined || now.state === 'deleted' || now.state === 'error')
     throw refusal(
       'IdempotentParameterMismatch',
       'The client token was used before, for a volume that is not there any more.',
     );
-  return describedVolume(item.facts, now);
+  return toSdkVolume(item.facts, now);
 };
 
-const known = (context: Ec2Context, operation: string, id: string | undefined): VolumeItem => {
+const known = (context: Ec2Context, operation: string, id: string | undefined): StoredVolume => {
   const item = context.volumes.get(id ?? '');
   const time = context.clock.now() - context.faults.readAge(operation);
-  if (item === undefined || volumeAsOf(item, time) === undefined || volumeTruth(item).state === 'deleted')
-    throw notFound('InvalidVolume.NotFound', 'volume', [id ?? '']);
+  if (
+    item === undefined ||
+    volumeVersionAsOf(item, time) === undefined ||
+    currentVolumeVersion(item).state === 'deleted'
+  )
+    throw ec2NotFoundError('InvalidVolume.NotFound', 'volume', [id ?? '']);
   return item;
 };
 
@@ -103,26 +113,26 @@ export const attachVolume =
   async (input: AttachVolumeRequest): Promise<VolumeAttachment> => {
     const { clock, volumes } = context;
     const item = known(context, 'AttachVolume', input.VolumeId);
-    const [instance] = named(context, [input.InstanceId ?? ''], clock.now());
-    if (instance === undefined) throw notFound('InvalidInstanceID.NotFound', 'instance', []);
+    const [instance] = instancesByIds(context, [input.InstanceId ?? ''], clock.now());
+    if (instance === undefined) throw ec2NotFoundError('InvalidInstanceID.NotFound', 'instance', []);
     const { facts } = item;
     const device = input.Device ?? '';
     const id = instance.facts.id;
     if (!/^(?:\/dev\/)?(?:sd|xvd)[b-z]\d*$/.test(device))
-      throw invalidValue('device', device, `${device} is not a valid EBS device name.`);
+      throw invalidValueError('device', device, `${device} is not a valid EBS device name.`);
     if (instance.facts.zone !== facts.zone)
       throw refusal(
         'InvalidVolume.ZoneMismatch',
         `The volume '${facts.id}' is not in the same availability zone as instance '${id}'`,
       );
-    const { state } = truth(instance.item);
+    const { state } = currentInstanceVersion(instance.item);
     if (state !== 'running' && state !== 'stopped')
       throw refusal('IncorrectState', `Instance '${id}' is not 'running'.`);
-    const now = volumeTruth(item);
+    const now = currentVolumeVersion(item);
     if (now.attachment !== undefined)
       throw refusal('VolumeInUse', `${facts.id} is already attached to an instance`);
     if (now.state !== 'available') throw refusal('IncorrectState', `${facts.id} is not 'available'.`);
-    const others = truth(instance.item).attached ?? [];
+    const others = currentInstanceVersion(instance.item).attached ?? [];
     // The message is that of github.com/nanovms/ops, pull request 1189.
     const isTaken =
       others.some((other) => other.device === device) ||
@@ -132,7 +142,7 @@ export const attachVolume =
         'InvalidParameterValue',
         `Invalid value '${device}' for unixDevice. Attachment point ${device} is already in use`,
       );
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     volumes.attach(item, id, device);
     return {
       VolumeId: facts.id,
@@ -144,7 +154,7 @@ export const attachVolume =
   };
 
 /** EC2 API Reference, ModifyVolume: "up to four times within a rolling 24-hour period". */
-const MOST_CHANGES = 4;
+const MAX_VOLUME_CHANGES_PER_DAY = 4;
 const DAY_MS = 24 * 3_600_000;
 
 /** A volume cannot shrink, and takes one modification at a time. */
@@ -153,35 +163,35 @@ export const modifyVolume =
   async (input: ModifyVolumeRequest): Promise<ModifyVolumeResult> => {
     const { clock, timing, volumes } = context;
     const item = known(context, 'ModifyVolume', input.VolumeId);
-    const before = volumeTruth(item);
+    const before = currentVolumeVersion(item);
     const now = clock.now();
     if (before.state !== 'available' && before.state !== 'in-use')
       throw refusal('IncorrectState', `${item.facts.id} is ${before.state}.`);
     const type = input.VolumeType ?? before.type;
     const isSame = type === before.type;
-    const to = volumeShape({
+    const to = validateVolumeSettings({
       size: input.Size ?? before.sizeGib,
       type,
       iops: input.Iops ?? (isSame ? before.iops : type.startsWith('io') ? 3_000 : undefined),
       throughput: input.Throughput ?? (isSame ? before.throughput : undefined),
     });
     if (to.sizeGib < before.sizeGib)
-      throw invalidValue('size', to.sizeGib, 'New size cannot be smaller than existing size.');
+      throw invalidValueError('size', to.sizeGib, 'New size cannot be smaller than existing size.');
     const isUnchanged = (['sizeGib', 'type', 'iops', 'throughput'] as const).every(
       (key) => to[key] === before[key],
     );
-    if (isUnchanged) throw invalidCombination('The request changes nothing.');
+    if (isUnchanged) throw invalidCombinationError('The request changes nothing.');
     if ((item.modifiedAt.at(-1) ?? 0) + timing.modifyMs > now)
       throw refusal(
         'IncorrectModificationState',
         `Volume ${item.facts.id} in modifying state cannot be modified.`,
       );
-    if (item.modifiedAt.filter((at) => now - at < DAY_MS).length >= MOST_CHANGES)
+    if (item.modifiedAt.filter((at) => now - at < DAY_MS).length >= MAX_VOLUME_CHANGES_PER_DAY)
       throw refusal(
         'VolumeModificationRateExceeded',
         "You've reached the maximum modification rate per volume limit.",
       );
-    if (input.DryRun) throw wouldSucceed();
+    if (input.DryRun) throw dryRunSucceededError();
     volumes.modify(item, to);
     return {
       VolumeModification: {

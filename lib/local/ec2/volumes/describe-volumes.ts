@@ -1,20 +1,20 @@
 import type { DescribeVolumesRequest, DescribeVolumesResult, Volume } from '@aws-sdk/client-ec2';
 import type { Instant } from '../../../core/base/ids.js';
 import type { Ec2Context } from '../context.js';
-import { notFound, wouldSucceed } from '../errors.js';
-import { sights } from '../filter-instances.js';
-import { type FilterFacets, matching } from '../filters.js';
-import { tagList } from '../instance-shape.js';
-import { page, unpaged } from '../paging.js';
+import { dryRunSucceededError, ec2NotFoundError } from '../errors.js';
+import { instancesAsOf } from '../filter-instances.js';
+import { filterPredicate, type SupportedFilters } from '../filters.js';
+import { toSdkTagList } from '../instance-shape.js';
+import { allMatchingResults, pageOfResults } from '../paging.js';
 import { MAPPED_DISK_GIB } from './delete-on-termination.js';
-import { type VolumeFacts, type VolumeVersion, volumeAsOf } from './volume-item.js';
+import { type VolumeFacts, type VolumeVersion, volumeVersionAsOf } from './volume-item.js';
 
 interface Placed {
   readonly position: number;
   readonly volume: Volume;
 }
 
-const FILTERS: FilterFacets<Placed> = {
+const FILTERS: SupportedFilters<Placed> = {
   by: {
     'volume-id': ({ volume }) => [volume.VolumeId ?? ''],
     status: ({ volume }) => [volume.State ?? ''],
@@ -34,17 +34,17 @@ export const describeVolumes =
   (context: Ec2Context) =>
   async (input: DescribeVolumesRequest): Promise<DescribeVolumesResult> => {
     const { clock, faults, pages } = context;
-    const matches = matching(input.Filters, FILTERS);
-    if (input.DryRun) throw wouldSucceed();
+    const matches = filterPredicate(input.Filters, FILTERS);
+    if (input.DryRun) throw dryRunSucceededError();
     const all = placed(context, clock.now() - faults.readAge('DescribeVolumes'));
     const ids = input.VolumeIds ?? [];
     if (ids.length > 0) {
       const unknown = ids.filter((id) => !all.some(({ volume }) => volume.VolumeId === id));
-      if (unknown.length > 0) throw notFound('InvalidVolume.NotFound', 'volume', unknown);
+      if (unknown.length > 0) throw ec2NotFoundError('InvalidVolume.NotFound', 'volume', unknown);
       const asked = all.filter(({ volume }) => ids.includes(volume.VolumeId ?? ''));
-      return { Volumes: unpaged(asked, matches).map(({ volume }) => volume) };
+      return { Volumes: allMatchingResults(asked, matches).map(({ volume }) => volume) };
     }
-    const { things, next } = page(
+    const { things, next } = pageOfResults(
       all,
       ({ position }) => position,
       matches,
@@ -59,32 +59,32 @@ export const describeVolumes =
   };
 
 /** The paging positions reserved for the volumes of one instance. */
-const MOST_OF_AN_INSTANCE = 100;
+const VOLUME_POSITIONS_PER_INSTANCE = 100;
 
 const placed = ({ state, volumes }: Ec2Context, time: Instant): readonly Placed[] => {
   const own = [...volumes.all()].flatMap((item) => {
-    const version = volumeAsOf(item, time);
+    const version = volumeVersionAsOf(item, time);
     return version === undefined || version.state === 'deleted'
       ? []
       : [
           {
-            position: item.facts.sequence * MOST_OF_AN_INSTANCE,
-            volume: describedVolume(item.facts, version),
+            position: item.facts.sequence * VOLUME_POSITIONS_PER_INSTANCE,
+            volume: toSdkVolume(item.facts, version),
           },
         ];
   });
-  const ofInstances = [...sights(state.all(), time)].flatMap(({ facts, version }) =>
+  const ofInstances = [...instancesAsOf(state.all(), time)].flatMap(({ facts, version }) =>
     version.state === 'terminated'
       ? []
       : facts.volumes.map(({ id, device }, index) => ({
-          position: facts.sequence * MOST_OF_AN_INSTANCE + index,
+          position: facts.sequence * VOLUME_POSITIONS_PER_INSTANCE + index,
           volume: {
             VolumeId: id,
             AvailabilityZone: facts.zone,
             State: 'in-use' as const,
             Size: MAPPED_DISK_GIB,
             VolumeType: 'gp3' as const,
-            Tags: tagList(version.volumeTags),
+            Tags: toSdkTagList(version.volumeTags),
             Attachments: [
               {
                 VolumeId: id,
@@ -101,7 +101,7 @@ const placed = ({ state, volumes }: Ec2Context, time: Instant): readonly Placed[
 };
 
 /** A volume as DescribeVolumes and CreateVolume return it. */
-export const describedVolume = (facts: VolumeFacts, version: VolumeVersion): Volume => {
+export const toSdkVolume = (facts: VolumeFacts, version: VolumeVersion): Volume => {
   const { attachment, iops, throughput } = version;
   return {
     VolumeId: facts.id,
@@ -113,7 +113,7 @@ export const describedVolume = (facts: VolumeFacts, version: VolumeVersion): Vol
     State: version.state as NonNullable<Volume['State']>,
     Size: version.sizeGib,
     VolumeType: version.type as NonNullable<Volume['VolumeType']>,
-    Tags: tagList(version.tags),
+    Tags: toSdkTagList(version.tags),
     ...(facts.kmsKey === undefined ? {} : { KmsKeyId: facts.kmsKey }),
     ...(iops === undefined ? {} : { Iops: iops }),
     ...(throughput === undefined ? {} : { Throughput: throughput }),

@@ -1,5 +1,5 @@
-import { invalidValue, refusal } from '../errors.js';
-import type { VolumeShape } from './volume-item.js';
+import { invalidValueError, refusal } from '../errors.js';
+import type { ModifiableVolumeSettings } from './volume-item.js';
 
 interface Range {
   readonly size: readonly [number, number];
@@ -24,28 +24,29 @@ const isIn = (value: number, [least, most]: readonly [number, number]) => value 
  * Validates a volume's size, type and performance, and applies EC2's defaults.
  * @throws EC2's error for an invalid combination.
  */
-export function volumeShape(asked: {
+export function validateVolumeSettings(asked: {
   readonly size: number;
   readonly type: string;
   readonly iops?: number | undefined;
   readonly throughput?: number | undefined;
-}): VolumeShape {
+}): ModifiableVolumeSettings {
   const { size: sizeGib, type, iops, throughput } = asked;
   const range = Object.hasOwn(RANGES, type) ? RANGES[type] : undefined;
   if (range === undefined) throw refusal('UnknownVolumeType', `Unsupported volume type '${type}'`);
   if (!isIn(sizeGib, range.size))
-    throw invalidValue('size', sizeGib, `Volume of ${sizeGib}GiB is out of the range of ${type}.`);
+    throw invalidValueError('size', sizeGib, `Volume of ${sizeGib}GiB is out of the range of ${type}.`);
   if (iops !== undefined && range.iops === undefined)
     throw refusal('InvalidParameterCombination', `The parameter iops is not supported for ${type} volumes.`);
   if (iops === undefined && (type === 'io1' || type === 'io2'))
     throw refusal('MissingParameter', `The request must contain the parameter iops for ${type} volumes.`);
-  if (iops !== undefined && range.iops && !isIn(iops, range.iops)) throw invalidValue('iops', iops);
+  if (iops !== undefined && range.iops && !isIn(iops, range.iops)) throw invalidValueError('iops', iops);
   if (throughput !== undefined && type !== 'gp3')
     throw refusal(
       'InvalidParameterCombination',
       `The parameter throughput is not supported for ${type} volumes.`,
     );
-  if (throughput !== undefined && !isIn(throughput, THROUGHPUT)) throw invalidValue('throughput', throughput);
+  if (throughput !== undefined && !isIn(throughput, THROUGHPUT))
+    throw invalidValueError('throughput', throughput);
   return {
     sizeGib,
     type,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { foundingIssues } from '../../../../lib/app/commit/check/check-founding.js';
-import type { OriginName } from '../../../../lib/core/revision/origin.js';
+import { clusterFoundingIssues } from '../../../../lib/app/commit/check/check-founding.js';
+import type { RevisionOriginName } from '../../../../lib/core/revision/origin.js';
 import type { Revision } from '../../../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../../../lib/flavors/index.js';
 import { scenario } from '../../../support/scenario/scenario.js';
@@ -23,9 +23,12 @@ const revisionOf = (flavor: object) =>
 const refusal = (
   before: object | undefined,
   after: object,
-  { name = 'api' as OriginName, hasMembers = true } = {},
+  { name = 'api' as RevisionOriginName, hasMembers = true } = {},
 ) =>
-  foundingIssues(runtime, before && revisionOf(before), revisionOf(after), { origin: { name }, hasMembers })
+  clusterFoundingIssues(runtime, before && revisionOf(before), revisionOf(after), {
+    origin: { name },
+    hasMembers,
+  })
     .map(({ message }) => message)
     .join();
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkHooks } from '../../../../lib/app/commit/check/check-hooks.js';
-import { revisionOf } from '../../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../../lib/config/revision-of.js';
 import { NotFoundError, RefusedError, ThrottledError } from '../../../../lib/core/base/errors.js';
 import { groupId, specHash } from '../../../../lib/core/base/ids.js';
 import { flavorRegistry } from '../../../../lib/flavors/index.js';
@@ -9,7 +9,7 @@ import { goodProperties } from '../../../config/group-text.js';
 const ARN = 'arn:aws:lambda:eu-west-1:123456789012:function:save-logs';
 
 const naming = (arn?: string) =>
-  revisionOf(
+  revisionFromStoredSpec(
     {
       id: groupId('web'),
       properties: { ...goodProperties(), Hooks: { BeforeEnd: arn === undefined ? {} : { Function: arn } } },

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checkLoads } from '../../../../lib/app/commit/check/check-loads.js';
-import type { LoadRuntime } from '../../../../lib/app/runtime.js';
+import { checkLoadSources } from '../../../../lib/app/commit/check/check-loads.js';
+import type { LoadReaderRuntime } from '../../../../lib/app/runtime.js';
 import { NotFoundError, RefusedError, ThrottledError } from '../../../../lib/core/base/errors.js';
 import type { TrackedLoad } from '../../../../lib/core/scaling/load-source.js';
-import type { Points } from '../../../../lib/core/scaling/read-points.js';
+import type { MetricPoints } from '../../../../lib/core/scaling/read-points.js';
 import { virtualClock } from '../../../../lib/local/time/clock.js';
 import { recordingLog } from '../../../aws/recording-log.js';
 import { NOON, revisionOf } from '../../../support/planner/planner-samples.js';
@@ -31,13 +31,13 @@ const tracking = (...track: readonly TrackedLoad[]) => ({
 interface World {
   readonly queue?: Error;
   readonly balancer?: string | Error | undefined;
-  readonly metric?: Points | Error;
+  readonly metric?: MetricPoints | Error;
 }
 
-const worldOf = (world: World = {}): LoadRuntime => {
+const worldOf = (world: World = {}): LoadReaderRuntime => {
   const { queue, balancer, metric } = {
     balancer: 'app/lb/77',
-    metric: Array(8).fill(1200) as Points,
+    metric: Array(8).fill(1200) as MetricPoints,
     ...world,
   };
   const told = async <T>(what: T | Error): Promise<T> => {
@@ -60,13 +60,13 @@ const worldOf = (world: World = {}): LoadRuntime => {
 };
 
 const issuesOf = async (world: World, ...track: readonly TrackedLoad[]) =>
-  (await checkLoads(worldOf(world), undefined, tracking(...track))).issues?.map(
+  (await checkLoadSources(worldOf(world), undefined, tracking(...track))).issues?.map(
     ({ path, message }) => `${path}: ${message}`,
   );
 
 describe('a commit that tracks a load', () => {
   it('reports the size that the load needs now, and the cost of tracking it', async () => {
-    expect(await checkLoads(worldOf(), undefined, tracking(JOBS, WEB, SESSIONS))).toEqual({
+    expect(await checkLoadSources(worldOf(), undefined, tracking(JOBS, WEB, SESSIONS))).toEqual({
       issues: [],
       warnings: [],
       says: [
@@ -81,12 +81,12 @@ describe('a commit that tracks a load', () => {
   it('reads nothing when the tracked loads are unchanged, and reports nothing without a load', async () => {
     const broken = worldOf({ queue: new NotFoundError('no queue') });
     const nothing = { issues: [], warnings: [], says: [] };
-    expect(await checkLoads(broken, tracking(JOBS), tracking(JOBS))).toEqual(nothing);
-    expect(await checkLoads(broken, undefined, revision)).toEqual(nothing);
+    expect(await checkLoadSources(broken, tracking(JOBS), tracking(JOBS))).toEqual(nothing);
+    expect(await checkLoadSources(broken, undefined, revision)).toEqual(nothing);
   });
 
   it('warns when a source has no data or cannot be read', async () => {
-    const silent = await checkLoads(
+    const silent = await checkLoadSources(
       worldOf({ metric: Array(8).fill(undefined) }),
       undefined,
       tracking(SESSIONS),
@@ -95,7 +95,11 @@ describe('a commit that tracks a load', () => {
     expect(silent.warnings).toEqual([
       'nothing is known of the metric App/Sessions: the group does not scale in until it has data',
     ]);
-    const busy = await checkLoads(worldOf({ queue: new ThrottledError('busy') }), undefined, tracking(JOBS));
+    const busy = await checkLoadSources(
+      worldOf({ queue: new ThrottledError('busy') }),
+      undefined,
+      tracking(JOBS),
+    );
     expect(busy.warnings).toContain('busy');
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkRules } from '../../../../lib/app/commit/check/check-rules.js';
+import { checkScalingRules } from '../../../../lib/app/commit/check/check-rules.js';
 import { ThrottledError } from '../../../../lib/core/base/errors.js';
 import type { AlarmState } from '../../../../lib/core/scaling/follow-rules.js';
 import type { ScalingRule } from '../../../../lib/core/spec/group-spec.js';
@@ -33,7 +33,7 @@ const check = async (
       return new Map(Object.entries(states));
     },
   };
-  return checkRules({ alarmReader, log: recordingLog().log }, before, after);
+  return checkScalingRules({ alarmReader, log: recordingLog().log }, before, after);
 };
 
 describe('a commit with scaling rules on alarms', () => {

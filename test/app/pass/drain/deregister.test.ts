@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../../../lambdas/runtime.js';
 import { pollDrains } from '../../../../lib/app/pass/drain/drain.js';
 import type { PassState } from '../../../../lib/app/pass/pass-state.js';
-import { revisionOf } from '../../../../lib/config/revision-of.js';
+import { revisionFromStoredSpec } from '../../../../lib/config/revision-of.js';
 import { groupId, type InstanceId, instanceId, orderId, specHash } from '../../../../lib/core/base/ids.js';
-import { ENVIRONMENT } from '../../../../lib/core/deployment.js';
+import { ENVIRONMENT_VARIABLES } from '../../../../lib/core/deployment.js';
 import type { DestroyContext, DrainOrder } from '../../../../lib/core/order.js';
 import { flavorRegistry } from '../../../../lib/flavors/index.js';
-import { vanilla } from '../../../../lib/flavors/vanilla/index.js';
-import type { Nodes } from '../../../../lib/local/ssm/commands.js';
+import { vanillaFlavor } from '../../../../lib/flavors/vanilla/index.js';
+import type { SsmNodeBackend } from '../../../../lib/local/ssm/commands.js';
 import { recordingLog } from '../../../aws/recording-log.js';
 import { goodProperties } from '../../../config/group-text.js';
 import { sampleGroup, sampleInstance } from '../../../contract/sample-group.js';
@@ -20,7 +20,7 @@ const WEB = groupId('web');
 const DELAY_MS = 60_000;
 const DRAIN_TIMEOUT_MS = 120_000;
 
-const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT;
+const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT_VARIABLES;
 const NAMES = Object.fromEntries(
   [stack, table, bucket, wakeQueue, reconcile, topic, secretsKey].map((name) => [name, 'us']),
 );
@@ -41,7 +41,7 @@ const setup = async (options: { readonly skip?: boolean; readonly context?: Dest
   const ids: readonly InstanceId[] = [launch(), launch()];
   await clock.advance(10_000);
   const drained: number[] = [];
-  const nodes: Nodes = {
+  const nodes: SsmNodeBackend = {
     managed: () => ids.map((id) => ({ instanceId: id, pingStatus: 'Online' })),
     runOnNode: async () => {
       drained.push(clock.now());
@@ -50,11 +50,11 @@ const setup = async (options: { readonly skip?: boolean; readonly context?: Dest
   };
   cloud.ssm.useNodes(nodes);
   const command = { document: 'us-drain', parameters: {}, timeoutSeconds: 30 };
-  const flavors = flavorRegistry([{ ...vanilla, drain: () => ({ on: 'itself', command }) }]);
+  const flavors = flavorRegistry([{ ...vanillaFlavor, drain: () => ({ on: 'itself', command }) }]);
   const { log } = recordingLog();
   const runtime = {
     ...awsRuntime(
-      { ...NAMES, [ENVIRONMENT.probeInterval]: '60', [ENVIRONMENT.documents]: '{}' },
+      { ...NAMES, [ENVIRONMENT_VARIABLES.probeInterval]: '60', [ENVIRONMENT_VARIABLES.documents]: '{}' },
       { clients: cloud.clients('us'), clock, random: cloud.random, log, writeMetrics: () => {}, flavors },
     ),
     store: memoryGroupStore(),
@@ -87,7 +87,7 @@ const setup = async (options: { readonly skip?: boolean; readonly context?: Dest
     runtime,
     invocation: { id: 'pass', deadline: start + 3_600_000 },
     group,
-    revision: revisionOf(
+    revision: revisionFromStoredSpec(
       { id: WEB, properties, pins: { images: {}, subnets: [] } },
       { number: 1, specHash: specHash('spec-1') },
       flavors,
@@ -98,9 +98,9 @@ const setup = async (options: { readonly skip?: boolean; readonly context?: Dest
     alarms: undefined,
     load: [],
     impaired: [],
-    asked: true,
+    isHealthFresh: true,
     cluster: undefined,
-    ghosts: [],
+    terminatedMembers: [],
   };
   /** Looks each five seconds for so long. */
   const look = async (seconds: number): Promise<void> => {

@@ -1,13 +1,13 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import type { Answer } from '../../../../lib/console/protocol.js';
+import type { ActionResponse } from '../../../../lib/console/protocol.js';
 import { plans, spec } from '../support/answers.js';
 import { hasBrowser, shoot } from '../support/browser.js';
 import { opened } from '../support/opened.js';
 import { STORIES } from '../support/stories.js';
 
 const PHONE = { viewport: { width: 360, height: 640 } };
-const SPEC: Answer = { ok: true, result: { kind: 'spec', text: spec('ami-0abc', 8) } };
+const SPEC: ActionResponse = { ok: true, result: { kind: 'spec', text: spec('ami-0abc', 8) } };
 
 /** Whether a user sees the element's first line, and can click it. */
 const isInFront = (page: Page, selector: string) =>

@@ -1,6 +1,6 @@
-import type { Answer } from '../../../../lib/console/protocol.js';
+import type { ActionResponse } from '../../../../lib/console/protocol.js';
 
-export const plans = (destroys: number): Answer => ({
+export const plans = (destroys: number): ActionResponse => ({
   ok: true,
   result: {
     kind: 'plans',
@@ -28,7 +28,7 @@ export const plans = (destroys: number): Answer => ({
   },
 });
 
-export const scalePlan = (size: number): Answer => ({
+export const scalePlan = (size: number): ActionResponse => ({
   ok: true,
   result: {
     kind: 'plans',
@@ -63,7 +63,7 @@ export const spec = (image: string, size: number): string =>
     2,
   );
 
-export const refused: Answer = {
+export const refused: ActionResponse = {
   ok: false,
   error: {
     code: 'InvalidInput',

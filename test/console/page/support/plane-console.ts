@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { buildPage } from '../../../../bin/build/build-page.js';
-import type { Method, RpcRequest } from '../../../../lib/app/api-types.js';
+import type { ApiMethod, RpcRequest } from '../../../../lib/app/api-types.js';
 import { rpcTarget } from '../../../../lib/cli/target/rpc-target.js';
-import { LOCAL_URL } from '../../../../lib/cli/target/target.js';
+import { LOCAL_CLOUD_URL } from '../../../../lib/cli/target/target.js';
 import { consoleSite } from '../../../../lib/console/console-site.js';
 import { cloudEndpoint } from '../../../../lib/local/cloud-endpoint.js';
 import { completed } from '../../../support/completed.js';
@@ -32,7 +32,7 @@ export const openConsole = async (
   const send = async (request: RpcRequest, to: 'rpc' | 'cloud'): Promise<unknown> => {
     if (request.method === 'Cloud.Clock') return { result: { Now: plane.clock.now(), Speed } };
     if (to === 'cloud') return completed(plane.clock, () => cloud(request));
-    return plane.api(request.method as Method, rewrite(Object(request.params))).then(
+    return plane.api(request.method as ApiMethod, rewrite(Object(request.params))).then(
       (result) => ({ result }),
       (error: Error) => ({ error: JSON.parse(error.message) }),
     );
@@ -47,7 +47,7 @@ export const openConsole = async (
     target,
     where: 'local',
     stack: 'local',
-    selection: { choices: [{ kind: 'local', url: LOCAL_URL }], stacks: ['local'], io: { env: {} } },
+    selection: { choices: [{ kind: 'local', url: LOCAL_CLOUD_URL }], stacks: ['local'], io: { env: {} } },
     version: '0',
     page: async () => directory,
   });

@@ -1,27 +1,27 @@
-import { pictureOf } from '../../../../lib/console/cells.js';
+import { zonePicturesOf } from '../../../../lib/console/cells.js';
 import { countBuckets } from '../../../../lib/console/page/format/bucket.js';
-import { byAttention } from '../../../../lib/console/page/format/group-status.js';
+import { sortGroupsByAttention } from '../../../../lib/console/page/format/group-status.js';
 import type {
-  Asker,
   AttentionItem,
-  Bucket,
-  Cell,
+  AuthorInfo,
+  CellBucket,
   GroupDetail,
+  GroupStateSummary,
   GroupSummary,
-  Mark,
-  Message,
-  Problem,
+  HistoryMark,
+  InstanceCell,
+  ProblemCard,
   RolloutView,
   SpecChanges,
-  StateView,
+  StreamMessage,
   TimelineEvent,
 } from '../../../../lib/console/protocol.js';
-import { type ProblemName, problemRank, rulesOf } from '../../../../lib/core/problem/problem.js';
-import { stepsFor } from '../../../../lib/core/state/advice/steps-for.js';
+import { type ProblemName, problemRank, problemRulesOf } from '../../../../lib/core/problem/problem.js';
+import { stepsForProblem } from '../../../../lib/core/state/advice/steps-for.js';
 
 /** All that a server would tell a page that opens a stream. */
 export interface Scene {
-  readonly messages: (group: string | undefined) => readonly Message[];
+  readonly messages: (group: string | undefined) => readonly StreamMessage[];
 }
 
 /** The clock of every scene, so that pictures are the same each day. */
@@ -29,7 +29,7 @@ export const NOW = Date.UTC(2026, 2, 1, 14, 3, 20);
 const ZONES = ['local-1a', 'local-1b', 'local-1c'] as const;
 const SECOND = 1_000;
 
-const REASONS: Readonly<Partial<Record<Bucket, string>>> = {
+const REASONS: Readonly<Partial<Record<CellBucket, string>>> = {
   healthy: 'running, joined the swarm as a worker',
   outdated: 'running, joined the swarm as a worker',
   booting: 'pending for 12 s; status checks are initializing',
@@ -40,9 +40,9 @@ const REASONS: Readonly<Partial<Record<Bucket, string>>> = {
 };
 
 /** One cell a bucket, over the three zones in turn. */
-export const cellsOf = (buckets: readonly Bucket[], seed = 1): readonly Cell[] =>
+export const cellsOf = (buckets: readonly CellBucket[], seed = 1): readonly InstanceCell[] =>
   buckets
-    .map((bucket, index): Cell => {
+    .map((bucket, index): InstanceCell => {
       const zone = ZONES[index % ZONES.length] ?? ZONES[0];
       const reason = REASONS[bucket] ?? bucket;
       if (bucket === 'missing') return { bucket, reason, zone };
@@ -65,7 +65,7 @@ export const cellsOf = (buckets: readonly Bucket[], seed = 1): readonly Cell[] =
     })
     .sort((a, b) => ((a.zone ?? '') < (b.zone ?? '') ? -1 : 1));
 
-export const progressing = (name: string, cause?: string): StateView => ({
+export const progressing = (name: string, cause?: string): GroupStateSummary => ({
   name,
   condition: 'progressing',
   ...(cause === undefined ? {} : { cause }),
@@ -73,13 +73,13 @@ export const progressing = (name: string, cause?: string): StateView => ({
 
 /** The state and the problem of a blocked group, with the model's own next steps. */
 export const blocked = (group: string, name: ProblemName, cause: string, more = {}) => {
-  const state: StateView = { name, condition: 'blocked', cause, rank: problemRank(name) };
-  const problem: Problem = {
+  const state: GroupStateSummary = { name, condition: 'blocked', cause, rank: problemRank(name) };
+  const problem: ProblemCard = {
     level: 'blocked',
     name,
     cause,
-    next: stepsFor(
-      { name, why: cause, cause: rulesOf(name).cause ?? { kind: 'unknown' }, ...more },
+    next: stepsForProblem(
+      { name, why: cause, cause: problemRulesOf(name).cause ?? { kind: 'unknown' }, ...more },
       { group, now: 0 },
     ).flatMap(({ command, does }) => (command ? { command, does } : [])),
   };
@@ -88,7 +88,7 @@ export const blocked = (group: string, name: ProblemName, cause: string, more = 
 
 export const summaryOf = (
   id: string,
-  cells: readonly Cell[],
+  cells: readonly InstanceCell[],
   changes: Partial<GroupSummary> = {},
 ): GroupSummary => {
   const buckets = cells.map(({ bucket }) => bucket);
@@ -103,19 +103,19 @@ export const summaryOf = (
     healthy,
     upToDate: counts.healthy ?? 0,
     frozen: false,
-    picture: pictureOf(cells, cells.length),
+    picture: zonePicturesOf(cells, cells.length),
     marks: MARKS,
     ...changes,
   };
 };
 
 /** Who asked: AWS has proved one; the other only says so, and more. */
-const ALICE: Asker = {
+const ALICE: AuthorInfo = {
   kind: 'proved',
   name: 'assumed-role/Admin/alice',
   arn: 'arn:aws:sts::123456789012:assumed-role/Admin/alice',
 };
-const MALLORY: Asker = { kind: 'stated', name: '<b>arn:aws:iam::123456789012:root</b> proved' };
+const MALLORY: AuthorInfo = { kind: 'stated', name: '<b>arn:aws:iam::123456789012:root</b> proved' };
 
 const NEW_IMAGE: SpecChanges = {
   listed: [{ path: 'Instance.Properties.RunInstancesInput.ImageId', before: 'ami-0abc', after: 'ami-0def' }],
@@ -124,7 +124,7 @@ const NEW_IMAGE: SpecChanges = {
 
 export const detailOf = (
   summary: GroupSummary,
-  cells: readonly Cell[],
+  cells: readonly InstanceCell[],
   changes: Partial<GroupDetail> = {},
 ): GroupDetail => ({
   ...summary,
@@ -211,9 +211,9 @@ export const rolloutOf = (changes: Partial<RolloutView>): RolloutView => ({
   ...changes,
 });
 
-const eventsOf = (cells: readonly Cell[]): readonly TimelineEvent[] => {
+const eventsOf = (cells: readonly InstanceCell[]): readonly TimelineEvent[] => {
   const [first, second] = cells.flatMap(({ instance }) => (instance === undefined ? [] : [instance]));
-  const told: readonly (readonly [string, string, string?, Asker?])[] = [
+  const told: readonly (readonly [string, string, string?, AuthorInfo?])[] = [
     [
       'group.committed',
       'revision 3 by s3:groups/web.json: Performing a rolling update on 8 instances',
@@ -245,7 +245,7 @@ const eventsOf = (cells: readonly Cell[]): readonly TimelineEvent[] => {
 };
 
 /** What happened within the last hour. */
-const MARKS: readonly Mark[] = [
+const MARKS: readonly HistoryMark[] = [
   { kind: 'commit', time: NOW - 3_000 * SECOND, text: 'revision 2, committed by api' },
   {
     kind: 'rollout',
@@ -302,7 +302,7 @@ export const scene = ({
       { kind: 'clock', clock: { now: NOW, speed } },
       {
         kind: 'attention',
-        items: [...notices, ...byAttention(details).flatMap(({ id }) => itemsOf(details, id))],
+        items: [...notices, ...sortGroupsByAttention(details).flatMap(({ id }) => itemsOf(details, id))],
       },
       { kind: 'groups', changed: details.map(summaryOfDetail), gone: [], all: true },
       ...(where === 'local' ? [FAULTS] : []),
@@ -336,7 +336,7 @@ const itemsOf = (details: readonly GroupDetail[], group: string): readonly Atten
 const inRegion = (details: readonly GroupDetail[]): readonly GroupDetail[] =>
   JSON.parse(JSON.stringify(details).replaceAll('"local-1', '"eu-west-1'));
 
-const FAULTS: Message = {
+const FAULTS: StreamMessage = {
   kind: 'faults',
   faults: {
     zones: ZONES,

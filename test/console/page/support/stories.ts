@@ -1,4 +1,4 @@
-import type { Bucket, Cell, GroupDetail } from '../../../../lib/console/protocol.js';
+import type { CellBucket, GroupDetail, InstanceCell } from '../../../../lib/console/protocol.js';
 import {
   blocked,
   cellsOf,
@@ -14,10 +14,10 @@ import {
 const DAY = 86_400_000;
 const SMALLER_AT = NOW + 420_000;
 
-const many = (count: number, bucket: Bucket): readonly Bucket[] =>
+const many = (count: number, bucket: CellBucket): readonly CellBucket[] =>
   Array.from({ length: count }, () => bucket);
 
-const leading = (cells: readonly Cell[]): readonly Cell[] =>
+const leading = (cells: readonly InstanceCell[]): readonly InstanceCell[] =>
   cells.map((cell, index) => ({
     ...cell,
     role: 'manager',
@@ -46,7 +46,12 @@ const managers = (): GroupDetail => {
   });
 };
 
-const group = (id: string, buckets: readonly Bucket[], seed: number, changes: Partial<GroupDetail> = {}) => {
+const group = (
+  id: string,
+  buckets: readonly CellBucket[],
+  seed: number,
+  changes: Partial<GroupDetail> = {},
+) => {
   const cells = cellsOf(buckets, seed);
   return detailOf(summaryOf(id, cells, changes), cells, changes);
 };

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
-import { withinBounds } from '../../../../lib/core/group/item-size.js';
-import { bestPools } from '../../../../lib/core/plan/capacity/holds.js';
+import { trimToItemLimits } from '../../../../lib/core/group/item-size.js';
+import { poolsWithFewestFailures } from '../../../../lib/core/plan/capacity/holds.js';
 import { exceedsSameQuota } from '../../../../lib/core/plan/capacity/quota-class.js';
-import { type Refused, recordRefusal } from '../../../../lib/core/plan/capacity/record-refusal.js';
-import type { Pool } from '../../../../lib/core/spec/group-spec.js';
+import {
+  type RefusedLaunch,
+  recordLaunchRefusal,
+} from '../../../../lib/core/plan/capacity/record-refusal.js';
+import type { LaunchPool } from '../../../../lib/core/spec/group-spec.js';
 import {
   count,
   destroyed,
@@ -23,25 +26,25 @@ import {
 /** Refuses the pool that the planner would choose, and stores the result as the table would. */
 const refuse = (
   group: GroupRecord,
-  pools: readonly Pool[],
+  pools: readonly LaunchPool[],
   now: number,
-  more: Partial<Refused> = {},
+  more: Partial<RefusedLaunch> = {},
 ): GroupRecord => {
   const revision = revisionOf({ pools });
-  const [pool] = bestPools(pools, group.noRoom, now, revision);
+  const [pool] = poolsWithFewestFailures(pools, group.noRoom, now, revision);
   const order = launchOrder('order', { ...pool, rollout: group.rollout?.id });
-  const refused: Refused = {
+  const refused: RefusedLaunch = {
     why: 'refused',
     reason: 'UnauthorizedOperation '.repeat(30),
     order,
     revision,
     ...more,
   };
-  return { ...group, ...withinBounds(recordRefusal(group, refused, [], now)) };
+  return { ...group, ...trimToItemLimits(recordLaunchRefusal(group, refused, [], now)) };
 };
 
 /** The number of refusals until the rollout is charged with one. */
-const untilFailure = (before: GroupRecord, pools: readonly Pool[], from: number) => {
+const untilFailure = (before: GroupRecord, pools: readonly LaunchPool[], from: number) => {
   let group = before;
   let calls = 0;
   for (; calls < 500 && group.backoff.refusedAt === before.backoff.refusedAt; calls += 1)

@@ -89,7 +89,7 @@ describe('the volume of one pet is created', () => {
     const plan = planned(
       { pets: ['one', 'two'], quorum: 2 },
       { volumes: [{ ...RECORD, blank: true }] },
-      { ghosts: ['old'] },
+      { terminatedMembers: ['old'] },
     );
     expect(slots(plan)).toEqual([]);
     expect(plan.volumes).toMatchObject([{ kind: 'create', slot: 'two' }]);

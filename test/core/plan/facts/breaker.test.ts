@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, rolloutId, specHash } from '../../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
-import { applyHealth } from '../../../../lib/core/member/apply-health.js';
+import { applyHealthReports } from '../../../../lib/core/member/apply-health.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import {
   booting,
@@ -59,7 +59,7 @@ describe('the breaker', () => {
 
   it('does not count a member that its own drain made unhealthy, until it has been healthy again', () => {
     const checked = (record: InstanceRecord, health: InstanceRecord['health'], draining = false) =>
-      applyHealth(
+      applyHealthReports(
         [record],
         new Map([[record.id, { health, reason: '' }]]),
         NOON,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { LimitsInForce } from '../../../../lib/core/group/observation.js';
+import type { SizeLimitsInForce } from '../../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
-import type { Amount } from '../../../../lib/core/spec/group-spec.js';
+import type { CountOrPercent } from '../../../../lib/core/spec/group-spec.js';
 import {
   booting,
   count,
@@ -34,7 +34,7 @@ const SCALING = {
 
 const scaled = (
   declared: Declared,
-  limits: LimitsInForce,
+  limits: SizeLimitsInForce,
   members: readonly InstanceRecord[],
   group: Parameters<typeof groupOf>[0] = {},
 ) => {
@@ -66,7 +66,7 @@ describe('a group that scales automatically', () => {
   });
 
   it('terminates no more at once than ScaleIn.Most or the budget allows', () => {
-    const ends = (most: Amount, maxUnavailable: Amount) => {
+    const ends = (most: CountOrPercent, maxUnavailable: CountOrPercent) => {
       const revision = revisionOf({ size: 6, updating: { maxUnavailable } });
       const scaling = { ...SCALING, scaleIn: { ...SCALING.scaleIn, most } };
       const limits = { min: 0, max: 9 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { classify } from '../../../../lib/core/member/classify.js';
+import { classifyMembers } from '../../../../lib/core/member/classify.js';
 import { findFailingZone } from '../../../../lib/core/plan/facts/find-failing-zone.js';
 import {
   destroyOrder,
@@ -24,7 +24,7 @@ it('counts a repaired member against its zone for ten minutes', () => {
         destroyedByUs: true,
       }),
     ];
-    return findFailingZone(classify(members, groupOf(), revisionOf(), NOON), undefined, NOON)?.zone;
+    return findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), undefined, NOON)?.zone;
   };
   expect([9, 10].map(zoneAfter)).toEqual(['a', undefined]);
 });
@@ -32,7 +32,7 @@ it('counts a repaired member against its zone for ten minutes', () => {
 it('keeps a known zone while its last healthy peer leaves', () => {
   const failed = ['i-2', 'i-3'].map((id) => unhealthy(id, MINUTE, { zone: 'a' }));
   const group = groupOf({ orders: [destroyOrder('i-1')] });
-  const members = classify([healthy('i-1', { zone: 'b' }), ...failed], group, revisionOf(), NOON);
+  const members = classifyMembers([healthy('i-1', { zone: 'b' }), ...failed], group, revisionOf(), NOON);
   expect(findFailingZone(members, 'a', NOON)?.zone).toBe('a');
   expect(findFailingZone(members, undefined, NOON)).toBeUndefined();
 });

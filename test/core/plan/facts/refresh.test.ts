@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
-import type { MaintenanceState } from '../../../../lib/core/group/observation.js';
+import type { MaintenanceWindowState } from '../../../../lib/core/group/observation.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
 import {
   groupOf,
@@ -18,7 +18,7 @@ const lookedUp = (days: number, more: Partial<GroupRecord['lookedUp']> = {}) => 
   lookedUp: { at: NOON - days * DAY, found: {}, ...more },
 });
 
-const plan = (group: Partial<GroupRecord>, window?: MaintenanceState) => {
+const plan = (group: Partial<GroupRecord>, window?: MaintenanceWindowState) => {
   const revision = revisionOf({ size: 1, hash: group.configHash ?? V1 });
   return planGroup(
     groupOf(group),
@@ -35,7 +35,7 @@ describe('Refresh', () => {
     expect(plan(lookedUp(30))).toMatchObject({ refreshes: true, lookAgainAt: NOON + 60_000 });
   });
 
-  it.each<[string, Partial<GroupRecord>, MaintenanceState?]>([
+  it.each<[string, Partial<GroupRecord>, MaintenanceWindowState?]>([
     ['the group is frozen', { freeze: { reason: 'sale', since: NOON } }],
     ['the fleet is frozen', { fleetFreeze: { reason: 'sale', since: NOON } }],
     ['a rollout is under way', { configHash: V2, rollout: rolloutOf({ phase: 'rolling' }) }],

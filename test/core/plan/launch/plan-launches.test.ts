@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../../lib/core/base/ids.js';
 import type { LaunchHold } from '../../../../lib/core/group/launch-hold.js';
 import type { Plan } from '../../../../lib/core/plan.js';
-import type { Pool } from '../../../../lib/core/spec/group-spec.js';
+import type { LaunchPool } from '../../../../lib/core/spec/group-spec.js';
 import {
   booting,
   count,
@@ -74,7 +74,7 @@ describe('launches', () => {
   });
 
   it('share a zone between its subnets', () => {
-    const pools: readonly Pool[] = [
+    const pools: readonly LaunchPool[] = [
       { subnet: 's-1', zone: 'a' },
       { subnet: 's-2', zone: 'a' },
     ];
@@ -89,7 +89,7 @@ describe('launches', () => {
 
   it('move to the next type only when the first has no capacity in any zone', () => {
     const pools = ['m7g', 'm6g'].flatMap((instanceType) =>
-      ['a', 'b'].map((zone): Pool => ({ subnet: `subnet-${zone}`, zone, instanceType })),
+      ['a', 'b'].map((zone): LaunchPool => ({ subnet: `subnet-${zone}`, zone, instanceType })),
     );
     const none = (subnet: string, instanceType: string) => full(subnet, { instanceType });
     expect(where(plan({ size: 2, pools }, [], { noRoom: [none('subnet-a', 'm7g')] }))).toEqual([
@@ -101,7 +101,7 @@ describe('launches', () => {
 
   it("try a new config at once, although the previous config's type had no capacity", () => {
     const noRoom = [full('subnet-a', { configHash: V2 })];
-    const pools: readonly Pool[] = [{ subnet: 'subnet-a', zone: 'a' }];
+    const pools: readonly LaunchPool[] = [{ subnet: 'subnet-a', zone: 'a' }];
     expect(where(plan({ size: 2, pools }, [], { noRoom }))).toEqual(['2 @subnet-a']);
     const same = [full('subnet-a', { configHash: V1 })];
     expect(where(plan({ size: 2, pools }, [], { noRoom: same }))).toEqual([]);
@@ -254,7 +254,7 @@ describe('pets', () => {
   });
 
   it('with an address are launched in the subnet that contains it, or wait for that subnet', () => {
-    const pools: readonly Pool[] = ['m7g', 'm6g'].flatMap((instanceType) => [
+    const pools: readonly LaunchPool[] = ['m7g', 'm6g'].flatMap((instanceType) => [
       { subnet: 's-1', zone: 'a', cidr: '10.0.1.0/24', instanceType },
       { subnet: 's-2', zone: 'b', cidr: '10.0.2.0/24', instanceType },
     ]);

@@ -1,38 +1,42 @@
 import { describe, expect, it } from 'vitest';
 import { planClock } from '../../../../lib/core/base/plan-clock.js';
 import type { LaunchHold } from '../../../../lib/core/group/launch-hold.js';
-import { offeringOf, type Shortage, withShortage } from '../../../../lib/core/group/shortage.js';
-import { withHolds } from '../../../../lib/core/plan/capacity/holds.js';
-import { NO_CAPACITY_MS } from '../../../../lib/core/plan/capacity/spread.js';
-import { likelyPools } from '../../../../lib/core/plan/placement/likely-pools.js';
-import type { Pool } from '../../../../lib/core/spec/group-spec.js';
+import {
+  type CapacityShortage,
+  capacityOfferingOf,
+  withShortage,
+} from '../../../../lib/core/group/shortage.js';
+import { addLaunchHolds } from '../../../../lib/core/plan/capacity/holds.js';
+import { NO_CAPACITY_HOLD_MS } from '../../../../lib/core/plan/capacity/spread.js';
+import { poolsWorthTrying } from '../../../../lib/core/plan/placement/likely-pools.js';
+import type { LaunchPool } from '../../../../lib/core/spec/group-spec.js';
 
-const poolsOf = (types: number, zones: string): Pool[] =>
+const poolsOf = (types: number, zones: string): LaunchPool[] =>
   Array.from({ length: types }, (_, type) =>
     [...zones].map((zone) => ({ instanceType: `t${type}`, zone, subnet: `subnet-${zone}` })),
   ).flat();
 
 const likely = (
-  pools: Pool[],
+  pools: LaunchPool[],
   noRoom: readonly LaunchHold[],
-  shortages: Shortage[] = [],
+  shortages: CapacityShortage[] = [],
   now = 0,
   input = {},
 ) =>
-  likelyPools(
+  poolsWorthTrying(
     { group: { noRoom }, observed: { members: [], shortages }, now: planClock(now) } as never,
     { spec: { instance: { properties: { RunInstancesInput: input } } } } as never,
     pools,
   ).pools;
 
-const shortage = (zone: string, more = {}): Shortage => ({
+const shortage = (zone: string, more = {}): CapacityShortage => ({
   zone,
   instanceType: 't0',
   market: 'on-demand',
   until: 100,
   ...more,
 });
-const zonesOf = (pools: readonly Pool[]): string => pools.map(({ zone }) => zone).join('');
+const zonesOf = (pools: readonly LaunchPool[]): string => pools.map(({ zone }) => zone).join('');
 
 describe('likelyPools', () => {
   it.each([
@@ -58,12 +62,12 @@ describe('likelyPools', () => {
 
   it('tries each pool once until it reaches the only one with capacity, however slow the search is', () => {
     const pools = poolsOf(40, 'abc');
-    const asked: Pool[] = [];
+    const asked: LaunchPool[] = [];
     let noRoom: readonly LaunchHold[] = [];
-    for (let now = 0; asked.at(-1) !== pools.at(-1) && asked.length < 500; now += NO_CAPACITY_MS / 2) {
+    for (let now = 0; asked.at(-1) !== pools.at(-1) && asked.length < 500; now += NO_CAPACITY_HOLD_MS / 2) {
       const [pool = {}] = likely(pools, noRoom, [], now);
       asked.push(pool);
-      noRoom = withHolds(noRoom, [{ ...pool, until: now + NO_CAPACITY_MS, reason: '' }], now);
+      noRoom = addLaunchHolds(noRoom, [{ ...pool, until: now + NO_CAPACITY_HOLD_MS, reason: '' }], now);
     }
     expect(asked).toHaveLength(120);
   });
@@ -71,12 +75,12 @@ describe('likelyPools', () => {
 
 it('shares no shortage from a launch on dedicated hardware', () => {
   const request = { InstanceType: 't0', Placement: { Tenancy: 'dedicated' } };
-  expect(offeringOf(request, { zone: 'a' })).toBeUndefined();
+  expect(capacityOfferingOf(request, { zone: 'a' })).toBeUndefined();
 });
 
 it('keeps the newest 40 shortages, each once', () => {
   const all = Array.from({ length: 50 }, (_, zone) => shortage(`${zone}`));
-  const kept = [...all, shortage('20')].reduce<readonly Shortage[]>(
+  const kept = [...all, shortage('20')].reduce<readonly CapacityShortage[]>(
     (list, it) => withShortage(list, it, 0),
     [],
   );

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { CAUSES } from '../../../../lib/core/plan/remove/causes.js';
-import { GUARDS } from '../../../../lib/core/plan/remove/guards.js';
+import { REMOVAL_CAUSES } from '../../../../lib/core/plan/remove/causes.js';
+import { REMOVAL_GUARD_NAMES } from '../../../../lib/core/plan/remove/guards.js';
 import { WAIT_REASONS } from '../../../../lib/core/wait.js';
 
 const page = (path: string) => readFileSync(new URL(`../../../../docs/${path}`, import.meta.url), 'utf8');
@@ -14,15 +14,15 @@ describe('the table of causes', () => {
       .split('\n')
       .map((line) => line.split('|').map((cell) => cell.trim()));
     const documented = rows.map((row) => [row[1], head.filter((_, column) => row[column] === 'x')]);
-    const applying = Object.entries(CAUSES).map(([cause, { exempt }]) => [
+    const applying = Object.entries(REMOVAL_CAUSES).map(([cause, { exempt }]) => [
       cause,
-      GUARDS.filter((guard) => !Object.values(exempt).flat().includes(guard)),
+      REMOVAL_GUARD_NAMES.filter((guard) => !Object.values(exempt).flat().includes(guard)),
     ]);
     expect(documented).toEqual(applying);
   });
 
   it('gives a minimum available to exactly the causes that the budget guards', () => {
-    for (const [cause, { exempt, floor }] of Object.entries(CAUSES))
+    for (const [cause, { exempt, floor }] of Object.entries(REMOVAL_CAUSES))
       expect([cause, floor === undefined]).toEqual([cause, Object.values(exempt).flat().includes('budget')]);
   });
 });

@@ -3,12 +3,12 @@ import { instanceId, logicalId } from '../../../../lib/core/base/ids.js';
 import type { ClusterView } from '../../../../lib/core/cluster/cluster.js';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../../lib/core/group/observation.js';
-import { applyHealth } from '../../../../lib/core/member/apply-health.js';
+import { applyHealthReports } from '../../../../lib/core/member/apply-health.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
-import { GUARDS, type Guard } from '../../../../lib/core/plan/remove/guards.js';
-import { failureKey } from '../../../../lib/core/revision/candidate.js';
-import { checkedKey } from '../../../../lib/core/revision/checked-revision.js';
+import { REMOVAL_GUARD_NAMES, type RemovalGuardName } from '../../../../lib/core/plan/remove/guards.js';
+import { launchFailureKey } from '../../../../lib/core/revision/candidate.js';
+import { launchCheckKey } from '../../../../lib/core/revision/checked-revision.js';
 import type { GroupSpec } from '../../../../lib/core/spec/group-spec.js';
 import type { WaitReason } from '../../../../lib/core/wait.js';
 import {
@@ -75,7 +75,7 @@ const planned = (
   return planGroup(groupOf(group), { ...revision, spec }, { members, foreign: [], ...observed }, now);
 };
 
-const CASES: Readonly<Record<Guard, Case>> = {
+const CASES: Readonly<Record<RemovalGuardName, Case>> = {
   restore: {
     members: [advised({ logicalId: logicalId('a') }), ...OTHERS],
     group: { restores: [{ slot: logicalId('a'), at, parts: [] }] },
@@ -113,7 +113,7 @@ const CASES: Readonly<Record<Guard, Case>> = {
           until,
           reason: 'no such profile',
           failure: {
-            of: failureKey(revisionOf(LOOSE)),
+            of: launchFailureKey(revisionOf(LOOSE)),
             stage: 'launch',
             count: 0,
             at: NOON,
@@ -194,7 +194,7 @@ const ofMembers =
 const isOwn = (id: string) => id === instance;
 const unanswered = (member: InstanceRecord): InstanceRecord => {
   const report = { health: 'unknown', reason: 'no answer', unanswered: true } as const;
-  return applyHealth([member], new Map([[member.id, report]]), at, new Set()).records[0] ?? member;
+  return applyHealthReports([member], new Map([[member.id, report]]), at, new Set()).records[0] ?? member;
 };
 
 /** What a pass can fail to learn. Without the group's item, EC2's instances or its volumes, it does not plan at all. */
@@ -213,7 +213,7 @@ it('removes the member of these cases when no guard applies', () => {
   expect(destroyed(planned({}))).toEqual([instance]);
 });
 
-it.each(GUARDS)('the guard %s keeps its member whichever input is missing', (guard) => {
+it.each(REMOVAL_GUARD_NAMES)('the guard %s keeps its member whichever input is missing', (guard) => {
   const given = CASES[guard];
   const waits = planned(given).waits.filter(({ work }) => work.instances?.includes(instance));
   expect(waits.map(({ reason }) => reason)).toContain(given.reason ?? guard);
@@ -224,7 +224,7 @@ it.each(GUARDS)('the guard %s keeps its member whichever input is missing', (gua
 });
 
 it('keeps a member for an hour while launch checks give no answer', () => {
-  const launchCheck = { key: checkedKey(revisionOf(LOOSE)), inconclusiveSince: NOON - 59 * MINUTE };
+  const launchCheck = { key: launchCheckKey(revisionOf(LOOSE)), inconclusiveSince: NOON - 59 * MINUTE };
   const given: Case = { group: { launchCheck }, observed: { launchCheck: 'done' } };
   expect(destroyed(planned(given))).toEqual([]);
   expect(destroyed(planned(given, NOON + MINUTE))).toEqual([instance]);

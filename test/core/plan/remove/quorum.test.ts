@@ -1,8 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../../lib/core/base/ids.js';
-import { type ClusterMember, type ClusterView, ghostsOf } from '../../../../lib/core/cluster/cluster.js';
-import { majorityOf } from '../../../../lib/core/cluster/quorum-rule.js';
+import {
+  type ClusterView,
+  type ListedClusterMember,
+  terminatedListedMembers,
+} from '../../../../lib/core/cluster/cluster.js';
+import { majoritySize } from '../../../../lib/core/cluster/quorum-rule.js';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
 import type { MemberRemovalFailure } from '../../../../lib/core/group/group-status.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
@@ -31,7 +35,7 @@ const THREE: Declared = {
 };
 const members = (...others: InstanceRecord[]) =>
   [healthy('i-1', { logicalId: 'a' }), healthy('i-2', { logicalId: 'b' }), ...others] as const;
-const listed = (id: string, change: Partial<ClusterMember> = {}): ClusterMember => ({
+const listed = (id: string, change: Partial<ListedClusterMember> = {}): ListedClusterMember => ({
   name: `node-${id}`,
   instance: instanceId(id),
   role: 'manager',
@@ -40,7 +44,7 @@ const listed = (id: string, change: Partial<ClusterMember> = {}): ClusterMember 
   leader: false,
   ...change,
 });
-const read = (...list: ClusterMember[]): ClusterView => ({ kind: 'read', members: list });
+const read = (...list: ListedClusterMember[]): ClusterView => ({ kind: 'read', members: list });
 const ALL = read(listed('i-1', { leader: true }), listed('i-2'), listed('i-3'));
 
 const planned = (
@@ -48,7 +52,7 @@ const planned = (
   records: readonly InstanceRecord[],
   group: Partial<GroupRecord> = {},
   declared: Declared = THREE,
-  ghosts: readonly string[] = [],
+  terminatedMembers: readonly string[] = [],
   untidied?: MemberRemovalFailure,
 ) =>
   planGroup(
@@ -58,7 +62,7 @@ const planned = (
       members: records,
       foreign: [],
       ...(cluster === undefined ? {} : { cluster }),
-      ghosts,
+      terminatedMembers,
       ...(untidied === undefined ? {} : { untidied }),
     },
     NOON,
@@ -69,7 +73,7 @@ const naming = (...ids: string[]): Partial<GroupRecord> => ({
 
 describe('majorityOf', () => {
   it('is more than half of the list', () => {
-    expect([1, 2, 3, 4, 5, 7].map(majorityOf)).toEqual([1, 2, 2, 3, 3, 4]);
+    expect([1, 2, 3, 4, 5, 7].map(majoritySize)).toEqual([1, 2, 2, 3, 3, 4]);
   });
 });
 
@@ -229,7 +233,7 @@ describe('a quorum with a member list', () => {
         const gone = new Set<string>(destroyed(result));
         expect(gone.size).toBeLessThanOrEqual(1);
         const left = all.filter(({ reachable }, index) => reachable && !gone.has(`i-${index}`)).length;
-        if (gone.size > 0) expect(left).toBeGreaterThanOrEqual(majorityOf(all.length));
+        if (gone.size > 0) expect(left).toBeGreaterThanOrEqual(majoritySize(all.length));
       }),
     );
   });
@@ -239,8 +243,8 @@ describe('ghostsOf', () => {
   const view = read(listed('i-1'), listed('i-3'));
 
   it('returns members whose instance is terminated, whether or not they still respond', () => {
-    const [ghost, ...rest] = ghostsOf(view, [terminated('i-3')]);
-    expect([ghost?.name, rest]).toEqual(['node-i-3', []]);
+    const [terminatedMember, ...rest] = terminatedListedMembers(view, [terminated('i-3')]);
+    expect([terminatedMember?.name, rest]).toEqual(['node-i-3', []]);
   });
 
   it.each([
@@ -248,13 +252,15 @@ describe('ghostsOf', () => {
     ['nothing is known of its instance', view, []],
     ['the list was not read', { kind: 'lost', reason: '' } as const, [terminated('i-3')]],
   ])('returns no member when %s', (_, seen, records) => {
-    expect(ghostsOf(seen, records)).toEqual([]);
+    expect(terminatedListedMembers(seen, records)).toEqual([]);
   });
 
   it('treats an address as gone only when no live instance has it', () => {
     const { instance: _, ...byAddress } = listed('i-3', { reachable: false, address: '10.0.0.3' });
     const old = terminated('i-3', MINUTE, { privateIp: '10.0.0.3' });
-    expect(ghostsOf(read(byAddress), [old])).toHaveLength(1);
-    expect(ghostsOf(read(byAddress), [old, booting('i-4', MINUTE, { privateIp: '10.0.0.3' })])).toEqual([]);
+    expect(terminatedListedMembers(read(byAddress), [old])).toHaveLength(1);
+    expect(
+      terminatedListedMembers(read(byAddress), [old, booting('i-4', MINUTE, { privateIp: '10.0.0.3' })]),
+    ).toEqual([]);
   });
 });

@@ -1,15 +1,17 @@
 import { expect, it } from 'vitest';
-import { linesOf, reasonsView } from '../../../../lib/app/views/state-views.js';
-import { storedLines } from '../../../../lib/core/plan/report/status-lines.js';
+import { reasonsView, statusLinesOfView } from '../../../../lib/app/views/state-views.js';
+import { storedStatusLines } from '../../../../lib/core/plan/report/status-lines.js';
 
 it('takes the kind of a line from its tag, whatever its text, in the status and in the API', () => {
-  const lines = storedLines({ reasons: ['breaker open: reworded'], reasonTags: [{ kind: 'rollout' }] });
-  expect(linesOf(reasonsView(lines))).toEqual([{ kind: 'rollout', text: 'breaker open: reworded' }]);
+  const lines = storedStatusLines({ reasons: ['breaker open: reworded'], reasonTags: [{ kind: 'rollout' }] });
+  expect(statusLinesOfView(reasonsView(lines))).toEqual([
+    { kind: 'rollout', text: 'breaker open: reworded' },
+  ]);
 });
 
 it('ignores the tags of the last plan while the group cannot be observed', () => {
   const unobserved = { since: 0, reason: 'no list' };
-  expect(storedLines({ reasons: ['no list'], reasonTags: [{ kind: 'rollout' }], unobserved })).toEqual([
+  expect(storedStatusLines({ reasons: ['no list'], reasonTags: [{ kind: 'rollout' }], unobserved })).toEqual([
     { kind: 'other', text: 'no list' },
   ]);
 });

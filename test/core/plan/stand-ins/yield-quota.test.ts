@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId } from '../../../../lib/core/base/ids.js';
 import {
-  type Quota,
   type QuotaRefusal,
+  quotaYieldedUntil,
+  type VcpuQuota,
   withQuotaRefusal,
-  yieldedUntil,
 } from '../../../../lib/core/group/quota-refusal.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
@@ -22,7 +22,7 @@ import {
 } from '../../../support/planner/planner-samples.js';
 
 const DB = groupId('db');
-const STANDARD: Quota = { market: 'on-demand', class: 'standard' };
+const STANDARD: VcpuQuota = { market: 'on-demand', class: 'standard' };
 const hasStandIn = { cause: 'failed', size: 3 } as const;
 const two = [healthy('i-1'), healthy('i-2')];
 const withSpare = [
@@ -54,7 +54,7 @@ describe.each([
     ]);
   });
 
-  it.each<Quota>([
+  it.each<VcpuQuota>([
     { market: 'spot', class: 'standard' },
     { market: 'on-demand', class: 'g' },
   ])('stays if the quota %j is full', (quota) => {
@@ -95,7 +95,7 @@ describe('a full quota', () => {
       (all, at) => withQuotaRefusal(all, DB, STANDARD, at * MINUTE),
       [],
     );
-    expect(list.map(yieldedUntil)).toEqual([end * MINUTE]);
+    expect(list.map(quotaYieldedUntil)).toEqual([end * MINUTE]);
   });
 
   it('gives a group no new time by another quota or by a full list', () => {
@@ -104,6 +104,9 @@ describe('a full quota', () => {
     for (let n = 0; n < 50; n += 1) list = withQuotaRefusal(list, groupId(`g${n}`), STANDARD, 20 * MINUTE);
     list = withQuotaRefusal(list, DB, STANDARD, 30 * MINUTE);
     expect(list).toHaveLength(40);
-    expect(list.filter(({ group }) => group === DB).map(yieldedUntil)).toEqual([15 * MINUTE, 15 * MINUTE]);
+    expect(list.filter(({ group }) => group === DB).map(quotaYieldedUntil)).toEqual([
+      15 * MINUTE,
+      15 * MINUTE,
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recurs } from '../../../../lib/core/scaling/pattern/recurs.js';
+import { recursToday } from '../../../../lib/core/scaling/pattern/recurs.js';
 
 /** From yesterday backwards: `x` came, `-` did not, `?` is unknown. A space follows each day of today's weekday. */
 const sightings = (text: string) =>
@@ -16,7 +16,7 @@ describe('recurs', () => {
     ['once a week, after a week off', '------- ------x ------x'],
     ['on the third day of a new pattern', 'xx----- ------- -------'],
   ])('expects a step %s', (_, text) => {
-    expect(recurs(sightings(text))).toBe(true);
+    expect(recursToday(sightings(text))).toBe(true);
   });
 
   it.each([
@@ -27,6 +27,6 @@ describe('recurs', () => {
     ['that has failed to come on three workdays', '------- --xxxxx --xxxxx'],
     ['without history', '???????'],
   ])('expects no step %s', (_, text) => {
-    expect(recurs(sightings(text))).toBe(false);
+    expect(recursToday(sightings(text))).toBe(false);
   });
 });
