@@ -11,7 +11,7 @@ import { LOCAL_ACCOUNT, LOCAL_REGION } from '../lib/local/place.js';
 /** The props of `ControlPlane` that set its rates. */
 export type RateProps = Parameters<typeof ec2RateLimitEnvironment>[0];
 
-/** The variables that the template gives a function and `deployLocal` does not. A test compares them with the template. */
+/** The variables that the template gives a function and `deployLocalControlPlane` does not. A test compares them with the template. */
 export const templateEnvironment = (
   name: FunctionName,
   props: RateProps,

@@ -24,7 +24,7 @@ type KeysOf<Union> = Union extends unknown ? keyof Union : never;
 type Event = ReturnType<typeof reconcileInputSchema.parse>;
 type Requests = { [Key in KeysOf<Event>]: Extract<Event, Record<Key, unknown>>[Key] };
 
-/** The handler of each request, by the request's only key. A request of `reconcileSchema` does not compile without a row. */
+/** The handler of each request, by the request's only key. A request of `reconcileInputSchema` does not compile without a row. */
 const HANDLERS: {
   readonly [Key in keyof Requests]: (
     runtime: Runtime,

@@ -90,7 +90,10 @@ export const neededAlias = (method: ApiMethod, params: unknown): ApiAlias => {
 /** The Lambda alias of an invocation: an API alias, or the alias for hooks or emergencies. */
 export type InvokedAlias = ApiAlias | typeof HOOKS_ALIAS | typeof EMERGENCY_ALIAS;
 
-/** Each API alias includes those before it. The hooks alias permits only answers with a token; the emergency alias includes `commit`. */
+/**
+ * Whether the invoked alias permits this call. Each API alias includes the aliases before it. The hooks alias permits only answers
+ * with a token; the emergency alias includes `commit`.
+ */
 export const aliasPermitsCall = (invoked: InvokedAlias, method: ApiMethod, params: unknown): boolean => {
   if (invoked === HOOKS_ALIAS) return method === 'Group.CompleteHook' && Object(params).Token !== undefined;
   if (ACCESS_BY_METHOD[method] === EMERGENCY_ALIAS) return invoked === EMERGENCY_ALIAS;
@@ -99,8 +102,8 @@ export const aliasPermitsCall = (invoked: InvokedAlias, method: ApiMethod, param
 };
 
 /**
- * An invocation's access level, from the invoked ARN: `…:function:name:read` has that of `read`; the unqualified function and its
- * versions have full access. An unknown alias has none: `undefined`.
+ * Returns an invocation's access level from the invoked ARN: `…:function:name:read` gives `read`; the unqualified function and its
+ * versions have full access. An unknown alias gives `undefined`, which is no access.
  */
 export const invokedAlias = (functionArn: string): InvokedAlias | undefined => {
   const qualifier = functionArn.split(':')[7];

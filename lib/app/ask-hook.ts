@@ -21,7 +21,7 @@ const HOOK_DELIVERIES_AT_ONCE = 10;
 export const needsHookDelivery = (wait: HookWait, function_: string | undefined): boolean =>
   !wait.asked || (function_ !== undefined && !wait.called);
 
-/** Whether the attempt changed nothing that needs to be stored. */
+/** Whether a delivery attempt left the hook wait unchanged, so that nothing needs to be stored. */
 export const isHookDeliveryUnchanged = (before: HookWait, after: HookWait | undefined): boolean =>
   after === undefined ||
   (before.asked === after.asked && before.called === after.called && before.trouble === after.trouble);

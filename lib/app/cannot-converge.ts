@@ -32,7 +32,10 @@ export const whyCannotConverge = (
   return { name: 'UpdateFailed', message };
 };
 
-/** The end of the reason why an update of a cluster that is down has failed; empty if the update has not met an outage. */
+/**
+ * Returns the hint to resume without a canary, which ends the error of a failed update of a cluster that is down. It is empty if
+ * the update has not met an outage.
+ */
 export const withoutCanaryHint = ({ ID, Rollout, State, Declared }: GroupView): string => {
   if (Rollout === undefined || Declared < 2) return '';
   const command = `holdfast ${resumeWithoutCanaryCommand(ID)}`;
@@ -48,8 +51,8 @@ export const withoutCanaryHint = ({ ID, Rollout, State, Declared }: GroupView): 
 };
 
 /**
- * Why a converged group does not show that its document works: all its healthy members were adopted, and none has passed the
- * `HealthCheck`. They may still be booting, so that `isFinal` only once the group reports it.
+ * Returns why a converged group does not show that its document works: all its healthy members were adopted, and none has passed
+ * the `HealthCheck`. They may still be booting, so `isFinal` is true only once the group reports the problem.
  */
 export const whyAdoptedUnverified = ({
   ID,

@@ -1,4 +1,4 @@
-/** The end of a recovery or restore that outlasts its call. The client may disconnect, so a pass follows it too. */
+/** Follows a cluster recovery or restore that outlasts its API call. The client may disconnect, so a pass follows it too. */
 
 import { ConflictError } from '../core/base/errors.js';
 import type { Instant } from '../core/base/ids.js';
@@ -10,9 +10,12 @@ import { type NodeCommandOutcome, nodeCommandOutcome } from './node-outcome.js';
 import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
-/** A call lasts a minute. If it is killed after sending, its command starts within this time, and the node then reports it. */
+/**
+ * The time within which a sent command starts and the node reports it, even if the API call, which lasts a minute, is killed after
+ * sending.
+ */
 const COMMAND_START_TIMEOUT_MS = 3 * 60_000;
-/** No document runs longer than twelve hours. */
+/** The longest wait for a command's result. No SSM document runs longer than twelve hours. */
 const LONGEST_COMMAND_MS = 13 * 3_600_000;
 
 const REFOUNDING_EVENTS = {
@@ -20,7 +23,10 @@ const REFOUNDING_EVENTS = {
   restore: { succeeded: 'cluster.restored', failed: 'cluster.restore-failed' },
 } as const;
 
-/** @returns `undefined` while the node may still be at work. */
+/**
+ * Reads the result of an open recovery or restore from its node.
+ * @returns `undefined` while the node may still be at work.
+ */
 export const readRefoundingOutcome = async (
   { shell, clock, store }: Runtime,
   at: Instant,

@@ -5,8 +5,8 @@ import type { Revision } from '../core/spec/group-spec.js';
 import type { Runtime } from './runtime.js';
 
 /**
- * Sizes are those of a revision's JSON, which its objects exceed several times. A function has 512 MB. A usual revision has 1 to
- * 2 KB, and the largest more than 400 KB. A sweep of 1,000 groups makes about 1,000 lookups.
+ * The limits of the revision cache. Sizes are those of a revision's JSON, which its objects exceed several times. A function has
+ * 512 MB. A usual revision has 1 to 2 KB, and the largest more than 400 KB. A sweep of 1,000 groups makes about 1,000 lookups.
  */
 const REVISION_CACHE_LIMITS = { bytes: 32_000_000, idleLookups: 20_000 };
 const revisionCaches = new WeakMap<object, BoundedCache<Revision>>();

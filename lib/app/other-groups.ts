@@ -32,7 +32,10 @@ export const otherGroupRevisions = async (
   return revisions.filter((it) => it !== undefined);
 };
 
-/** Only the status of a watched group names its spec, and only after a pass of the current revision. */
+/**
+ * Loads another group's revision. Only the status of a watched group names its spec, and only after a pass of the current revision;
+ * otherwise the group's record is read.
+ */
 const revisionOf = async (runtime: OtherGroupsRuntime, { id, watch, revision, status }: GroupSummary) => {
   const specHash = status.asksNodes;
   if (watch === 'watched' && status.revision === revision)
@@ -42,9 +45,10 @@ const revisionOf = async (runtime: OtherGroupsRuntime, { id, watch, revision, st
 };
 
 /**
- * The other groups of voters that name this group's cluster, also unwatched ones and those that are being destroyed. The table decides,
- * because the member list is missing or partial without a quorum. An abandoned group is omitted, unless EC2 cannot be asked.
- * @param others the result of `otherRevisions`, if the caller has it.
+ * Returns the other groups of voters that name this group's cluster, including unwatched groups and groups that are being
+ * destroyed. The table decides, because the member list is missing or partial without a quorum. An abandoned group is omitted,
+ * unless EC2 does not answer.
+ * @param others the result of `otherGroupRevisions`, if the caller has it.
  */
 export const otherVoterGroups = async (
   runtime: OtherGroupsRuntime,
@@ -66,7 +70,10 @@ export const otherVoterGroups = async (
   return found;
 };
 
-/** An unwatched group has neither instances nor volumes with data. Its record outlasts both, as after a rename, so their tags decide. */
+/**
+ * Whether a group is unwatched and has neither instances nor volumes with data. Its record outlasts both, as after a rename, so
+ * their tags decide.
+ */
 export const isVoterGroupAbandoned = async (
   runtime: OtherGroupsRuntime,
   other: VoterGroup,
@@ -86,7 +93,10 @@ export const mayBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: Vot
   return !needsJoin || joinAddresses(runtime, spec).length > 0 || hasGroupJoinedCluster(voters);
 };
 
-/** Groups of different software may name one `Cluster` by mistake, and share no member list. */
+/**
+ * Whether two groups run the same cluster software. Groups of different software may name one `Cluster` by mistake, and share no
+ * member list.
+ */
 export const runSameSoftware = (
   { flavors }: Pick<Runtime, 'flavors'>,
   ...pair: [Revision, Revision]

@@ -13,7 +13,10 @@ export const flavorPluginsOf = (
 
 type PluginGroupSpec = Pick<GroupSpec, 'id' | 'allocation' | 'instance'>;
 
-/** Has a flavor plugin prepare one slot of a group. @throws as `FlavorPlugins` does. */
+/**
+ * Calls a flavor plugin to prepare one slot of a group.
+ * @throws as `FlavorPlugins` does.
+ */
 export const prepareSlotByPlugin = (
   { plugins }: Pick<Runtime, 'plugins'>,
   { id, allocation, instance }: PluginGroupSpec,
@@ -21,7 +24,7 @@ export const prepareSlotByPlugin = (
 ): Promise<PreparedBoot> =>
   plugins.prepare({ plugin, properties }, { group: id, allocation, slot, instance: instance.properties });
 
-/** Has each flavor plugin prepare one slot, unless its result is already `known`. */
+/** Calls each flavor plugin to prepare one slot, unless its result is already `known`. */
 export const prepareSlotPins = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   spec: PluginGroupSpec & Pick<GroupSpec, 'flavor'>,

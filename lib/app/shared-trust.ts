@@ -1,9 +1,12 @@
-/** An automatic rollback needs the trusted keys, but the environment of `reconcile` has no room for them. So each sweep stores them. */
+/**
+ * Each sweep stores the trusted keys in the table. An automatic rollback needs them, and they do not fit into the environment of
+ * `reconcile`.
+ */
 
 import { hasEnoughSignatures, type SignatureAdmission } from '../core/access/signature.js';
 import type { Runtime } from './runtime.js';
 
-/** Older keys may belong to a control plane that no longer requires signatures. */
+/** How long stored keys are valid. Older keys may belong to a control plane that no longer requires signatures. */
 const TRUSTED_KEYS_VALID_MS = 10 * 60_000;
 
 export const storeTrustedKeys = async ({ signers, store, clock, log }: Runtime): Promise<void> => {

@@ -1,10 +1,10 @@
 import type { GroupView } from './api-types.js';
 import type { WaitView } from './views/api-views.js';
 
-/** The replacements that a commit causes. Others, such as those for `Lifetime`, do not hold a deployment up. */
+/** The causes of replacement that come from a commit. Other causes, such as `Lifetime`, do not delay a deployment. */
 const COMMIT_REPLACEMENT_CAUSES: readonly string[] = ['rollout', 'interface'];
 
-/** The members that are between two states, or out of service. */
+/** The buckets of members that are between two states, or out of service. */
 const UNSETTLED_BUCKETS: readonly string[] = [
   'booting',
   'unhealthy',
@@ -14,7 +14,7 @@ const UNSETTLED_BUCKETS: readonly string[] = [
   'ending',
 ];
 
-/** The wait of a commit's replacements for the group's maintenance window. */
+/** Returns the wait, if any, in which a commit's replacements wait for the group's maintenance window. */
 export const maintenanceWindowWait = ({ Waits = [] }: GroupView): WaitView | undefined =>
   Waits.find(({ Reason, Cause }) => Reason === 'window' && COMMIT_REPLACEMENT_CAUSES.includes(Cause));
 

@@ -40,13 +40,13 @@ export const instanceAndFlavorTags = (
   };
 };
 
-/** A set, and the revision to render a launch with it. */
+/** A tag set, and the revision that renders a launch with these tags. */
 export interface TaggedRevision {
   readonly set: TagSet;
   readonly revision: Revision;
 }
 
-/** A revision with each set that it may be launched with, best first. Never empty. */
+/** Returns the revision once for each tag set that it may be launched with, best first. The result is never empty. */
 export const revisionsWithTagSets = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain'>,
@@ -63,7 +63,7 @@ export const revisionsWithTagSets = async (
   return found.length > 0 ? found : [{ set: tagSetOf(revision), revision }];
 };
 
-/** The forms in which `revision` may be launched while `declared` is in force, best first: for dry runs. */
+/** Returns the tagged variants in which `revision` may be launched while `declared` is in force, best first. Dry runs use them. */
 export const revisionsForDryRun = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain' | 'tagging'>,
@@ -75,7 +75,10 @@ export const revisionsForDryRun = async (
   return (await revisionsWithTagSets(runtime, group, tagging, revision)).map((it) => it.revision);
 };
 
-/** A commit has validated a set only together with its own revision. */
+/**
+ * Whether the tags fit the revision's limits on their number and keys. A commit has validated a tag set only together with its own
+ * revision.
+ */
 const tagsFitRevision = (runtime: Runtime, revision: Revision, tags: ResourceTags): boolean => {
   const { allocation, instance, warm } = revision.spec;
   const slot = allocation.kind === 'logicalIds' ? allocation.logicalIds[0] : undefined;

@@ -9,7 +9,10 @@ export const awsClientConfig = (environment: EnvironmentVariables, patience: Cli
   return { ...(region ? { region } : {}), ...settings(patience) };
 };
 
-/** Adaptive retries are avoided, because they delay calls inside the client regardless of the handler's deadline. */
+/**
+ * Returns a client's retry and timeout settings. Adaptive retries are avoided, because they delay calls inside the client
+ * regardless of the handler's deadline.
+ */
 const settings = ({ connectMs, answerMs, attempts }: ClientTimeouts) => ({
   maxAttempts: attempts,
   retryMode: 'standard',
@@ -19,7 +22,7 @@ const settings = ({ connectMs, answerMs, attempts }: ClientTimeouts) => ({
     throwOnRequestTimeout: true,
     // `requestTimeout` ends with the response's headers (`handle` in `@smithy/node-http-handler`). This covers a body that stalls.
     socketTimeout: answerMs,
-    // A call that is never retried cannot risk a reused connection.
+    // A call that is never retried gets a new connection, because a reused one may have been closed.
     ...(attempts === 1
       ? { httpAgent: { keepAlive: false }, httpsAgent: { keepAlive: false } }
       : { httpsAgent: expiringKeepAliveAgent() }),

@@ -1,6 +1,6 @@
 import { Agent } from 'node:https';
 
-/** Node's global agent keeps an idle connection as long. */
+/** The longest that a connection may be idle and still be reused. Node's global agent has the same limit. */
 const MAX_SOCKET_IDLE_MS = 5_000;
 /** The SDK's default. */
 const MAX_SOCKETS = 50;

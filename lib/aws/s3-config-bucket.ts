@@ -64,7 +64,7 @@ const found = async (client: S3Client, input: { Bucket: string; Key: string; Ver
   }
 };
 
-/** No retry helps against a denial, an archived object, or a key that only the uploader has. */
+/** The errors that no retry fixes: a denial, an archived object, or a KMS key that only the uploader may use. */
 const UNREADABLE =
   /^(AccessDenied|InvalidObjectState|InvalidRequest|KMS\.(Disabled|NotFound|KMSInvalidState))/;
 

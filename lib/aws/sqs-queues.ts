@@ -4,7 +4,10 @@ import type { QueueDepthReader } from '../ports/queues.js';
 import { isThrottling } from './is-throttling.js';
 import { isOutcomeUnknownError } from './lost-answer.js';
 
-/** Both counts are approximate for about a minute after a change (SQS Developer Guide, "Message metadata"). */
+/**
+ * Reads the message counts of SQS queues. Both counts are approximate for about a minute after a change (SQS Developer Guide,
+ * "Message metadata").
+ */
 export function sqsQueues(client: SQSClient): QueueDepthReader {
   return {
     messages: async (QueueUrl) => {

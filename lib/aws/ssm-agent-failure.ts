@@ -7,16 +7,17 @@ import type { NodeAnswer } from '../ports/node-shell.js';
 /** The agent appends this line to the standard error of a script that failed (`runCommands` in `runscript.go`). */
 export const AGENT_FAILURE_LINE = /\n?failed to run commands: [^\n]{0,500}$/;
 
-/** The errors of `runCommands` that precede the script. */
+/** Matches the errors that the agent's `runCommands` reports before the script has started. */
 const BEFORE_SCRIPT = /^failed to (?:create (?:script file|orchestrationDir)|run commands: fork\/exec)/;
 
-/** A script's standard error may lack `LAST_WORDS` too, if it was so long that it was truncated. */
+/** A longer standard error is taken to be the script's. It may lack `AGENT_FAILURE_LINE` only because it was truncated. */
 const MAX_AGENT_ERROR_LENGTH = 1_000;
 const MAX_AGENT_MESSAGE_LENGTH = 200;
 
 /**
- * The agent reports its own failure as exit code 1 without `LAST_WORDS`. It collects both streams through files on the root disk, so on a
- * full disk they are empty (`commandoutput.go`). If its worker dies, only the step's `Output` has a message (`master.go`); pass that as `stdout`.
+ * Returns the SSM agent's own failure, if the output shows one: exit code 1 without `AGENT_FAILURE_LINE`. The agent collects both
+ * streams through files on the root disk, so on a full disk they are empty (`commandoutput.go`). If its worker dies, only the
+ * step's `Output` has a message (`master.go`); pass that as `stdout`.
  */
 export function detectSsmAgentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnswer | undefined {
   if (exitCode !== 1 || stderr.length > MAX_AGENT_ERROR_LENGTH) return undefined;
@@ -36,7 +37,10 @@ export function detectSsmAgentFailure({ exitCode, stdout, stderr }: NodeOutput):
   return { kind: 'failed', unstarted: 'agent', mayHaveRun: true, reason };
 }
 
-/** The agent's message is one line, in which a long path precedes the cause. Several lines are a script's, and may hold secrets. */
+/**
+ * Shortens the agent's message, which is one line in which a long path precedes the cause. Several lines come from a script and may
+ * hold secrets, so they are dropped.
+ */
 const messageOf = (text: string): string =>
   text.includes('\n')
     ? ''

@@ -7,10 +7,10 @@ import { translateSsmError } from './ssm-node-shell.js';
 
 /** GetParametersByPath's page, and DeleteParameters' limit of names. */
 const MAX_PARAMETERS_PER_CALL = 10;
-/** Nodes write the ID, and the group's item stores it. */
+/** A cluster's ID is cut to this length, because nodes write it and the group's item stores it. */
 const MAX_CLUSTER_ID_LENGTH = 100;
 
-/** A user's parameter directly below the path is the cluster's too. */
+/** Whether a parameter belongs to the cluster. A user's parameter directly below the cluster's path does too. */
 const isOwn = (name: string): boolean => !name.includes('/') || isClusterParameter(name);
 
 /** The parameters of clusters in Parameter Store. SecureStrings are never decrypted. */

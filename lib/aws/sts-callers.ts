@@ -3,7 +3,7 @@ import type { CallerVerifier } from '../ports/callers.js';
 import type { Clock } from '../ports/clock.js';
 import type { StructuredLog } from '../ports/outbox.js';
 
-/** STS normally responds in a fraction of this time. */
+/** The timeout of a call to STS, which normally responds in a fraction of this time. */
 const ANSWER_MS = 1_500;
 /** After a timeout, such as in a VPC without a route to STS, verification is skipped for this long. */
 const SILENCE_MS = 60_000;
@@ -34,7 +34,7 @@ export const stsCallerVerifier = (options: {
       }).toString();
       try {
         const signal = AbortSignal.timeout(ANSWER_MS);
-        // The call is not retried, so it must not meet a connection that Lambda has purged.
+        // The call is not retried, so it must not reuse a connection that Lambda has purged.
         const headers = { [REQUEST_DIGEST_HEADER]: digest, connection: 'close' };
         const answer = await options.fetch(url, { headers, signal, redirect: 'error' });
         const arn = answer.ok ? /<Arn>(arn:[^<]{1,2000})<\/Arn>/.exec(await answer.text())?.[1] : undefined;

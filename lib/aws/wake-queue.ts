@@ -5,7 +5,7 @@ import type { StructuredLog, WakeQueue, WakeRequest } from '../ports/outbox.js';
 /** The batch limit of SendMessageBatch, and the number of concurrent calls. */
 const BATCH = 10;
 const AT_ONCE = 10;
-/** DelaySeconds' limit. */
+/** SQS's limit on `DelaySeconds`. */
 const MAX_SQS_DELAY_SECONDS = 900;
 
 /** Sends each wake as an SQS message with a JSON body. */

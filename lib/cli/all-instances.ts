@@ -3,7 +3,7 @@ import type { ApiParams, ApiResult } from '../app/api-types.js';
 type Described = ApiResult<'Instance.DescribeInstances'>;
 type Asked = ApiParams<'Instance.DescribeInstances'>;
 
-/** Reads every page. */
+/** Reads every page of `Instance.DescribeInstances`, and returns the instances as one result. */
 export const describeAllInstances = async (
   ask: (params: Asked) => Promise<Described>,
   params: Asked,

@@ -23,7 +23,7 @@ export interface CommandResult {
   readonly exitCode?: number;
 }
 
-/** The words and options that the user gave. */
+/** The positional arguments and options that the user gave. */
 export interface CommandArguments {
   /** The command's name or alias, as typed. */
   readonly calledAs?: string;
@@ -53,13 +53,19 @@ export type ParseGroups = (
   file: string,
 ) => Promise<{ readonly groups: readonly DocumentGroup[] } | { readonly issues: readonly InputIssue[] }>;
 
-/** Holdfast's own plugin of that name, a module that exports `handler`, or the Unix socket of a running plugin; absolute paths. */
+/**
+ * The source of an instance plugin: Holdfast's own plugin of that name, a module that exports `handler`, or the Unix socket of a
+ * running plugin. Paths are absolute.
+ */
 export type InstancePluginSource =
   | { readonly isBuiltIn: true }
   | { readonly file: string }
   | { readonly socket: string; readonly type?: string };
 
-/** A user's root file system, or Debian with these packages. Without any, it has the built-in flavors' software. */
+/**
+ * The image of real nodes: a user's root file system, or Debian with these packages. Without packages, it has the built-in flavors'
+ * software.
+ */
 export type NodeImage =
   | { readonly root: string }
   | { readonly release: 'bookworm' | 'trixie'; readonly packages: readonly string[] };
@@ -75,7 +81,7 @@ export type RunLocalCloud = (options: {
   readonly realNodes: boolean;
   /** Real nodes boot an image with systemd and cloud-init, which is built at the first use. */
   readonly systemd?: boolean;
-  /** With `systemd`: what real nodes boot instead of Debian 12 with the built-in flavors' software. */
+  /** With `systemd`: the image that real nodes boot instead of Debian 12 with the built-in flavors' software. */
   readonly nodeImage?: NodeImage;
   /** A control plane without groups does not get the quickstart's. */
   readonly skipsQuickstart?: boolean;
@@ -241,9 +247,9 @@ export interface CommandContext {
   /** Standard output is not a terminal, so the rows of tables are not wrapped. */
   readonly piped: boolean;
   readonly paint: Colorizer;
-  /** For commands that only read. */
+  /** Returns the target for a command that only reads. */
   target(): Promise<ControlPlaneClient>;
-  /** For commands that change something: names the target on standard error first. */
+  /** Returns the target for a command that changes something, and first names it on standard error. */
   targetToChange(): Promise<ControlPlaneClient>;
   /** Prints one of several results at once; with `--json` one document a line. */
   emit(result: { readonly text: string; readonly json: Json }): void;

@@ -32,7 +32,7 @@ export const destroyWarnings = async (
   return { warnings: [...Warnings, ...(losesCa ? [caDeletionWarning(id)] : [])], risksQuorum: RisksQuorum };
 };
 
-/** A plan that is refused is left to the destroy, which reports why. */
+/** Returns the plan for destroying a group, or nothing if that is refused. The destroy then reports why. */
 const effectsOf = async (
   target: ControlPlaneClient,
   ID: string,

@@ -46,7 +46,7 @@ const changes = (from: string[], to: string[]): readonly Whole[] => {
   );
 };
 
-/** Leaves out what is unchanged and further than `context` lines from a change; a single line is not worth it. */
+/** Folds runs of unchanged lines that are further than `context` lines from a change. A single line is not folded. */
 const fold = (lines: readonly Whole[], context: number): readonly DiffLine[] => {
   const near = lines.map((_, index) =>
     lines.slice(Math.max(0, index - context), index + context + 1).some(({ kind }) => kind !== 'same'),

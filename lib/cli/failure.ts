@@ -35,7 +35,7 @@ export class CommandFailure extends Error {
   }
 }
 
-/** The command line is wrong. */
+/** Returns the failure for a wrong command line, with exit code 2. */
 export const usageError = (message: string): CommandFailure =>
   new CommandFailure('Usage', message, { exitCode: 2 });
 
@@ -58,7 +58,7 @@ export function toCommandFailure(error: unknown): CommandFailure {
   return new CommandFailure('Internal', String(error));
 }
 
-/** For people: one line for each mistake, or the message. */
+/** Formats a failure for people: one line for each mistake, or else the message. */
 export const commandFailureText = (failure: CommandFailure): string =>
   failure.issues.length > 0
     ? failure.issues.map((issue) => escapeToOneLine(issueText(issue))).join('\n')

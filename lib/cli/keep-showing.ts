@@ -31,7 +31,7 @@ export async function watchAndPrint(
   return { text: '' };
 }
 
-/** After the first result, a brief outage of the target is tolerated. */
+/** Reads the result again. After the first result, a brief outage of the target gives `undefined` instead of an error. */
 async function pollToleratingOutage(
   look: () => Promise<CommandResult>,
   wasShown: boolean,

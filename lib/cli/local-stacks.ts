@@ -56,7 +56,11 @@ export class LocalStacks {
   }
 }
 
-/** @throws {Failure} as the control plane's list of groups would. `elsewhere` has the groups of the app's other stacks. */
+/**
+ * Refuses to remove a protected group from its stack, as the control plane's list of groups would. `elsewhere` has the groups of
+ * the app's other stacks.
+ * @throws {CommandFailure} if a protected group would be dropped.
+ */
 export function requireNoProtectedGroupDropped(
   removed: readonly DeployedGroup[],
   elsewhere: readonly string[],

@@ -2,13 +2,16 @@ import { matchesIdPattern } from '../core/base/id-pattern.js';
 import { CommandFailure } from './failure.js';
 import type { ControlPlaneClient } from './target/target.js';
 
-/** IDs contain neither wildcard. A user must quote a pattern, or the shell expands it. */
+/** Whether an argument has a wildcard, which no group ID can contain. A user must quote a pattern, or the shell expands it. */
 export const isGroupPattern = (word: string): boolean => /[*?]/.test(word);
 
 /** The help text of an argument that names groups. */
 export const GROUP_PATTERN_HELP = "the group, several, or a pattern in quotes such as 'web-*'";
 
-/** The groups that these words name, each once: ids as they are, patterns by all that match. @throws {Failure} when one matches none. */
+/**
+ * Returns the IDs of the groups that these arguments name, each once. A pattern is expanded to all groups that it matches.
+ * @throws {CommandFailure} when a pattern matches no group.
+ */
 export async function resolveGroupIds(
   target: ControlPlaneClient,
   words: readonly string[],
@@ -23,6 +26,9 @@ export async function resolveGroupIds(
   return [...new Set(named)];
 }
 
-/** With several stacks a group is called `STACK/GROUP`, and a pattern may match the group's name alone. */
+/**
+ * Whether a pattern matches a group. With several stacks a group is called `STACK/GROUP`, and the pattern may match the group's
+ * name alone.
+ */
 export const patternMatchesGroup = (pattern: string, id: string): boolean =>
   matchesIdPattern(pattern, id) || matchesIdPattern(pattern, id.slice(id.lastIndexOf('/') + 1));

@@ -4,7 +4,7 @@ import { CommandFailure } from './failure.js';
 
 const NO_FILE = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
 
-/** Whether a word that can be either names a file or folder and not a group: it exists, and no group has that name. */
+/** Whether an argument names a file or folder instead of a group: the path exists, and no group has that name. */
 export async function isFileArgument(context: CommandContext, word: string): Promise<boolean> {
   if (word === '-') return true;
   // A file that cannot be read still exists, and the command that reads it reports why.
@@ -18,7 +18,10 @@ export async function isFileArgument(context: CommandContext, word: string): Pro
   return !Groups.some(({ ID }) => ID === word || ID.endsWith(`/${word}`));
 }
 
-/** A folder often has the name of its group, which the list omits while it is unwatched. */
+/**
+ * Whether no group has this ID, not even an unwatched one, which the list of groups omits. A folder often has the name of its
+ * group.
+ */
 async function isUnknown(context: CommandContext, ID: string): Promise<boolean> {
   try {
     await (await context.target()).call('Group.History', { ID });

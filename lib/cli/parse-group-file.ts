@@ -1,6 +1,6 @@
 import type { ParseGroups } from './command.js';
 
-/** Loaded only when a file is read: the schemas take longer to load than most commands run. */
+/** Parses a config document. The schemas are loaded only now, because they take longer to load than most commands run. */
 export const parseGroupFile: ParseGroups = async (text, file) => {
   const [{ parseDocument }, { flavorRegistry }] = await Promise.all([
     import('../config/parse-document.js'),

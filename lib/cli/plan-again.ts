@@ -23,7 +23,7 @@ export const basedOnGroup = async (
   return view === undefined ? { BasedOn: { [id]: baseRevision(undefined) } } : basedOnParamOf(view);
 };
 
-/** For a command that makes its own plan: it begins again if a group was changed during its prompt. */
+/** Wraps a command that makes its own plan, so that it starts again if a group was changed during its prompt. */
 export const restartIfGroupChanged =
   (run: Command['run']): Command['run'] =>
   async (context, given) => {

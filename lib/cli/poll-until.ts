@@ -9,9 +9,9 @@ const RESULT_POLL_MS = 2_000;
 const TRANSIENT = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
 
 /**
- * Looks until there is a result. A look without one says what it waits for.
+ * Polls until `look` returns a result. Until then, `look` returns a string that says what it waits for.
  * @param unfinished the message after the timeout, such as `the snapshot has not completed`.
- * @throws {Failure} with the exit code 4 after the timeout.
+ * @throws {CommandFailure} with the exit code 4 after the timeout.
  */
 export const pollUntil = async <T extends object>(
   { io, quiet, world: { clock } }: CommandContext,

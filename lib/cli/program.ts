@@ -11,7 +11,10 @@ export type ParsedCommandLine =
   /** Help or the version was asked for. */
   | { readonly kind: 'show'; readonly text: string };
 
-/** Reads a command line. @throws {Failure} with all that is known about how it is wrong. */
+/**
+ * Parses a command line.
+ * @throws {CommandFailure} that says what is wrong with it.
+ */
 export function readCommandLine(
   argv: readonly string[],
   entries: readonly CommandOrFamily[],
@@ -54,7 +57,7 @@ export function readCommandLine(
   return picked ?? { kind: 'show', text: program.helpInformation().trimEnd() };
 }
 
-/** The tree as commander knows it: for parsing, help, completion and the tests that walk it. */
+/** Builds commander's tree of commands, for parsing, help, completion and the tests that walk it. */
 export function buildProgram(
   entries: readonly CommandOrFamily[],
   version: string,
@@ -132,7 +135,7 @@ function formatItem(this: Help, term: string, termWidth: number, words: string):
   return [`  ${term}`, ...wrapText(words, Math.max(1, width - 6)).map((line) => `      ${line}`)].join('\n');
 }
 
-/** Omits the options, so that the descriptions fit beside the commands. */
+/** Formats a command for a list in the help. It omits the options, so that the descriptions fit beside the commands. */
 const commandTerm = (command: Commander): string =>
   [command.name(), ...command.registeredArguments.map(wordText)].join(' ');
 

@@ -2,7 +2,7 @@ import type { ProcessIo, Spinner } from './io.js';
 
 /** Shows progress on standard error. */
 export interface ProgressReporter {
-  /** A line that says the same as the one before is not repeated. */
+  /** Shows a new line of progress, unless it equals the previous one. */
   update(text: string): void;
   stop(): void;
 }

@@ -30,7 +30,10 @@ export async function revisionDiff(
   };
 }
 
-/** The history has gaps among its oldest revisions. */
+/**
+ * Returns the stored revision before this one. It need not be the number before, because the history has gaps among its oldest
+ * revisions.
+ */
 async function previousOf(target: ControlPlaneClient, ID: string, revision: number): Promise<number> {
   const { Revisions } = await target.call('Group.History', { ID });
   const earlier = Revisions.map(({ Revision }) => Revision).filter((number) => number < revision);

@@ -22,7 +22,7 @@ import {
   targetLabelsOf,
 } from './target/target.js';
 
-/** Tables fit into this, unless a terminal is known to be of another width. */
+/** The width of the output, unless a terminal reports another. */
 const WIDTH = 80;
 
 /** Runs one command line: everything that it prints goes to `io`, and the exit code is returned. */
@@ -35,7 +35,7 @@ export async function runCli(
   return runCommandLine(argv, io, world, given);
 }
 
-/** `exact` writes bytes as they are: only for documents that go into a file or another program. */
+/** Parses and runs a command line. `exact` writes bytes unescaped, and is only for documents that go into a file or another program. */
 async function runCommandLine(
   argv: readonly string[],
   io: ProcessIo,

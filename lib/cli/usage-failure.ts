@@ -50,7 +50,7 @@ function didYouMean(
 ): string | undefined {
   const path = pathOf(parent);
   const here = parent.commands.flatMap((child) => [child.name(), ...child.aliases()]);
-  // `holdfast group freeze` for `holdfast freeze`.
+  // This suggests `holdfast freeze` for `holdfast group freeze`.
   if (entries.some((entry) => !isCommandFamily(entry) && entry.name === word)) return `holdfast ${word}`;
   const verb = OTHER_VERBS.get(word) ?? word;
   if (here.includes(verb)) return `${path} ${verb}`;

@@ -12,7 +12,10 @@ import type { ControlPlaneClient } from './target/target.js';
 
 const AWAITED_EVENT_POLL_MS = 1_000;
 
-/** @throws {Failure} for a name that no event has. */
+/**
+ * Checks that an event has this name.
+ * @throws {CommandFailure} if none has.
+ */
 export const checkEventName = (name: string): void => {
   if (EVENT_NAMES.some((known) => known === name)) return;
   const near = nearestSpelling(name, EVENT_NAMES);

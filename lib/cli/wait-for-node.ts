@@ -6,10 +6,10 @@ import { CommandFailure } from './failure.js';
 import { startProgress } from './progress.js';
 import type { ControlPlaneClient } from './target/target.js';
 
-/** Each health check runs a command on every member. */
+/** The interval between polls. It is long, because each health check runs a command on every member. */
 const POLL_MS = 10_000;
 
-/** The node goes on whether or not the control plane answers, so these do not end the wait. */
+/** The errors that do not end the wait, because the node continues whether or not the control plane answers. */
 const PASSING = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
 
 type Answer = Pick<ApiResult<'Flavor.Restore'>, 'ID' | 'Reason' | 'Resume' | 'Failed'>;
@@ -36,7 +36,7 @@ interface Waited<A> {
 
 /**
  * Waits until the node of a recovery or restore has finished and nothing is missing, or until the time is over or the user interrupts.
- * @returns the last answer, and what is still missing. @throws {Failure} when the node fails.
+ * @returns the last answer, and what is still missing. @throws {CommandFailure} when the node fails.
  */
 export async function waitForNodeOperation<A extends Answer>(
   context: CommandContext,
@@ -77,7 +77,10 @@ interface Restore extends Pick<Wait<ApiResult<'Flavor.Restore'>>, 'begun' | 'tim
   readonly declared: number;
 }
 
-/** Also waits until all declared members are healthy. It checks the nodes themselves, because the stored status is from before the restore. */
+/**
+ * Waits for a restore, and then until all declared members are healthy. It checks the nodes themselves, because the stored status
+ * is from before the restore.
+ */
 export const waitForRestore = (
   context: CommandContext,
   target: ControlPlaneClient,
@@ -91,7 +94,10 @@ export const waitForRestore = (
     missing: async () => missingMembers(await target.call('Flavor.Healthy', { ID: request.ID }), declared),
   });
 
-/** A Galera member finishes its running backup before the load (`lib/flavors/mysql/restore.sh`). */
+/**
+ * Describes the member's current work in a restore. A Galera member finishes its running backup before the load
+ * (`lib/flavors/mysql/restore.sh`).
+ */
 async function loadText(
   target: ControlPlaneClient,
   { ID, Instance }: ApiResult<'Flavor.Restore'>,

@@ -5,7 +5,7 @@ import { parseGroupFile } from './parse-group-file.js';
 import { localTransport } from './target/local-target.js';
 import { stackClients, stackTransport } from './target/stack-target.js';
 
-/** The real world: real time, HTTP and AWS. */
+/** Returns the CLI's real dependencies: the system clock, HTTP and AWS. */
 export const realCliDependencies = (
   { version, schemaFile }: Pick<CliDependencies, 'version' | 'schemaFile'>,
   programs: Pick<
@@ -37,7 +37,7 @@ export const realCliDependencies = (
   ...programs,
 });
 
-/** A container may run under an id that has no name. */
+/** Returns the local user's name, or `undefined`, because a container may run under an ID that has no name. */
 export function userName(): string | undefined {
   try {
     return userInfo().username;

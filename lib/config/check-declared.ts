@@ -51,7 +51,10 @@ export const validateDeclaredGroup = (
   return { mistakes, warnings: common(varied, (samples) => trial(samples, unknown, examine).warnings) };
 };
 
-/** The messages that every trial with a result has. A script that is always too long counts, although its length varies. */
+/**
+ * Returns the messages that all trials with a result have in common. A script that is always too long counts, although its length
+ * varies.
+ */
 const common = (
   trials: readonly TokenSamples[],
   messagesOf: (samples: TokenSamples) => readonly string[] | undefined,
@@ -148,8 +151,8 @@ const standIn = (value: unknown, chosen: ReadonlyMap<unknown, unknown>): unknown
 };
 
 /**
- * Other objects, such as constructs, are no part of a document and may refer to themselves. A plain object may have the
- * `Object.prototype` of another realm, as a result of `structuredClone` has under Jest.
+ * Whether a value is a plain object. Other objects, such as constructs, are no part of a document and may refer to themselves. A
+ * plain object may have the `Object.prototype` of another realm, as a result of `structuredClone` has under Jest.
  */
 export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' &&
@@ -167,6 +170,6 @@ const inBoth = (
 const isWithin = (path: DocumentPath, place: DocumentPath): boolean =>
   place.every((part, index) => path[index] === part);
 
-/** Uses the path of the main document format, so that an error reads the same everywhere. */
+/** Returns the path of a mistake in the main document format, so that an error reads the same everywhere. */
 const placeOf = (id: string, path: DocumentPath): string =>
   path[0] === 'ID' ? pathText(['groups', id]) : pathText(['groups', id, 'Properties', ...path]);

@@ -13,13 +13,16 @@ export interface DeclaredCluster {
   readonly role: string;
   /** Whether the members form the cluster, unlike workers. */
   readonly founds: boolean;
-  /** Below 1 if the size is a token. */
+  /** The number of members; below 1 if the size is an unresolved CDK token. */
   readonly members: number;
   readonly needsMajority: boolean;
   readonly encryption: EncryptionStep | undefined;
 }
 
-/** @returns `undefined` if the flavor has no cluster, or refuses its properties, as it does a token for the cluster's name. */
+/**
+ * Returns the cluster that a declared group forms or joins. It is `undefined` if the flavor has no cluster or refuses its
+ * properties, as it does when the cluster's name is a CDK token.
+ */
 export function declaredCluster(
   { id, properties }: DeclaredGroup,
   flavors: FlavorRegistry,

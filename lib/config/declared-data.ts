@@ -7,7 +7,7 @@ const hasData = (properties: unknown, flavors: FlavorRegistry): boolean =>
   hasQuorum(properties, flavors) ||
   getsSnapshots(properties, flavors);
 
-/** `hasQuorum` has covered a flavor that a token hides. */
+/** Whether the group's members are EC2 pets that get snapshots. `hasQuorum` has already covered a flavor that a CDK token hides. */
 const getsSnapshots = (properties: unknown, flavors: FlavorRegistry): boolean => {
   const { Allocation, Backup, Ephemeral, Flavor } = Object(properties);
   if (!Allocation?.LogicalIDs?.length || Backup?.Snapshots === false || Ephemeral === true) return false;
@@ -34,6 +34,9 @@ export const isProtectedInStack = (properties: unknown, flavors: FlavorRegistry)
   return Protect === true || (Protect !== false && hasData(properties, flavors));
 };
 
-/** In another stack, new network interfaces would need the addresses that the running members hold. */
+/**
+ * Whether the group can move to another stack. It cannot with `NetworkInterfaceIds`, because new interfaces would need the
+ * addresses that the running members hold.
+ */
 export const canChangeStack = (properties: unknown): boolean =>
   Object(properties).Instance?.Properties?.NetworkInterfaceIds === undefined;

@@ -2,7 +2,7 @@ import type { FlavorRegistry } from '../ports/flavor.js';
 import type { DocumentReader } from '../ports/spec-parser.js';
 import { parseDocument } from './parse-document.js';
 
-/** Reads every form of a document, with these flavors. */
+/** Returns a reader that parses a config document of any format, using these flavors. */
 export const documentReader =
   (flavors: FlavorRegistry): DocumentReader =>
   (text, file) => {

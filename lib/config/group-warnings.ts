@@ -39,7 +39,10 @@ export const groupWarnings = (
   ...bootObstacles(pluginSectionsOf(spec), flavors).map(({ message }) => message),
 ];
 
-/** EC2 User Guide, "Enable stop protection for your EC2 instances". The key is not refused, because the user sets it on purpose. */
+/**
+ * Warns of stop protection, which also blocks termination (EC2 User Guide, "Enable stop protection for your EC2 instances"). The
+ * key is not refused, because the user sets it on purpose.
+ */
 const protectionWarnings = ({ instance: { properties } }: Pick<GroupSpec, 'instance'>): readonly string[] =>
   isJsonObject(properties) &&
   isJsonObject(properties.RunInstancesInput) &&
@@ -51,7 +54,7 @@ const protectionWarnings = ({ instance: { properties } }: Pick<GroupSpec, 'insta
 
 const USER_DATA = 'Instance.Properties.RunInstancesInput.UserData';
 
-/** The flavor's boot script replaces `UserData`, so an instance gets only one of them. */
+/** Warns of problems in the boot script, and of a `UserData` that the flavor's boot script replaces. */
 const bootScriptWarnings = (
   { id, allocation, flavor, instance }: Omit<GroupSpec, 'configHash'>,
   flavors: FlavorRegistry,
@@ -98,7 +101,7 @@ const budgetWarnings = (spec: Omit<GroupSpec, 'configHash'>): readonly string[] 
   ];
 };
 
-/** A control character in a tag is almost always left over from an export or a terminal. */
+/** Warns of a control character in a tag, which is almost always left over from an export or a terminal. */
 const tagWarnings = ({ instance }: Omit<GroupSpec, 'configHash'>): readonly string[] => {
   const tags = isJsonObject(instance.properties) ? instance.properties.Tags : undefined;
   return Object.entries(isJsonObject(tags) ? tags : {}).flatMap(([key, value]) => {

@@ -5,12 +5,12 @@ import { type DocumentMistake, quotedValue, valueAtPath } from '../core/text/sch
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
 import { namedInstancePlugin } from './plugin-instance.js';
 
-/** The most places that one message names. A key that has more is too common for a guess. */
+/** The most paths that one message suggests for a misplaced key. A key that has more is too common for a guess. */
 const MAX_SUGGESTED_PATHS = 3;
 
 /**
- * Rewrites the mistake of an unknown key that exists elsewhere in a group's Properties, so that it names the nearest such place
- * before a similar key. That the key is missing there is not reported again.
+ * Rewrites the mistake of an unknown key that is valid elsewhere in a group's Properties. The message then suggests the nearest
+ * such path before a similar key. The key is not also reported as missing at that path.
  */
 export const withMisplacedKeyHints = (
   mistakes: readonly DocumentMistake[],
@@ -61,7 +61,7 @@ const parentsOf = (key: string): readonly string[] => {
 /** Whether a key belongs directly in a group's Properties. */
 export const isGroupKey = (key: string): boolean => parentsOf(key).includes('');
 
-/** The places of a key in this group, with its flavors and its instance plugin. */
+/** Returns the paths at which a key is valid in this group, given its flavors and its instance plugin. */
 const placesOf = (key: string, properties: JsonObject, flavors: FlavorRegistry): readonly DocumentPath[] =>
   parentsOf(key).flatMap((parent): readonly DocumentPath[] => {
     const place = parent === '' ? [] : parent.split('.');
@@ -91,7 +91,7 @@ const flavorsIn = (
   );
 };
 
-/** Only a flavor knows its keys, so it validates properties that have just this one. */
+/** Whether a flavor has a key. Only a flavor knows its keys, so it is asked to validate properties that have just this one. */
 const hasKey = (flavor: Flavor, path: readonly string[]): boolean =>
   !flavor
     .validate(
@@ -100,7 +100,7 @@ const hasKey = (flavor: Flavor, path: readonly string[]): boolean =>
     )
     .some(({ message }) => message.startsWith('unknown key'));
 
-/** The levels up and down from one object to another. Lists are no level, and `<name>` stands for any key. */
+/** Counts the levels up and down from one path to another. A list index is not a level, and `<name>` stands for any key. */
 const stepsBetween = (from: DocumentPath, to: DocumentPath): number => {
   const [a = [], b = []] = [from, to].map((path) => path.filter((part) => typeof part === 'string'));
   const differs = a.findIndex((part, depth) => part !== b[depth] && b[depth] !== '<name>');

@@ -29,13 +29,13 @@ export const normalizeGroupProperties = (properties: Json): JsonObject => {
   };
 };
 
-/** The config hash makes the same change. */
+/** Normalizes the version numbers in a flavor, as the config hash also does. */
 const normalizeFlavor = (flavor: Json): Json =>
   isJsonObject(flavor) ? mapFlavorParts(flavor, withNumericVersion) : flavor;
 
 /**
- * The form that is stored. The plugins stay as written, because they are hashed. The rest is normalized, so that
- * equal documents are stored alike.
+ * Returns a group's Properties in the form that is stored. The plugins stay as written, because they are hashed. The rest is
+ * normalized, so that equal documents are stored alike.
  */
 export const propertiesToStore = (properties: Json): Json => {
   if (!isJsonObject(properties)) return properties;

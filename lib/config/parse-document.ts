@@ -21,7 +21,7 @@ import {
 /** One group of a document. */
 export interface ParsedGroup {
   readonly id: GroupId;
-  /** The result of `groupToStore`. */
+  /** The Properties in the form that is stored (`propertiesToStore`). */
   readonly properties: Json;
   readonly spec: GroupSpec;
   /** Probable mistakes, each with a suggested fix. */
@@ -105,8 +105,9 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
 };
 
 /**
- * Aliases can repeat a long text thousands of times, so a document is measured before any check reads its texts. The exact limit
- * applies to what is stored and is checked afterwards; this one leaves room for what is dropped on the way.
+ * The most characters of all keys and strings in a document. Aliases can repeat a long text thousands of times, so a document is
+ * measured before any check reads its texts. The exact limit applies to the stored form and is checked afterwards; this one leaves
+ * room for the parts that are dropped on the way.
  */
 const MAX_TEXT_LENGTH = 2 * MAX_GROUPS_BYTES;
 
@@ -118,7 +119,10 @@ const textLength = (value: Json | undefined): number => {
   return Object.entries(value).reduce((sum, [key, inner]) => sum + key.length + textLength(inner), 0);
 };
 
-/** An unrendered template gets a single error, because rendering will change the others. */
+/**
+ * Adds a likely cause to the issues: an invisible character on the same line, or an unrendered template. A template gets a single
+ * error, because rendering will change the others.
+ */
 const causes = (issues: readonly InputIssue[], read: ParsedText): readonly InputIssue[] => {
   const template = issues.find(({ message }) => message === UNRENDERED_TEMPLATE_TEXT);
   if (template !== undefined) return [template];

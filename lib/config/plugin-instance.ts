@@ -32,7 +32,7 @@ export const pluginPropertyMistakes = (properties: Json): readonly DocumentMista
   });
 };
 
-/** The keys of a plugin's group that need EC2. */
+/** Reports the keys that need EC2 in a group that uses an instance plugin. */
 export const ec2OnlyMistakes = (plugin: string, properties: JsonObject): readonly DocumentMistake[] =>
   Object.entries(EC2_ONLY_KEYS).flatMap(([key, rule]) => {
     const [first = '', ...rest] = key.split('.');

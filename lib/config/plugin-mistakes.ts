@@ -33,7 +33,7 @@ export const pluginMistakes = (
 
 const PLUGIN_KEYS: Json = { properties: { Plugin: {}, Properties: {} } };
 
-/** The message is InfraKit's up to the colon. */
+/** Returns the mistake for an unknown plugin. The message is InfraKit's up to the colon. */
 export const pluginNotFoundMistake = (
   kind: 'Instance' | 'Flavor',
   name: string,

@@ -57,7 +57,7 @@ const tagKeysOf = (plugin: Json | undefined): readonly string[] => {
   return isJsonObject(tags) ? Object.keys(tags) : [];
 };
 
-/** The plugins' output for a revision is stored with the document in one item, which holds 400 KB. */
+/** The most bytes of flavor plugins' output for one revision. It is stored with the document in one item, which holds 400 KB. */
 const MAX_PREPARED_BYTES = 200_000;
 
 /** The tags that Holdfast writes on only some resources. */
@@ -113,7 +113,10 @@ const ownTagMistakes = (keys: readonly string[]): readonly DocumentMistake[] =>
       message: `tag ${quotedValue(key)} is written by Holdfast; remove it`,
     }));
 
-/** All scripts of a combo run in one shell, which is bash if any part is built in. */
+/**
+ * Reports a plugin's boot script for another interpreter than bash. All scripts of a combo run in one shell, which is bash if any
+ * part is built in.
+ */
 const shellMistakes = (inits: readonly string[]): readonly DocumentMistake[] => {
   const other = inits
     .map((init) => /^#(?:!.*|cloud-config)/.exec(init)?.[0])

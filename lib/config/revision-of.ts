@@ -53,8 +53,8 @@ export const revisionFromStoredSpec = (
 };
 
 /**
- * A fixed address needs a declared subnet, or EC2 would pick one. A launch template may name a subnet, which is not
- * checked here.
+ * Reports fixed addresses in a group that declares no subnet, where EC2 would pick one. A launch template may name a subnet, which
+ * is not checked here.
  */
 export const subnetIssues = (
   logicalIds: readonly LogicalId[],

@@ -78,7 +78,7 @@ const PET_RESOURCE_KEYS: readonly string[] = ['NetworkInterfaceIds', 'Volumes'];
 
 const asIssue = ({ path, message }: DocumentMistake): InputIssue => ({ path: pathText(path), message });
 
-/** Uses the path of the main document format, so that an error reads the same everywhere. */
+/** Returns the path of an issue in the main document format, so that an error reads the same everywhere. */
 const below = (id: string, path: string): string =>
   path === 'ID'
     ? `groups.${id}`

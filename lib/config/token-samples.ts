@@ -2,7 +2,7 @@ import type { Json } from '../core/base/json.js';
 
 /** A value that only the deployment knows. */
 export interface UnresolvedToken {
-  /** Distinguishes its samples from those of other values. */
+  /** A number that distinguishes this value's samples from those of other values. */
   readonly number: number;
   /** The literal parts before, between and after the tokens of a text. Empty for other types. */
   readonly literals: readonly string[];
@@ -16,7 +16,10 @@ export interface TokenSamples {
   readonly listLength: number;
 }
 
-/** A list may have at most five target groups, and a quorum needs an odd number of logical IDs. */
+/**
+ * The length of the longest sample list. A list may have at most five target groups, and a quorum needs an odd number of logical
+ * IDs.
+ */
 export const MAX_SAMPLE_LIST_LENGTH = 5;
 
 const textOf = (number: number): string => `text-${number}`;

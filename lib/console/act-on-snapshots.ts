@@ -5,7 +5,7 @@ import type { ActionResult, ConsoleAction } from './protocol.js';
 
 type Request = Pick<ApiParams<'Volume.Restore'>, 'RequestId' | 'BasedOn'>;
 
-/** Plans a restore in the words of the CLI's question, or begins it. */
+/** Begins a pet's restore. With `pretend`, it returns the plan that the CLI shows in its prompt. */
 export const restorePet = async (
   target: ControlPlaneClient,
   { group: ID, from: From, only, pretend }: Extract<ConsoleAction, { kind: 'restore' }>,
@@ -28,7 +28,10 @@ export const restorePet = async (
   return { kind: 'done', message: `${begins}${edit}. Once it has ended, you can undo it under Snapshots` };
 };
 
-/** How many pets have begun the set that a user has ordered. @throws {Failure} if EC2 has refused one. */
+/**
+ * Counts the pets that have begun the snapshot set that a user has ordered.
+ * @throws {CommandFailure} if EC2 has refused one.
+ */
 export const readSnapshotSetProgress = async (
   target: ControlPlaneClient,
   ID: string,

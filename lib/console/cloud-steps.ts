@@ -3,7 +3,10 @@ import type { ProblemCard } from './protocol.js';
 
 const EC2_COMMAND = /^aws ec2 (start|stop|terminate)-instances --instance-ids (.+)$/;
 
-/** The AWS CLI cannot reach the local cloud, so a step loses such a command there. It gets a button instead. `state` has the commands. */
+/**
+ * Gives a button to each step whose AWS CLI command was removed, because the AWS CLI cannot reach the local cloud. `state` still
+ * has the commands.
+ */
 export const withLocalCloudButtons = (problem: ProblemCard, state: GroupStateView): ProblemCard => ({
   ...problem,
   next: problem.next.map((step) => {

@@ -22,7 +22,7 @@ const DOUBT_MS = 10_000;
 
 const storedQuorum = ({ State }: GroupView) => (State.NoQuorum || State.NoLeader ? 'lost' : 'kept');
 
-/** A check that no member answered contradicts nothing. */
+/** Whether a health check disagrees with the control plane about the quorum. A check that no member answered contradicts nothing. */
 const contradicts = (check: ClusterHealthCheck | undefined, view: GroupView): boolean =>
   ![storedQuorum(view), 'unknown'].includes(check?.Cluster?.Quorum ?? 'unknown');
 
@@ -38,8 +38,9 @@ const unreportedFindingsOf = (check: ClusterHealthCheck, view: GroupView): strin
   ].join(' ');
 
 /**
- * Checks a group's cluster in the background, because nodes are slow, and wakes the group if a check has news.
- * @returns a function that takes the latest view, and returns the last check unless the view has overtaken it.
+ * Checks a group's cluster in the background, because nodes are slow. It wakes the group if a check finds something that the
+ * control plane does not know yet.
+ * @returns a function that takes the latest view, and returns the last check unless the view has made it stale.
  */
 export const createClusterChecker = (
   target: ControlPlaneClient,

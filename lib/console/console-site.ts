@@ -25,7 +25,7 @@ export interface ConsoleOptions {
   readonly version: string;
   /** The folder of the built page. */
   readonly page: () => Promise<string>;
-  /** Why nothing may be changed. */
+  /** The reason why the console is read-only, if it is. */
   readonly readOnly?: string;
   /**
    * The page must be opened once as `/?key=…`, because other users of this machine can reach the port too.
@@ -37,7 +37,10 @@ export interface ConsoleOptions {
 
 /** Answers the console's HTTP requests. The server has already checked their Host and Origin. */
 export interface ConsoleSite {
-  /** @returns whether it was for the console. */
+  /**
+   * Handles a request.
+   * @returns whether it was for the console.
+   */
   handle(request: IncomingMessage, response: ServerResponse): boolean;
   stop(): void;
 }

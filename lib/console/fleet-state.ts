@@ -13,14 +13,14 @@ export interface OpenGroupState {
   readonly detail?: GroupDetail;
   /** The reason why `detail` is absent. */
   readonly absent?: string;
-  /** Oldest first. */
+  /** The group's events, oldest first. */
   readonly events: readonly TimelineEvent[];
 }
 
 /** An immutable snapshot of the fleet. */
 export interface FleetState {
   readonly clock: ClockView;
-  /** Absent until the first answer. */
+  /** The groups by ID; absent until the control plane has first answered. */
   readonly groups?: ReadonlyMap<string, GroupSummary>;
   readonly attention?: readonly AttentionItem[];
   readonly lookedAt: ReadonlyMap<string, OpenGroupState>;

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 
-/** The page loads nothing from other origins, cannot be framed, and is not cached. */
+/** The headers of every response: the page loads nothing from other origins, cannot be framed, and is not cached. */
 export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +

@@ -45,13 +45,13 @@ const commitAndRollout = ({
       ]),
 ];
 
-/** The name comes last: the caller chose it, so it could claim to be verified. */
+/** Says who committed a revision. The name comes last, because the caller chose it, and it could claim to be verified. */
 const committedBy = (by: AuthorInfo | undefined, origin: string): string => {
   if (by === undefined || by.kind === 'upload') return `committed by ${origin}`;
   return `committed by ${by.kind === 'proved' ? 'the verified caller' : 'an unverified caller named'} ${by.name}`;
 };
 
-/** An instance becomes unhealthy while it is drained, which is not a failure. */
+/** Returns the events that are failures. An instance that becomes unhealthy while it is drained does not count. */
 const failuresAmong = (events: readonly TimelineEvent[]): readonly TimelineEvent[] => {
   const drained = new Set<string>();
   return events.filter(({ event, instance = '' }) => {

@@ -5,7 +5,7 @@ import type { CellBucket, InstanceCell, ProblemCard } from './protocol.js';
 
 const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
 
-/** These members have not caused the outage. */
+/** The buckets of members that have not caused the outage. */
 const UNAFFECTED: readonly CellBucket[] = ['healthy', 'outdated', 'surplus', 'no-quorum', 'warm', 'later'];
 
 /** The card of a cluster without a quorum, until the control plane reports the outage with its own steps. */

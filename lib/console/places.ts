@@ -1,6 +1,6 @@
 import type { InstanceCell } from './protocol-views.js';
 
-/** One square of a group. */
+/** One square in a group's grid: a cell, and at most one other that shares the square. */
 export interface GridSquare {
   readonly cell: InstanceCell;
   /** The instance that this one replaces, or its replacement. */
@@ -58,11 +58,11 @@ export const assignCellsToSquares = (
 
 const STARTING: readonly InstanceCell['bucket'][] = ['launching', 'booting', 'waiting'];
 
-/** Whether it may be the replacement of another instance. */
+/** Whether a cell may be the replacement of another instance. */
 const isFollower = ({ bucket }: InstanceCell): boolean =>
   [...STARTING, 'healthy', 'unhealthy', 'unknown', 'absent', 'missing'].includes(bucket);
 
-/** An instance that leaves while it is healthy and up to date is scaled in, not replaced. */
+/** Whether a leaving instance is being replaced. One that leaves while it is healthy and up to date is scaled in instead. */
 const isReplaced = ({ bucket, upToDate, health }: InstanceCell): boolean =>
   bucket === 'leaving' && !(upToDate === true && health === 'healthy');
 

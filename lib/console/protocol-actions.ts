@@ -76,11 +76,11 @@ export type ConsoleAction =
   | { readonly kind: 'override-breaker'; readonly group: string; readonly for: string }
   | FaultAction;
 
-/** Local cloud only. */
+/** An action that injects or removes a fault. Only the local cloud accepts it. */
 export type FaultAction =
   /** Kills an instance's software, and leaves the machine running. */
   | { readonly kind: 'kill'; readonly instance: string }
-  /** Bypasses Holdfast, like a user of the EC2 console. */
+  /** Terminates an instance without Holdfast, like a user of the EC2 console. */
   | { readonly kind: 'terminate'; readonly instance: string }
   | { readonly kind: 'stop'; readonly instance: string }
   | { readonly kind: 'start'; readonly instance: string }
@@ -92,7 +92,7 @@ export type FaultAction =
   | { readonly kind: 'throttle'; readonly seconds: number }
   | { readonly kind: 'remove-fault'; readonly id: number }
   | { readonly kind: 'clear-faults' }
-  /** 0 stops the clock, 1 is real time; at most `FASTEST`. */
+  /** Sets the speed of the clock: 0 stops it, 1 is real time; at most `MAX_CLOCK_SPEED`. */
   | { readonly kind: 'clock'; readonly speed: number };
 
 /** How fast the local cloud's clock can run. */

@@ -10,19 +10,20 @@ export * from './protocol-actions.js';
 export * from './protocol-views.js';
 
 /**
- * The JSON protocol between the console's server and its page. Times are Unix milliseconds on the control plane's
- * clock, which the local cloud can pause or speed up.
+ * The JSON protocol between the console's server and its page. Times are Unix milliseconds on the control plane's clock, which the
+ * local cloud can pause or speed up.
  *
- * The page receives one `Message` per server-sent event at `STREAM_PATH`, with a `group=ID` for each open group.
- * A browser's tabs share one stream, and opening a group opens another. Every stream starts with the full state, so reconnecting is enough to
- * catch up.
+ * The page receives one `StreamMessage` per server-sent event at `CONSOLE_STREAM_PATH`, with a `group=ID` for each open group. A
+ * browser's tabs share one stream, and opening a group opens another. Every stream starts with the full state, so reconnecting is
+ * enough to catch up.
  *
- * The page POSTs an `Action` to `ACT_PATH`, as `application/json` with the header `TOKEN_HEADER`, and gets an `Answer`.
+ * The page POSTs a `ConsoleAction` to `CONSOLE_ACTION_PATH`, as `application/json` with the header `TOKEN_HEADER`, and gets an
+ * `ActionResponse`.
  */
 export const CONSOLE_STREAM_PATH = '/console/stream';
 export const CONSOLE_ACTION_PATH = '/console/act';
 export const HEARTBEAT_MS = 15_000;
-/** Carries the `token` of the last `hello`. */
+/** The request header that carries the `token` of the last `hello` message. */
 export const TOKEN_HEADER = 'x-holdfast-token';
 
 export type StreamMessage =
@@ -76,6 +77,6 @@ export interface HelloMessage {
 
 export interface ClockView {
   readonly now: number;
-  /** 1 is real time, 0 stands still. Until the next message the clock is `now + speed × real time since`. */
+  /** The clock's speed: 1 is real time, and 0 is stopped. Until the next message, the time is `now + speed × real time since`. */
   readonly speed: number;
 }

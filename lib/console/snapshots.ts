@@ -8,12 +8,15 @@ import type { GroupDetail } from './protocol.js';
 const ASK_MS = 60_000;
 const PENDING_MS = 5_000;
 
-/** A large group's older sets are left to the CLI. */
+/** The most snapshot sets that the page gets. The CLI lists a large group's older ones. */
 const MAX_SETS = 200;
 
 type Ask = (view: GroupView, now: number, lastEvent?: string) => Promise<GroupDetail['snapshots']>;
 
-/** Reads the snapshots of a group of pets when it has news, and otherwise rarely. */
+/**
+ * Returns a reader of the snapshots of a group of pets. It asks the control plane when the group's snapshot state has changed, and
+ * otherwise rarely.
+ */
 export const createSnapshotsReader = (target: ControlPlaneClient, id: string): Ask => {
   let last: { readonly of: string; readonly at: number } | undefined;
   let sets: readonly SnapshotSetView[] = [];

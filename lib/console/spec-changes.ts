@@ -40,7 +40,7 @@ const differences = (
 const objectOf = (value: Json | undefined): JsonObject | undefined =>
   value === undefined ? {} : isJsonObject(value) ? value : undefined;
 
-/** Users choose keys, such as those of tags, so `constructor` must not be read from the prototype. */
+/** Reads an object's own property. Users choose keys, such as those of tags, so `constructor` must not be read from the prototype. */
 const ownValue = (object: JsonObject, key: string): Json | undefined =>
   Object.hasOwn(object, key) ? (object[key] ?? undefined) : undefined;
 

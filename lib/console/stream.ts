@@ -4,9 +4,9 @@ import { HEARTBEAT_MS, type StreamMessage } from './protocol.js';
 
 /** Server-sent events to one page. */
 export interface SseStream {
-  /** Takes messages only while the page keeps up: see `isBehind`. */
+  /** Sends messages. Call it only while the page keeps up; see `isBehind`. */
   send(messages: readonly StreamMessage[]): void;
-  /** The page reads too slowly. Changes that are skipped now are sent later, merged. */
+  /** Whether the page reads too slowly. Changes that are skipped now are sent later, merged. */
   isBehind(): boolean;
   /** Called once, when the page is gone. */
   onClose(callback: () => void): void;

@@ -17,7 +17,7 @@ const KEYS = [DOCUMENT_PREFIX_KEY, ...CFN_NAMED_DOCUMENTS];
 
 type DocumentNames = Readonly<Record<string, string>>;
 
-/** The deployed names without their keys, for an environment that has no space for JSON. */
+/** Joins the deployed names of the SSM documents without their keys, for a Lambda environment that has no space for JSON. */
 export const packDocumentNames = (names: DocumentNames): string =>
   KEYS.map((key) => names[key] ?? '').join(',');
 

@@ -14,11 +14,11 @@ import type { PurchaseMarket } from './spec/group-spec.js';
 /** Why an instance is destroyed, in InfraKit's words. */
 export type DestroyContext = 'terminate' | 'rolling_update';
 
-/** An intent to launch. Its id is EC2's client token: repeated from the ledger, never derived. */
+/** An order to launch instances. Its ID is EC2's client token: a retry reads it from the ledger, and never derives it. */
 export interface LaunchOrder {
   readonly kind: 'launch';
   readonly id: OrderId;
-  /** The stored request; a re-issue sends the same bytes. */
+  /** The hash of the stored RunInstances request, so that a retry sends the same bytes. */
   readonly launch: LaunchHash;
   /** The `tagSetId` of the `Tags` in that request; absent for none. */
   readonly tags?: string;
@@ -34,7 +34,7 @@ export interface LaunchOrder {
   readonly rollout?: RolloutId;
   /** The restart in force when the order was written; see `InstanceRecord.afterRestart`. */
   readonly afterRestart?: Instant;
-  /** The instances are stand-ins of kept members. */
+  /** Set if the instances run beside members that are not terminated yet. */
   readonly standIn?: StandInKind;
   readonly configHash?: ConfigHash;
   readonly at: Instant;
@@ -62,7 +62,7 @@ export interface LaunchOrder {
 export interface SentPluginLaunch {
   /** The time of the first call. */
   readonly at: Instant;
-  /** The order has failed if a list after this time lacks its instance. */
+  /** The order has failed if the plugin still does not list its instance after this time. */
   readonly failsAt: Instant;
   /** Until when it may be sent again; absent if the plugin does not honour tokens, or has answered. */
   readonly resendsUntil?: Instant;
@@ -77,7 +77,7 @@ export interface StartOrder {
   /** The rollout whose health checks must prove the started member. */
   readonly rollout?: RolloutId;
   readonly standIn?: StandInKind;
-  /** Set only to `BEFORE_RESTART`; see `InstanceRecord.afterRestart`. */
+  /** Set only to `BEFORE_RESTART_MARK`; see `InstanceRecord.afterRestart`. */
   readonly afterRestart?: Instant;
   readonly at: Instant;
   readonly reason: string;
@@ -92,22 +92,28 @@ export interface DeregistrationRefusal {
   readonly since: Instant;
 }
 
-/** Clean-up on the node before it is destroyed; polled by later passes. */
+/** An order to drain a member before its termination. Later passes poll the drain. */
 export interface DrainOrder {
   readonly kind: 'drain';
   readonly id: OrderId;
   readonly instance: InstanceId;
   /** When all target groups had accepted the deregistration. No other step starts until its connections have drained. */
   readonly deregisteredAt?: Instant;
-  /** A pet that its target groups reported unhealthy just before then. Its connections are not waited for. */
+  /**
+   * Set for a pet that its target groups reported unhealthy just before its deregistration. The drain does not wait for its
+   * connections.
+   */
   readonly isDead?: true;
   /** Set while a target group refuses the deregistration. */
   readonly refusal?: DeregistrationRefusal;
-  /** The member was named by a user or out of service, so a refused deregistration or drain does not keep it. */
+  /**
+   * A user asked to terminate the member, or it was out of service, so a refused deregistration or drain does not prevent its
+   * termination.
+   */
   readonly forced?: true;
-  /** A user has named the member. The write of this order removes that request from the group's `destroying`. */
+  /** A user has asked to terminate the member. The write of this order removes that request from the group's `destroying`. */
   readonly named?: true;
-  /** The termination goes on in spite of `refusal`. */
+  /** The termination proceeds although a target group refuses the deregistration. */
   readonly cuts?: true;
   /** The wait for the user's `BeforeEnd` hook. The flavor's clean-up starts only after it. */
   readonly hook?: HookWait;
@@ -117,7 +123,7 @@ export interface DrainOrder {
   readonly begunAt?: Instant;
   /** A pass has tried to run the current clean-up step. */
   readonly attempted?: true;
-  /** Known once the command was sent. */
+  /** The ID of the drain's command; absent until it has been sent. */
   readonly commandId?: string;
   /** The node that runs the command, if it is not the drained instance. */
   readonly node?: InstanceId;
@@ -149,7 +155,7 @@ export interface DrainOrder {
     /** The step is not sent again before this time. */
     readonly retryAt?: Instant;
   };
-  /** Since when the termination waits for `AWAITS_PARTNERS`. */
+  /** Since when the termination has waited for a healthy majority in the cluster's other groups. */
   readonly awaitsPartnersSince?: Instant;
   /** Since when a flavor plugin has not answered. */
   readonly silentSince?: Instant;
@@ -165,7 +171,7 @@ export interface DrainOrder {
 
 export const PARTNER_MAJORITY_TEXT = "a healthy majority in the cluster's other groups";
 
-/** An intent to terminate; kept until EC2 shows `shutting-down`, or a plugin's instance is gone. */
+/** An order to terminate an instance. It stays open until EC2 shows `shutting-down`, or a plugin's instance is gone. */
 export interface DestroyOrder {
   readonly kind: 'destroy';
   readonly id: OrderId;
@@ -177,7 +183,7 @@ export interface DestroyOrder {
   readonly brief?: string;
   /** The order's event has been written. */
   readonly told?: true;
-  /** EC2 refuses (termination protection): an operator is needed. */
+  /** Why EC2 refuses the termination, as with termination protection. An operator has to act. */
   readonly blocked?: string;
   /** The refusal is for stop protection. */
   readonly stopProtected?: true | undefined;
@@ -187,7 +193,7 @@ export interface DestroyOrder {
   readonly accepted?: { readonly first: Instant; readonly last: Instant };
 }
 
-/** One entry of the ledger. Its instance is unavailable for the budget from the moment that it is written. */
+/** One entry of a group's ledger of open orders. Its instance counts as unavailable from the moment that the order is written. */
 export type LedgerOrder = LaunchOrder | StartOrder | DrainOrder | DestroyOrder;
 
 /** Whether the order terminates an instance, at once or after a drain. */
@@ -198,14 +204,20 @@ export const terminatesInstance = (order: LedgerOrder): order is DrainOrder | De
 export const terminatingInstances = (orders: readonly LedgerOrder[]): ReadonlySet<InstanceId> =>
   new Set(orders.filter(terminatesInstance).map(({ instance }) => instance));
 
-/** As `afterRestart`: the instance has the declared config hash and the steady revision's images, so it is outdated from its launch on. */
+/**
+ * A value of `afterRestart` that marks an instance as outdated from its launch on: it has the declared config hash, but the steady
+ * revision's images.
+ */
 export const BEFORE_RESTART_MARK: Instant = 0;
 
 export const launchesOutdatedInstances = (order: LaunchOrder, declared: ConfigHash): boolean =>
   (order.configHash !== undefined && order.configHash !== declared) ||
   order.afterRestart === BEFORE_RESTART_MARK;
 
-/** An order that EC2 fulfilled only in part. It is kept for an hour, so that an instance that appears late is a member at once. */
+/**
+ * A launch order that EC2 fulfilled only in part. It stays on record for an hour, so that an instance that appears late is a member
+ * at once.
+ */
 export interface ClosedLaunchToken {
   readonly token: OrderId;
   readonly at: Instant;
@@ -230,5 +242,5 @@ export const fieldsInheritedFromOrder = ({
   ...(standIn && { standIn }),
 });
 
-/** How long a closed token is kept: EC2 shows what it launched within minutes. */
+/** How long a closed token stays on record. EC2 shows the instances that it has launched within minutes. */
 export const CLOSED_TOKEN_TTL_MS = 3_600_000;

@@ -10,7 +10,10 @@ export interface FlavorPorts {
 
 type PortsByEncryption = Readonly<Record<EncryptionStep, FlavorPorts>>;
 
-/** `allowed` and `preferred` accept both kinds of connection, so they need the ports of both. */
+/**
+ * Returns the ports for each `Encryption` setting. `allowed` and `preferred` accept both kinds of connection, so they need the
+ * ports of both.
+ */
 const byEncryption = (required: FlavorPorts, mixed = required, none = required): PortsByEncryption => ({
   none,
   allowed: mixed,

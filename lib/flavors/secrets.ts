@@ -2,15 +2,15 @@ import type { EncryptionStep } from '../core/spec/encryption.js';
 
 /** The secrets that a group's nodes use, by their names in Parameter Store. */
 export interface FlavorSecrets {
-  /** The nodes read these, and write them too. */
+  /** The secrets that the nodes read and write. */
   readonly own: readonly string[];
-  /** The nodes only read these. */
+  /** The secrets that the nodes only read. */
   readonly others: readonly string[];
-  /** The user's own script names its secrets, which lie in this folder. */
+  /** The folder of the secrets, if the user's own script chooses their names. */
   readonly folder?: string;
 }
 
-/** A group's place in Parameter Store. */
+/** The location of a group's secrets in Parameter Store. */
 export interface SecretsLocation {
   readonly stack: string;
   readonly group: string;
@@ -55,8 +55,8 @@ export function flavorSecretsOf(flavor: string, place: SecretsLocation): FlavorS
 export const secretPaths = (stack: string): readonly string[] => [`/holdfast/${stack}`, `/postgres/${stack}`];
 
 /**
- * Whether a SecureString is a secret of one of this control plane's clusters. A manager's address is none, and neither is a secret of
- * the control plane `Shop/Blue`, which lies below the paths of `Shop`.
+ * Whether a SecureString is a secret of one of this control plane's clusters. A manager's address is no secret. A secret of the
+ * control plane `Shop/Blue` lies below the paths of `Shop`, but is not `Shop`'s.
  */
 export function isClusterSecret(stack: string, name: string): boolean {
   const [clusters, databases] = secretPaths(stack).map((path) =>

@@ -41,7 +41,7 @@ export function lambdaBundlePath(name: LambdaName, bundles: string = LAMBDA_BUND
 /** A Systems Manager document, built from a flavor's script. */
 export interface BuiltDocument {
   readonly name: string;
-  /** `look` changes nothing on a node. */
+  /** A `look` document only reads, and an `act` document may change a node. */
   readonly kind: 'look' | 'act';
   readonly content: DocumentContent;
 }

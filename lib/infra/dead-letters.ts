@@ -28,6 +28,6 @@ export const deadLetterDestination = (queue: IQueue): IDestination => ({
   bind: () => ({ destination: queue.queueArn }),
 });
 
-/** The permission for `toQueue`: Lambda sends dead letters with the function's role. */
+/** The permission for `deadLetterDestination`: Lambda sends dead letters with the function's role. */
 export const deadLetterStatement = (queue: IQueue): PolicyStatement =>
   new PolicyStatement({ sid: 'DeadLetters', actions: ['sqs:SendMessage'], resources: [queue.queueArn] });

@@ -86,8 +86,9 @@ function stackName(stack: Stack, bound: LengthBound): string {
 }
 
 /**
- * `<stack>-<logical ID>-<random>`, cut to the service's limit (cloudformation-cli-java-plugin, `IdentifierUtils`). A document's name
- * omits a stack name with a reserved prefix (aws-cloudformation-resource-providers-ssm, `DocumentModelTranslator.generateName`).
+ * Returns a name like the one that CloudFormation generates: `<stack>-<logical ID>-<random>`, cut to the service's limit
+ * (cloudformation-cli-java-plugin, `IdentifierUtils`). A document's name omits a stack name with a reserved prefix
+ * (aws-cloudformation-resource-providers-ssm, `DocumentModelTranslator.generateName`).
  */
 function generatedName(resource: CfnResource, longest: number, bound: LengthBound): string {
   const stack = stackName(resource.stack, bound);

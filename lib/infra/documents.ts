@@ -91,7 +91,10 @@ const prefixOf = (documents: Documents): string => {
   return `holdfast-${id}-${pathHash(documents)}-`;
 };
 
-/** Four roles list these ARNs, and a substitution takes a third of a join's bytes in the template. */
+/**
+ * Returns a document's ARN as an `Fn::Sub`. Four roles list these ARNs, and a substitution takes a third of a join's bytes in the
+ * template.
+ */
 const arnOf = ({ logicalId }: CfnDocument): string =>
   Fn.sub(`arn:\${AWS::Partition}:ssm:\${AWS::Region}:\${AWS::AccountId}:document/\${${logicalId}}`);
 
@@ -152,8 +155,9 @@ const withSecretsKey = (content: DocumentContent, { keyArn }: IKey): DocumentCon
   withCommands(content, ([shell = '', ...lines]) => [shell, `SecretsKey='${keyArn}'`, ...lines]);
 
 /**
- * CloudFormation starts a document's name with the stack's name, and Systems Manager reserves the prefix "aws" (API
- * Reference, CreateDocument, `Name`). CloudFormation omits a stack name that starts with `aws-`, `amazon` or `amzn`.
+ * Refuses a stack name that would give the SSM documents invalid names. CloudFormation starts a document's name with the stack's
+ * name, and Systems Manager reserves the prefix "aws" (API Reference, CreateDocument, `Name`). CloudFormation omits a stack name
+ * that starts with `aws-`, `amazon` or `amzn`.
  */
 function refuseName(stackName: string): void {
   if (Token.isUnresolved(stackName)) return;
@@ -166,11 +170,11 @@ function refuseName(stackName: string): void {
 export type DocumentKind = 'look' | 'all';
 
 export interface SendableDocuments {
-  /** One of them may be a wildcard pattern. */
+  /** The documents' ARNs. One of them may be a wildcard pattern. */
   readonly arns: readonly string[];
-  /** The variables from which a function reads the names. */
+  /** The environment variables from which a function reads the documents' names. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The same in fewer bytes. */
+  /** The same variables in a shorter form, for an environment that would not fit otherwise. */
   readonly shortEnvironment: Readonly<Record<string, string>>;
 }
 

@@ -9,7 +9,7 @@ import { isInstancePluginName, LOCAL_INSTANCE_PLUGINS } from '../core/spec/insta
 /** ARNs by the names of the instance plugins. */
 export type PluginArns = Readonly<Record<string, string>>;
 
-/** A plugin refuses to act when it is invoked through `reads`. */
+/** The ARNs of each plugin's two aliases. A plugin refuses to change anything when it is invoked through `reads`. */
 export type InstancePluginAliases = Readonly<Record<'reads' | 'acts', PluginArns>>;
 
 /** Creates two aliases of each plugin's function. @throws for a name that no group could use, or a qualified ARN. */

@@ -3,7 +3,10 @@ import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { isFlavorPluginName } from '../flavors/plugin/name.js';
 import type { SharedResources } from './foundation.js';
 
-/** ARNs by the names of the flavors. @throws for a name that no group could use. */
+/**
+ * Returns the ARNs of the flavor plugins' functions, by flavor name.
+ * @throws for a name that no group could use.
+ */
 export const flavorPluginArns = (
   plugins: Readonly<Record<string, IFunction>> = {},
 ): Readonly<Record<string, string>> =>

@@ -1,7 +1,7 @@
 /** One or more whole lines of a script. */
 export interface ScriptPassage {
   readonly text: string;
-  /** The template stores the text once, and scripts refer to it. */
+  /** Whether the template stores the text once, and scripts refer to it. */
   readonly isShared: boolean;
 }
 
@@ -11,7 +11,7 @@ const REFERENCE_BYTES = 170;
 /** The attributes that one mapping may have (CloudFormation User Guide, "Understand CloudFormation quotas"). */
 const MAX_SHARED_PASSAGES = 200;
 
-/** The quotas name no limit for a mapping's value, so this is the limit for a parameter's value. */
+/** The most bytes of a shared passage. The quotas name no limit for a mapping's value, so this is the limit for a parameter's value. */
 const MAX_PASSAGE_BYTES = 4_096;
 
 /** Splits scripts so that text which several of them contain is stored once. A script is its passages, joined by line breaks. */
@@ -38,7 +38,7 @@ function splitScripts(scripts: readonly string[]): Split {
   return split.map(joinUnshared);
 }
 
-/** A block is a function or another command of the top level. Any other split would be correct too, but slower or larger. */
+/** Splits a script into blocks: functions and other top-level commands. Any other split would be correct too, but slower or larger. */
 const blocksOf = (script: string): readonly string[] => script.split(/\n(?=\w)/);
 
 interface Run {

@@ -142,7 +142,7 @@ const profileOf = (given: NodeRole | IRole | IInstanceProfile): string => {
   );
 };
 
-/** The name must fit into an alias of 128 characters (Lambda API Reference, CreateAlias, `Name`). */
+/** Validates a team. Its name must fit into a Lambda alias of 128 characters (Lambda API Reference, CreateAlias, `Name`). */
 const checkTeam = (
   name: string,
   { groups, clusters = [], profiles, snapshots = [], folder }: Limits,

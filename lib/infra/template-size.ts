@@ -27,7 +27,10 @@ export function compactTemplateIfLarge(stack: Stack): number | undefined {
   return bytes();
 }
 
-/** The CDK has no public way to render a template before it writes it, so a later version may lack this method. */
+/**
+ * Renders a stack's template through a private method, which a later CDK may lack. The CDK has no public way to render a template
+ * before it writes it.
+ */
 function render(stack: Stack): unknown {
   const method: unknown = Reflect.get(stack, '_toCloudFormation');
   try {

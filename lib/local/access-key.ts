@@ -1,6 +1,6 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** A secret that keeps other users of this machine from a port on 127.0.0.1. It lasts as long as its process. */
+/** Creates a secret that keeps other users of this machine from using a port on 127.0.0.1. It lasts as long as its process. */
 export const newAccessKey = (): string => randomBytes(24).toString('base64url');
 
 /** The address that a browser opens, and that the CLI takes as `HOLDFAST_URL`. */

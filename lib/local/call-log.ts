@@ -1,6 +1,6 @@
 import type { SdkCallInterceptor } from './route-client.js';
 
-/** How often one principal called one operation, and what DynamoDB charged for it. */
+/** How often one principal called one operation, and the capacity units that DynamoDB charged for it. */
 export interface CallCount {
   readonly principal: string;
   readonly service: string;
@@ -28,7 +28,7 @@ export interface CallLog {
     operation: string,
     units: { readonly read?: number; readonly write?: number },
   ): void;
-  /** Sorted by principal, service and operation. */
+  /** Returns the counts, sorted by principal, service and operation. */
   counts(filter?: CallFilter): readonly CallCount[];
   /** The number of matching calls. */
   total(filter?: CallFilter): number;

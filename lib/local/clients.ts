@@ -40,7 +40,7 @@ export interface LocalSdkClients {
 export interface SdkClientDependencies extends SdkRetryDependencies {
   readonly answers: Readonly<Record<Exclude<keyof LocalSdkClients, 'dynamo'>, SdkOperationHandler>>;
   readonly dynamo: Pick<LocalDynamoDb, 'answer'>;
-  /** All principals share this queue. */
+  /** The queue that runs DynamoDB calls one at a time. All principals share it. */
   readonly dynamoLine: SerialQueue;
   readonly authorise: Authoriser;
   readonly callLog: CallLog;

@@ -35,7 +35,7 @@ export interface ClockSpeedControl {
   readonly keeper: Pick<ClockPersister, 'setSpeed'>;
 }
 
-/** At a higher speed, the functions' real CPU time would exceed their timeouts. */
+/** The clock's highest speed. At a higher one, the functions' real CPU time would exceed their timeouts. */
 const FASTEST = 10;
 
 /** The JSON-RPC endpoint for changing the local account from outside Holdfast, and for injecting faults. */

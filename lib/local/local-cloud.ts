@@ -68,7 +68,7 @@ export interface LocalCloudOptions {
   readonly onError?: (problem: { readonly where: string; readonly error: unknown }) => void;
 }
 
-/** AWS on one machine: nothing in it knows Holdfast. */
+/** An emulation of AWS on one machine. It has no knowledge of Holdfast. */
 export interface LocalCloud {
   readonly clock: LocalClock;
   readonly random: RandomSource;
@@ -92,13 +92,13 @@ export interface LocalCloud {
   addSchedule(schedule: LocalEventSchedule): void;
   /** Feeds a function from a queue, with one message per invocation and limited concurrency. */
   mapQueue(queue: string, functionName: string, concurrency: number): void;
-  /** @returns its URL. */
+  /** Creates an SQS queue, and returns its URL. */
   createQueue(name: string, options?: QueueOptions): string;
   createBucket(name: string): void;
-  /** @returns its ARN. */
+  /** Creates an SNS topic, and returns its ARN. */
   createTopic(name: string): string;
   emit(event: EmittedEvent): void;
-  /** Persists additional state in the cloud's folder; see `Persistence`. */
+  /** Persists additional state in the cloud's folder; see `StatePersistence`. */
   keep(name: string, kept: PersistableState): StateWriter;
   /** Persists all state and stops background work. The caller stops the clock. */
   stop(): Promise<void>;
@@ -106,7 +106,10 @@ export interface LocalCloud {
 
 const REAL_PAGES = { byDefault: 1_000, atMost: 1_000 };
 
-/** @throws when another local cloud uses the folder. */
+/**
+ * Starts the emulators, and restores their state from the folder.
+ * @throws when another local cloud uses the folder.
+ */
 export async function startLocalCloud(options: LocalCloudOptions): Promise<LocalCloud> {
   const { clock, directory, faults = noFaults() } = options;
   const random = seededRandom(options.seed);
@@ -118,7 +121,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   const log = createCallLog();
   const known: LocalSnsTopics = localSnsTopics(clock);
   const report = (where: string) => (error: unknown) => options.onError?.({ where, error });
-  /** Keepers are created after their services, and no state changes before that. */
+  /** State writers are created after their services, and no state changes before that. */
   const keepers = new Map<string, StateWriter>();
   const changed = (name: string) => () => keepers.get(name)?.changed();
   const flushed = (name: string) => () => keepers.get(name)?.flush();

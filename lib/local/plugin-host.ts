@@ -31,7 +31,7 @@ const HOSTED_PLUGIN_TIMEOUTS_MS = { flavor: 10_000, instances: 60_000 };
 /** A change to a file with one of these extensions reloads the plugin. */
 const SOURCES: ReadonlySet<string> = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.json']);
 
-/** Runs in the process of the plugin: loads the module, then answers calls. */
+/** The program that runs in the plugin's process. It loads the module, then answers calls. */
 const PROGRAM = `
 const told = (error) => ({ name: error?.name ?? 'Error', message: String(error?.message ?? error) });
 const loaded = import(process.argv[1]).then((module) => {
@@ -60,7 +60,7 @@ interface Reply {
 interface Running {
   /** A fingerprint of the files in the plugin's folder. */
   readonly version: string;
-  /** Its process has exited. */
+  /** Whether the plugin's process has exited. */
   isOver(): boolean;
   isBusy(): boolean;
   call(event: unknown, context: object, mostMs: number): Promise<unknown>;

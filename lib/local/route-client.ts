@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 
 /**
- * Answers one operation of one service, such as `RunInstances`. The input is the answer's own copy; the result becomes
- * the SDK's output as it is, so it must be a fresh value. Errors reach the caller unchanged: throw the SDK's own classes.
+ * Handles one operation of one service, such as `RunInstances`. The input is the handler's own copy; the result becomes the SDK's
+ * output as it is, so it must be a fresh value. Errors reach the caller unchanged: throw the SDK's own classes.
  */
 export type SdkOperationHandler = (operation: string, input: unknown) => Promise<unknown>;
 
@@ -34,8 +34,8 @@ export interface RoutableClient {
 const CALLED_COMMAND = /Command$/;
 
 /**
- * Answers a real SDK v3 client in process. Commands, paginators, waiters and typed exceptions work without a network,
- * but the SDK's retries are never reached (see `sdkAttempts`). The first interceptor is the outermost.
+ * Answers a real SDK v3 client in process. Commands, paginators, waiters and typed exceptions work without a network, but the SDK's
+ * retries are never reached (see `sdkRetryInterceptor`). The first interceptor is the outermost.
  * @returns the same client.
  */
 export function routeClientInProcess<Client extends RoutableClient>(
@@ -72,7 +72,7 @@ export function routeClientInProcess<Client extends RoutableClient>(
   return client;
 }
 
-/** Rejects as `@smithy/node-http-handler` does. As on AWS, a request that was sent still takes effect. */
+/** Rejects when the signal aborts, as `@smithy/node-http-handler` does. As on AWS, a request that was sent still takes effect. */
 const untilAborted = (signal: AbortSignal, send: () => Promise<unknown>): Promise<unknown> =>
   new Promise((resolve, reject) => {
     const abort = () =>

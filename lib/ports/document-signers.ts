@@ -17,8 +17,8 @@ export interface DocumentSigners {
   readonly threshold: number;
   readonly keys: readonly Pick<Signature, 'key' | 'name'>[];
   /**
-   * Each text of `armored` has one or more signatures from `ssh-keygen -Y sign`. Invalid ones are reported, never
-   * thrown.
+   * Verifies the signatures over `text`. Each item of `armored` has one or more signatures from `ssh-keygen -Y sign`. Invalid ones
+   * are reported, never thrown.
    */
   examine(text: string, armored: readonly string[], now: Instant): SignatureVerification;
 }

@@ -1,10 +1,10 @@
 import type { Instant } from '../core/base/ids.js';
 import type { ControlPlaneFailure } from '../core/state/failure.js';
 
-/** The results of one invocation so far. */
+/** The results of the AWS calls that one invocation has made so far. */
 export interface AwsCallOutcomes {
   readonly group: string | undefined;
-  /** At most one for each action. */
+  /** The failed calls, at most one for each API action. */
   readonly failures: readonly ControlPlaneFailure[];
   /** The actions that AWS has answered. */
   readonly answered: ReadonlySet<string>;
@@ -16,7 +16,7 @@ export interface FailureWatch {
   during<T>(deadline: Instant, work: (outcomes: () => AwsCallOutcomes) => Promise<T>): Promise<T>;
   /** Names the group that this invocation works on. */
   concerns(group: string): void;
-  /** Adds an error to the invocation's failures. `step` names it, unless a call has caused it. */
+  /** Adds an error to the invocation's failures. The failure is named after the AWS call that caused it, or else after `step`. */
   report(
     error: unknown,
     where: { readonly step: string; readonly group?: string; readonly isFatal?: boolean },

@@ -32,7 +32,7 @@ export interface FlavorPlugins {
   /** The plugins' names, sorted. */
   readonly names: readonly string[];
   validate(flavor: PluginSpec, allocation: Allocation): Promise<void>;
-  /** The boot script, and the tags that are new. */
+  /** Returns the boot script, and the tags that the plugin adds. */
   prepare(
     flavor: PluginSpec,
     what: FlavorPrepareInput,

@@ -21,7 +21,7 @@ import type { ControlPlaneFailureSeries } from '../core/state/failure.js';
 import type { OpenUpload } from '../core/state/open-upload.js';
 import type { LaunchRequest } from './instance-provider.js';
 
-/** A command's change. A new revision requires the number of the revision that it replaces. */
+/** The change that a user's command makes to a group's record. A new revision requires the number of the revision that it replaces. */
 export type CommandChange =
   | (GroupChange & { readonly basedOn?: never })
   | (RevisionChange & { readonly basedOn: number });
@@ -33,7 +33,10 @@ export interface WriteGuard {
   readonly intent?: number;
   /** The wake counter. Releasing a lease requires that the group was not woken in the meantime. */
   readonly wake?: number;
-  /** 0 while the item has none. Both `update` and `command` raise it when their change is shared. */
+  /**
+   * The version of the shared fields, or 0 while the item has none. Both `update` and `command` raise it when they change a shared
+   * field.
+   */
   readonly edition?: number;
 }
 
@@ -112,7 +115,7 @@ export interface OpenCommit {
 
 /**
  * Stores groups, orders, member records and events. Every write that can race is one conditional write to one item. A
- * write whose response was lost is read back before it is reported as a conflict. `withinBounds` limits the size of a
+ * write whose response was lost is read back before it is reported as a conflict. `trimToItemLimits` limits the size of a
  * group's item.
  *
  * Every method throws `ThrottledError` when the table throttles, and `NewerSchemaError` for an item of a newer version.
@@ -138,7 +141,10 @@ export interface GroupStore extends FailureStore {
     lease: { holder: string; until: Instant },
     now: Instant,
   ): Promise<GroupRecord | undefined>;
-  /** The lease holder's write. Does not raise `intent`. @throws {ConflictError} when the guard does not hold. */
+  /**
+   * Changes the group's record for the lease holder, without raising `intent`.
+   * @throws {ConflictError} when the guard does not hold.
+   */
   update(
     id: GroupId,
     change: GroupChange,
@@ -272,9 +278,9 @@ export interface GroupStore extends FailureStore {
   putFleet(fleet: Pick<FleetRecord, 'freeze'>): Promise<void>;
   /** Replaces the zone's evacuation; `undefined` deletes it. */
   putEvacuation(zone: string, evacuation: Evacuation | undefined): Promise<void>;
-  /** Replaces the list. */
+  /** Replaces the list of recent capacity errors. */
   putShortages(shortages: readonly CapacityShortage[]): Promise<void>;
-  /** Replaces the list. */
+  /** Replaces the list of recent quota errors. */
   putQuotaRefusals(refusals: readonly QuotaRefusal[]): Promise<void>;
   /** The pending health checks and the age of each group's health; empty before the first write. */
   checkLog(): Promise<SweepCheckLog>;
@@ -282,7 +288,7 @@ export interface GroupStore extends FailureStore {
   putCheckLog(log: SweepCheckLog): Promise<void>;
   /** When EC2 last showed the whole fleet; `undefined` before the first time. */
   seenAt(): Promise<Instant | undefined>;
-  /** Replaces both the time and the failure. */
+  /** Stores when EC2 last showed the whole fleet, and replaces the sweep's last failure. */
   putSeenAt(at: Instant, failure?: SweepFailure): Promise<void>;
   /** Why the last sweep could not read the fleet; `undefined` after one that could. */
   sweepFailure(): Promise<SweepFailure | undefined>;

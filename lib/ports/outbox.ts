@@ -4,7 +4,7 @@ import type { GroupEvent } from '../core/group/group-event.js';
 import type { InstanceState } from '../core/member/instance.js';
 import type { AlarmState } from '../core/scaling/follow-rules.js';
 
-/** The interval of the sweep. A timer this far ahead or more is left to it. */
+/** The interval of the sweep. The sweep handles every timer that is at least this far ahead. */
 export const SWEEP_PERIOD_MS = 60_000;
 
 /** A request for a pass over a group. */
@@ -56,7 +56,7 @@ export interface MetricPublisher {
   publish(metrics: readonly MetricDatum[], at: Instant): void;
 }
 
-/** Structured log; decisions, never secrets or whole inputs. */
+/** A structured log. Log decisions, and never secrets or whole inputs. */
 export interface StructuredLog {
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -91,7 +91,7 @@ export interface ConfigBucket {
 
 /** The audit log. */
 export interface AuditLog {
-  /** Never throws. */
+  /** Appends a record to the audit log. Never throws. */
   keep(
     kind: 'commands' | 'uploads' | 'terminations',
     record: Readonly<Record<string, unknown>>,
@@ -110,7 +110,7 @@ export interface RolloutExecutions {
 export interface RolloutExecution {
   readonly group: GroupId;
   readonly rollout: RolloutId;
-  /** Its number among the rollout's executions. */
+  /** The number of this execution among the rollout's executions. */
   readonly execution: number;
   /** At most 80 of letters, digits, `-` and `_`. */
   readonly name: string;

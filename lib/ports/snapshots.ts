@@ -22,9 +22,9 @@ export interface SnapshotProvider {
   take(
     set: NewSnapshotSet,
   ): Promise<{ readonly kind: 'taken'; readonly ids: readonly string[] } | VolumeError>;
-  /** The snapshots that have the group's tags, whoever took them. */
+  /** Returns the snapshots that have the group's tags, including ones that Holdfast did not take. */
   ofGroup(group: GroupId): Promise<readonly SnapshotDescription[]>;
-  /** Only those with the tags of Holdfast's sets: of these pets, or of one set. */
+  /** Returns the snapshots that are tagged as Holdfast's sets: all sets of these pets, or one set by name. */
   ofSets(
     group: GroupId,
     which: { readonly slots: readonly string[] } | { readonly name: string },

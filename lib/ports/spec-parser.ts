@@ -15,11 +15,14 @@ export type ParseResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly issues: readonly InputIssue[] };
 
-/** Untrusted documents → core types. Never throws for bad input: answers with every mistake. */
+/** Parses untrusted documents into core types. It never throws for bad input, and returns every mistake instead. */
 export interface SpecParser {
-  /** `stored`: the properties were committed earlier, so the rules for new documents are skipped. */
+  /** Parses a group's Properties. With `stored`, they were committed earlier, so the rules for new documents are skipped. */
   group(id: string, properties: unknown, stored?: boolean): ParseResult<ParsedSpec>;
-  /** A stored spec as plans and launches need it. @throws {InvalidInputError} when this code refuses what was stored. */
+  /**
+   * Converts a stored spec to the revision that plans and launches use.
+   * @throws {InvalidInputError} when this code refuses what was stored.
+   */
   revision(stored: StoredSpec, specHash: SpecHash, number: number): Revision;
   /** Checks the pets' addresses against the pinned subnets. */
   addresses(revision: Revision): readonly InputIssue[];

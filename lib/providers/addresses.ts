@@ -1,7 +1,7 @@
 import { BlockList, isIPv4 } from 'node:net';
 import type { networkInterfaces } from 'node:os';
 
-/** RFC 1918. A network elsewhere would hide real hosts from the user's machine. */
+/** The private ranges of RFC 1918. A network outside them would hide real hosts from the user's machine. */
 const PRIVATE = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
 
 export const ipv4LogicalIds = (logicalIds: readonly string[] = []): readonly string[] =>

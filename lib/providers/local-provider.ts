@@ -8,7 +8,7 @@ import type { GuestParameterHandler } from './guest/guest-agent.js';
 
 /** The dependencies of a provider on the user's machine. */
 export interface LocalProviderDependencies {
-  /** Its own folder, which outlives a restart. It may not exist yet. */
+  /** The provider's own folder, which outlives a restart. It may not exist yet. */
   readonly directory: string;
   readonly parameterStore: GuestParameterHandler;
   /** The environment of the programs that it starts. */
@@ -19,11 +19,11 @@ export interface LocalProviderDependencies {
 
 export interface LocalProvider {
   readonly handler: InstancesHandler;
-  /** Ends its connections. Instances keep running. */
+  /** Closes the provider's connections. Instances keep running. */
   close(): Promise<void>;
 }
 
-/** Guests have the agent of `guest/`, and a name is claimed atomically. */
+/** The guarantees of the local providers: guests run the agent of `guest/`, and a name is claimed atomically. */
 export const GUEST_PROVIDER_PROMISES: ProviderPromises = {
   uniqueNames: true,
   address: true,
@@ -32,7 +32,10 @@ export const GUEST_PROVIDER_PROMISES: ProviderPromises = {
   initBytes: 200_000,
 };
 
-/** The random ID that tells this folder's instances from those of other local clouds. It is created at its first use. */
+/**
+ * Returns the random ID that distinguishes this folder's instances from those of other local clouds. It is created at its first
+ * use.
+ */
 export function localCloudIdOf(directory: string): string {
   const file = join(directory, 'owner');
   if (!existsSync(file)) {

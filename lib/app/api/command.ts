@@ -118,7 +118,10 @@ export const isRepeatedFleetCommand = async (
   return answers.some((answer) => answer !== undefined);
 };
 
-/** @throws {RefusedError} if the change claims more of the group's item than there is. */
+/**
+ * Checks that the group's DynamoDB item has space for the change.
+ * @throws {RefusedError} if it does not.
+ */
 const requireItemSpace = async (
   runtime: Runtime,
   record: GroupRecord,

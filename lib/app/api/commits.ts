@@ -141,7 +141,7 @@ const watchAgain = async (
   );
 };
 
-/** Commits the current spec with another size. A group that tracks a load is instead held at that size for a time. */
+/** Commits the current spec with another size. For a group that tracks a load, it instead pins that size for a time. */
 export const setGroupSize = (
   runtime: Runtime,
   params: ApiParams<'Group.SetSize'>,

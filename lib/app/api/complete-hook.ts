@@ -20,7 +20,7 @@ import { requireKnownGroup } from './require-group.js';
 type HookParams = ApiParams<'Group.CompleteHook'>;
 type CompleteHookResult = ApiResult<'Group.CompleteHook'>;
 
-/** Other callers may answer for the same instance concurrently. */
+/** The attempts to store an answer, since other callers may answer for the same instance concurrently. */
 const MAX_ATTEMPTS = 5;
 
 /**

@@ -41,7 +41,10 @@ export const parseCommitInput = (runtime: Runtime, given: CommitInput): ParsedCo
   return { specs, origin };
 };
 
-/** A group is admitted only by the signatures of its own file. All files are verified before any is parsed. */
+/**
+ * Parses several signed files. A group is admitted only by the signatures of its own file. All files are verified before any is
+ * parsed.
+ */
 const parseSignedFiles = (
   runtime: Runtime,
   files: readonly SignedDocument[],
@@ -80,7 +83,10 @@ const parseSignedFiles = (
 
 const MAX_DOCUMENT_ISSUES = 20;
 
-/** @throws {NotSignedError} if the text lacks signatures. A pretended commit gets a warning later instead. */
+/**
+ * Verifies a document's signatures, and returns the commit's origin.
+ * @throws {NotSignedError} if the text lacks signatures. A pretended commit gets a warning later instead.
+ */
 const verifiedOrigin = (
   runtime: Runtime,
   { Document, Signatures = [] }: CommitInput,

@@ -23,7 +23,10 @@ import type { Runtime } from '../runtime.js';
 
 type DestroyEffectsView = Pick<ApiResult<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
 
-/** The effects of the destroy of a cluster's voters on its data and on other groups. The groups of `together` are destroyed with it. */
+/**
+ * Returns what destroying a cluster's voters does to the cluster's data and to other groups. The groups in `together` are destroyed
+ * at the same time.
+ */
 export const destroyEffects = async (
   runtime: Runtime,
   group: GroupRecord,
@@ -63,7 +66,10 @@ export const destroyEffects = async (
   };
 };
 
-/** An unwatched group has only the status of its last pass. */
+/**
+ * Returns how many voters a group has in the member list. An unwatched group has only the status of its last pass, so its declared
+ * size counts.
+ */
 const listedVoterCount = (voters: VoterGroup): number =>
   voters.group.watch === 'watched'
     ? Math.max(voters.records.filter(isLiveMember).length, countMembersOnVolumes(voters))
@@ -110,14 +116,14 @@ const quorumRisk = (
     : `destroying ${id} can take the quorum from ${names}: ${counts}. Wait until the members of ${names} are healthy`;
 };
 
-/** The group has nodes in the cluster, as workers do, or is its client. */
+/** Whether the other group has nodes in the cluster, as workers do, or is its client. */
 const usesCluster = (runtime: Runtime, other: Revision, path: string): boolean => {
   const { plugin, properties } = other.spec.flavor;
   const used = runtime.flavors.find(plugin)?.usesCluster?.(properties, flavorContext(runtime, other));
   return used === path || clusterPlaceOf(runtime, other)?.path === path;
 };
 
-/** The other group's flavor has the address of a member, as in `Join` or in a user's command. */
+/** Whether the other group's flavor names the address of a member, as in `Join` or in a user's command. */
 const namesMember = (other: Revision, { spec: { allocation } }: Revision): boolean => {
   if (allocation.kind !== 'logicalIds') return false;
   const numbers = new Set(JSON.stringify(other.spec.flavor.properties).split(/[^0-9.]+/));

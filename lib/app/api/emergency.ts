@@ -12,7 +12,7 @@ const EMERGENCY_EVENTS_ID = groupId('emergencies');
 /** How long the emergency role may commit without signatures. */
 const EMERGENCY_MS = 3_600_000;
 
-/** The published event is the only record of an emergency, so no unsigned commit can happen unannounced. */
+/** Declares an emergency by publishing an event. The event is its only record, so no unsigned commit can happen unannounced. */
 export const declareEmergency = async (
   runtime: Runtime,
   { Reason }: ApiParams<'Group.DeclareEmergency'>,

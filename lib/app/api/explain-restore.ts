@@ -50,7 +50,10 @@ const sourceLine = (source: RestoreSource, { slot, zone }: ChosenRestore): strin
   return `${place} returns to the data${whose} of ${isoTimestamp(source.at)} (${id}), on a new volume of ${source.sizeGib} GiB in ${zone}`;
 };
 
-/** Newer software may damage the restored data as it did the present data. */
+/**
+ * Returns the line that says which revision starts on the restored data. Newer software may damage the restored data as it did the
+ * present data.
+ */
 const revisionLine = ({ record: { id, revision, history, rollout, steady } }: PlanFacts): string => {
   if (isRolloutSuspended(rollout) && steady !== undefined && steady.number !== revision)
     return `The rollout of revision ${revision} is not running, so that revision or ${steady.number} starts on the restored data: finish it or roll it back first`;

@@ -2,7 +2,7 @@ import { withThousandsSeparators } from '../../core/text/in-figures.js';
 import { jsonBytes, shortenToFit } from '../../core/text/shorten.js';
 import { type ApiMethod, RPC_CODES, type RpcResponse } from '../api-types.js';
 
-/** Lambda fails an invocation whose response has more than 6 MiB and 100 bytes. */
+/** The maximum size of a response. Lambda fails an invocation whose response has more than 6 MiB and 100 bytes. */
 export const MAX_RESPONSE_BYTES = 6 * 1024 * 1024;
 
 const SHORTENABLE_TEXTS = {
@@ -10,7 +10,10 @@ const SHORTENABLE_TEXTS = {
   sizeOf: jsonBytes,
 };
 
-/** These return users' documents and tags, which may have any key. */
+/**
+ * The methods whose responses are never shortened, each with its advice. They return users' documents and tags, which may have any
+ * key.
+ */
 const VERBATIM_METHOD_HINTS: Partial<Readonly<Record<ApiMethod, string>>> = {
   'Instance.DescribeInstances': 'ask for pages with Limit and After, or for fewer instances with Tags',
   'Group.InspectGroups': 'ask for each group with Group.Inspect',

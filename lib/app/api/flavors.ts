@@ -144,7 +144,10 @@ export const runFlavorHealthCheck = async (
   };
 };
 
-/** Validates the request here, to fail early. `reconcile` checks that the quorum is lost, right before it recovers. */
+/**
+ * Validates a recovery request, to fail early, and passes it to `reconcile`. That function checks that the quorum is lost, right
+ * before it recovers.
+ */
 export const requestClusterRecovery = async (
   runtime: Runtime,
   { BasedOn, ...params }: ApiParams<'Flavor.Recover'>,

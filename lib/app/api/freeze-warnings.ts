@@ -3,7 +3,7 @@ import { truncatedListText } from '../../core/text/first-of.js';
 
 const MAX_NAMED_DRAINING = 20;
 
-/** For the answer of a freeze: the members whose drain it interrupts. A pet gets no successor while its instance runs. */
+/** Returns a freeze's warnings about the members whose drain it interrupts. A pet gets no successor while its instance runs. */
 export const freezeWarnings = (groups: readonly GroupRecord[]): { readonly Warnings?: readonly string[] } => {
   const Warnings = groups.flatMap(({ id, orders }) => {
     const draining = orders.flatMap((order) => (order.kind === 'drain' ? order.instance : []));

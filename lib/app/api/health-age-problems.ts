@@ -18,7 +18,7 @@ const RAISE_RATE = accountStep(
   "reduce the account's other calls to this API, ask AWS Support for a higher rate, or raise probeInterval",
 );
 
-/** For each source of health: the groups whose health is stale, and the interval of reads that the rate has slowed. */
+/** Returns, for each source of health, the groups whose health is stale, and a notice if a rate limit has slowed the reads. */
 export const healthFreshnessProblems = async (
   { store }: Pick<Runtime, 'store'>,
   groups: readonly GroupSummary[],

@@ -15,7 +15,7 @@ import { requireWatchedGroup } from './require-group.js';
 const DEFAULT_SIZE_PIN_DURATION = '1h';
 
 /**
- * Holds a group that tracks a load at one size for a time. This is not a commit: afterwards the load decides again.
+ * Pins the size of a group that tracks a load, for a time. This is not a commit: afterwards the load decides again.
  * @throws {RefusedError} for a size that `Scaling` does not allow now.
  */
 export const pinGroupSize = (

@@ -27,7 +27,10 @@ export const dataLossOfTerminating = async (
   return { LastCopies: failed, Warnings: failed.length === 0 ? [] : [lastShardWarning(failed)] };
 };
 
-/** A live member stays until its `Leave` succeeds. A failed one is terminated on request, even if the member list is not complete. */
+/**
+ * Returns the named members that have failed and may have the last copy of a shard. A live member stays until its `Leave` succeeds,
+ * but a failed one is terminated on request, even if the member list is not complete.
+ */
 const failedWithShards = async (runtime: Runtime, record: GroupRecord, ids: readonly string[]) =>
   membersWithData(await runtime.store.instances(record.id))
     .filter(
@@ -74,7 +77,10 @@ const lastCopies = async (
   return copies.map(({ id }) => id);
 };
 
-/** The group's record may list a volume of an earlier member. Without `volumes`, the member's own IDs are unknown. */
+/**
+ * Whether the member has volumes of its own. The group's record may list a volume of an earlier member, so it is not used. Without
+ * `volumes`, the member's volume IDs are unknown, and it is assumed to have some.
+ */
 const hasOwnVolumes = ({ disks }: InstanceRecord): boolean =>
   disks !== undefined && disks.volumes?.length !== 0;
 

@@ -9,10 +9,13 @@ import { runtimeFrozenAt } from '../load/read-metrics.js';
 import type { Runtime } from '../runtime.js';
 import { isoTimestamp } from './iso.js';
 
-/** CloudWatch keeps points of one minute for 15 days (API Reference, GetMetricData). */
+/** The default length of the history. CloudWatch keeps points of one minute for 15 days (API Reference, GetMetricData). */
 const TWO_WEEKS_HOURS = 14 * 24;
 
-/** The past of the loads that a spec tracks. CPU use is that of the current members of the group with the spec's ID. */
+/**
+ * Returns the past values of the loads that a spec tracks. CPU use is read from the current members of the group with the spec's
+ * ID.
+ */
 export const readLoadHistory = async (
   runtime: Runtime,
   { Spec, Hours = TWO_WEEKS_HOURS }: ApiParams<'Group.LoadHistory'>,

@@ -11,8 +11,8 @@ export interface ClusterGroupContext {
 }
 
 /**
- * The other groups whose members have the data of this group's cluster, also unwatched ones. A group that remembers another cluster
- * under the same path is none of them: its data must outlive a recovery of this one.
+ * Returns the other groups whose members have the data of this group's cluster, including unwatched groups. A group that remembers
+ * another cluster under the same path is omitted: its data must outlive a recovery of this cluster.
  */
 export const partnerGroupsOf = async ({
   runtime,

@@ -93,7 +93,10 @@ export const listGroups = async (
 
 const READS_AT_ONCE = 25;
 
-/** The index has no history, so the record of a group that would offer a rollback is read. */
+/**
+ * Adds to a group's summary whether its rollback target lacks signatures. The index has no history, so the record of a group that
+ * would offer a rollback is read.
+ */
 const withSignatures = async (runtime: Runtime, group: GroupSummary): Promise<GroupSummary> =>
   (group.status.rollbackCheck ?? group.status.toKeep) === undefined
     ? group
@@ -195,7 +198,7 @@ const EVENTS_A_PAGE = 100;
 const CONFIG_FILE_EVENTS_ID = groupId('config-files');
 
 /**
- * Events outlive their group, so a destroyed group's events are still returned.
+ * Returns a page of a group's events. Events outlive their group, so a destroyed group's events are still returned.
  * @throws {NotFoundError} in InfraKit's words, when there is neither an event nor a group with that ID.
  */
 export const listGroupEvents = async (

@@ -77,8 +77,8 @@ export const requireRunningMember = ({ group, records }: LoadedCluster, instance
 };
 
 /**
- * Reconcile's side of `Flavor.Recover`: creates a new cluster from one survivor. It refuses if a fresh check finds a quorum or is
- * inconclusive. It needs no lease, because passes remove no member while a quorum is lost.
+ * Runs `Flavor.Recover` in the `reconcile` function: creates a new cluster from one survivor. It refuses if a fresh check finds a
+ * quorum or is inconclusive. It needs no lease, because passes remove no member while a quorum is lost.
  */
 export const runClusterRecovery = async (
   given: Runtime,
@@ -149,7 +149,7 @@ export const runClusterRecovery = async (
 
 const singleMemberClusterText = (instance: string): string => `a new cluster of "${instance}" alone`;
 
-/** Answers a call with `Resume`. */
+/** Answers `Flavor.Recover` with `Resume`: reads the progress of a recovery that is already running. */
 export const readRecoveryProgress = async (
   cluster: LoadedCluster,
   instance: string,
@@ -190,7 +190,11 @@ const checkQuorum = async ({ runtime, group, revision, flavor, records }: Loaded
   };
 };
 
-/** @returns why the quorum is lost. @throws {RefusedError} when it may not be lost, or the survivor's data is unfit. */
+/**
+ * Checks that the quorum is lost and that the survivor can found a cluster.
+ * @returns why the quorum is lost.
+ * @throws {RefusedError} when it may not be lost, or the survivor's data is unfit.
+ */
 const requireLostQuorum = async (
   cluster: LoadedCluster,
   survivor: InstanceId,
@@ -208,8 +212,9 @@ const requireLostQuorum = async (
 };
 
 /**
- * A member that did not respond may have a quorum on the other side of a network partition. It counts as dead only if Systems
- * Manager cannot reach it at all. @throws {RefusedError} when such a member is reachable.
+ * Refuses a recovery while a member that did not respond may have a quorum on the other side of a network partition. Such a member
+ * counts as dead only if Systems Manager cannot reach it at all.
+ * @throws {RefusedError} when such a member is reachable.
  */
 const refuseIfPartitionPossible = async (
   { runtime, group, records }: LoadedCluster,
@@ -222,7 +227,11 @@ const refuseIfPartitionPossible = async (
   );
 };
 
-/** The recovery replaces the members of the cluster's other groups too, and they may be its majority. @throws {RefusedError} */
+/**
+ * Refuses a recovery while another group of the cluster may have the quorum. The recovery replaces that group's members too, and
+ * they may be the majority.
+ * @throws {RefusedError}
+ */
 const refuseIfPartnerMayDecide = async (cluster: LoadedCluster): Promise<void> => {
   for (const { id, watch } of await partnerGroupsOf(cluster)) {
     if (watch !== 'watched') continue;
@@ -237,7 +246,7 @@ const refuseIfPartnerMayDecide = async (cluster: LoadedCluster): Promise<void> =
   }
 };
 
-/** Reconcile's side of `Flavor.RotateTokens`. */
+/** Runs `Flavor.RotateTokens` in the `reconcile` function: a node creates new join tokens. */
 export const runTokenRotation = async (
   runtime: Runtime,
   { ID }: { readonly ID: string },
@@ -278,7 +287,7 @@ export const runClusterTask = async (
     if (node === undefined) throw new RefusedError(`${channel} reaches no node that could do it`);
     return { node, command: await shell.start([node], task.command) };
   };
-  /** Set once a command's result is lost. From then on, no refusal means that nothing was done. */
+  /** Set once a command's result is lost. From then on, a refusal no longer proves that nothing was done. */
   let lost: string | undefined;
   const refuse = (error: unknown): never => {
     if (lost === undefined || !(error instanceof RefusedError)) throw error;

@@ -49,7 +49,7 @@ export const refoundCluster = async (
   const begun = { at: runtime.clock.now(), ...(kind === 'recovery' && { survivor: instance }) };
   const partners = path === undefined ? [] : await partnerGroupsOf(subject);
   const groups = [group, ...partners];
-  // Two callers in different groups meet at the first ID.
+  // The IDs are sorted, so that two callers in different groups conflict at the first group.
   const ids = groups.map(({ id }) => id).sort();
   const hasConflict = groups.some(({ status }) => status.identity?.conflict);
   const rival = path !== undefined && hasConflict && (await runtime.clusters.claim(path)).id;
@@ -68,7 +68,8 @@ export const refoundCluster = async (
       await saveRefounding(runtime, id, { ...permitted, open: stored }, (it) =>
         refuseConcurrentRefounding(runtime, it, instance, since),
       );
-    // All their members fail at once. A retry could not add this later, because the quorum is back by then.
+    // The breakers of the other groups are overridden now, because all their members fail at once. A retry could not do this later,
+    // because the quorum is back by then.
     for (const { id, watch } of partners)
       if (watch === 'watched') await overrideBreakerForRepairs(runtime, id, `the ${kind}`);
     ran = await work();
@@ -97,8 +98,9 @@ export const refoundingRunningError = (group: string, instance: InstanceId): Ref
   );
 
 /**
- * Two members would each found a cluster. On one member, the second command waits for the first.
- * @param since a command that began later has outdated the caller's check of the cluster.
+ * Refuses a recovery or restore while one runs on another member, since each member would found a cluster. On the same member, the
+ * second command waits for the first.
+ * @param since when the caller checked the cluster. A command that began later has outdated that check.
  */
 export const refuseConcurrentRefounding = async (
   runtime: Runtime,
@@ -125,7 +127,7 @@ export const readResumedCommand = async (
 ): Promise<NodeCommandOutcome | undefined> => {
   const answer = await runtime.shell.read(resume, instance);
   if (answer.kind === 'running') return undefined;
-  // A script that reads the events next must find this one.
+  // The outcome is published before the answer, so that a script that reads the events next finds it.
   await unlessCallFails({ runtime }, followRecoveryOrRestore(runtime, group));
   return nodeCommandOutcome(answer, instance);
 };
@@ -153,7 +155,7 @@ const saveRefounding = (
     },
   });
 
-/** Leaves the record of another caller as it is. */
+/** Updates the stored recovery or restore, unless another caller has replaced it. */
 const updateOwnRefounding = (
   runtime: Runtime,
   id: GroupId,

@@ -1,7 +1,10 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { BlockedTerminationTexts } from '../../core/group/group-status.js';
 
-/** For the answer of a command that ends a hold: the pets and quorum members that the hold has kept from termination. */
+/**
+ * Returns the warnings of a command that ends a freeze, a pause or an open breaker: they name the pets and quorum members that may
+ * now be terminated.
+ */
 export const warningsOnLiftedHold = (
   hold: keyof BlockedTerminationTexts,
   groups: readonly GroupRecord[],

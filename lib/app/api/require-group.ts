@@ -25,7 +25,10 @@ export const requireWatched = (record: GroupRecord): GroupRecord => {
 const notWatched = (id: GroupId | string): NotFoundError =>
   new NotFoundError(`Group '${id}' is not being watched`);
 
-/** @param that what the user confirms by typing the group's id again. */
+/**
+ * Checks that `Confirm` repeats the group's ID.
+ * @param that what the user confirms by typing the ID again.
+ */
 export const requireIdRepeated = (
   { ID, Confirm }: { readonly ID: string; readonly Confirm: string },
   that: string,

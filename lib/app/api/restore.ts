@@ -24,7 +24,10 @@ import {
 } from './refound.js';
 import { requireIdRepeated } from './require-group.js';
 
-/** Validates the request here, to fail early. The members check that the cluster is empty, right before the restore. */
+/**
+ * Validates a restore request, to fail early, and passes it to `reconcile`. The members check that the cluster is empty, right
+ * before the restore.
+ */
 export const requestClusterRestore = async (
   runtime: Runtime,
   { BasedOn, ...params }: ApiParams<'Flavor.Restore'>,
@@ -44,7 +47,10 @@ export const requestClusterRestore = async (
   return result;
 };
 
-/** Two members would each publish a cluster, and the later one would replace the other. On one member, the second command waits. */
+/**
+ * Refuses a restore while another member runs one: each would publish a cluster, and the later would replace the earlier. On the
+ * same member, the second command waits.
+ */
 const refuseIfAnotherRestores = async (cluster: LoadedCluster, member: InstanceRecord): Promise<void> => {
   for (const { id, watch, status } of [cluster.group, ...(await partnerGroupsOf(cluster))]) {
     const { instance, until = 0 } = status.cluster?.restoring ?? {};
@@ -53,7 +59,7 @@ const refuseIfAnotherRestores = async (cluster: LoadedCluster, member: InstanceR
   }
 };
 
-/** Answers a call with `Resume`. */
+/** Answers `Flavor.Restore` with `Resume`: reads the progress of a restore that is already running. */
 const readRestore = async (
   cluster: LoadedCluster,
   from: string,
@@ -85,7 +91,7 @@ const resultOf = (
   ...(warnings.length === 0 ? {} : { Warnings: warnings }),
 });
 
-/** Reconcile's side of `Flavor.Restore`. */
+/** Runs `Flavor.Restore` in the `reconcile` function: one member restores the backup. */
 export const runClusterRestore = async (
   runtime: Runtime,
   { ID, From }: Pick<ApiParams<'Flavor.Restore'>, 'ID' | 'From'>,

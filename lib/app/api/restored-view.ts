@@ -4,7 +4,7 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import { volumesWithNewestData } from '../../core/volumes/newest-data.js';
 import type { GroupView } from '../api-types.js';
 
-/** A restore has succeeded once the cluster has had a leader. */
+/** Describes the backup that the cluster was restored from. The restore is pending until the cluster has had a leader. */
 export const restoredFromView = (
   record: GroupRecord,
   revision: Revision,

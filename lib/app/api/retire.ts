@@ -10,7 +10,10 @@ import type { LambdaInvocation, Runtime } from '../runtime.js';
 import { type LoadedCluster, loadCluster, publishClusterEventAndWake, runClusterTask } from './recover.js';
 import { requireIdRepeated } from './require-group.js';
 
-/** Validates the request here, to fail early. The members check the quorum, right before the removal. */
+/**
+ * Validates a request to remove a member that `Join` names, to fail early, and passes it to `reconcile`. The members check the
+ * quorum, right before the removal.
+ */
 export const requestMemberRetirement = async (
   runtime: Runtime,
   { BasedOn, ...params }: ApiParams<'Flavor.Retire'>,
@@ -23,7 +26,7 @@ export const requestMemberRetirement = async (
   return (await runtime.functions.call('reconcile', { retire: params })) as ApiResult<'Flavor.Retire'>;
 };
 
-/** Reconcile's side of `Flavor.Retire`. */
+/** Runs `Flavor.Retire` in the `reconcile` function: a node removes the member from the cluster. */
 export const runMemberRetirement = async (
   runtime: Runtime,
   { ID, Address }: ApiParams<'Flavor.Retire'>,

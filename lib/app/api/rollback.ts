@@ -28,7 +28,10 @@ import { parseAllSpecs } from './declared.js';
 import { requireWatchedGroup } from './require-group.js';
 import { requireRollbackTarget, requireStoredRevision } from './revision-before.js';
 
-/** Commits an earlier revision again with its pins, by default `revisionBefore` with the changes that came after the release. */
+/**
+ * Commits an earlier revision again with its pins. The default is the revision from `requireRollbackTarget`, with the changes that
+ * came after the release.
+ */
 export const rollBackGroup = async (
   runtime: Runtime,
   params: ApiParams<'Group.Rollback'>,
@@ -76,7 +79,7 @@ const commitRollbackSpec = async (
   { properties, pins, admission, says, targetConfig, keepsMax }: RollbackSpec,
 ): Promise<GroupCommitResult> => {
   const specs = parseAllSpecs(runtime, [{ ID: record.id, Properties: properties }], true);
-  // A kept subnet can restore the withdrawn config, whose rollout must still end.
+  // A subnet that the rollback preserves can recreate the withdrawn config, whose rollout must still end.
   const keepsConfig = targetConfig !== undefined && specs[0]?.spec.configHash === record.configHash;
   const resolvesOtherwise =
     good.spec.configHash === current.spec.configHash
@@ -115,7 +118,10 @@ const commitRollbackSpec = async (
   return onlyCommitResult({ Groups: groups });
 };
 
-/** A user who has restarted a bad release expects the rollback to undo that release too. */
+/**
+ * Returns the plan line that says that the instances' config does not change. A user who has restarted a bad release expects the
+ * rollback to undo that release too.
+ */
 const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string => {
   // An unfinished restart or `Refresh` would make the revision before it the target, which has the current config.
   const history = record.history.filter(

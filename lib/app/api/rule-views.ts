@@ -7,7 +7,10 @@ import { readRuleAlarms } from '../load/read-load.js';
 import type { Runtime } from '../runtime.js';
 import type { GroupView } from '../views/api-views.js';
 
-/** The console and `group wait` describe a group every few seconds, and CloudWatch bills each read. */
+/**
+ * How long alarm states are cached. The console and `group wait` describe a group every few seconds, and CloudWatch bills each
+ * read.
+ */
 const FRESH_MS = 30_000;
 const READ_MS = 2_000;
 

@@ -94,7 +94,7 @@ export const takeMemberBack = (
     },
   });
 
-/** A retained instance has begun to shut down, so it never returns to service. */
+/** Refuses a retained instance. It has begun to shut down, so it never returns to service. */
 const refuseRetained = (record: GroupRecord, instance: InstanceId): void => {
   if (retainedInstanceIds(record).includes(instance))
     throw new RefusedError(

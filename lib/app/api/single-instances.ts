@@ -119,7 +119,10 @@ const requireBelowLimit = async ({ limits, instances }: Runtime): Promise<void> 
     );
 };
 
-/** Reconcile's side. The client token derives from the request ID, if there is one, so a retry launches nothing more. */
+/**
+ * Runs `Instance.Provision` in the `reconcile` function. The client token derives from the request ID, if there is one, so a retry
+ * launches nothing more.
+ */
 export const launchSingleInstance = async (
   runtime: Runtime,
   params: ApiParams<'Instance.Provision'>,
@@ -171,7 +174,7 @@ export const requestSingleTerminations = async (
   })) as ApiResult<'Instance.Destroy'>;
 };
 
-/** Reconcile's side. It terminates only instances of this stack whose group is not watched. */
+/** Runs `Instance.Destroy` in the `reconcile` function. It terminates only instances of this stack whose group is not watched. */
 export const terminateSingleInstances = async (
   runtime: Runtime,
   ids: readonly string[],
@@ -200,7 +203,7 @@ export const terminateSingleInstances = async (
   return { Destroyed: outcomes.filter((outcome) => outcome.kind === 'ending').map((outcome) => outcome.id) };
 };
 
-/** No pass clears `DeleteOnTermination` in a group that is not watched. */
+/** Refuses a termination that would delete a persistent volume. No pass clears `DeleteOnTermination` in a group that is not watched. */
 const requireVolumesStay = async ({ volumes }: Runtime, instance: InstanceDescription): Promise<void> => {
   if (instance.deletedOnTermination === undefined) return;
   const [mapping] = mappingsDeletedOnTermination(
@@ -224,7 +227,7 @@ export const describeFleetInstances = async (
   return Limit === undefined && After === undefined ? { Instances: views } : pageOf(views, Limit, After);
 };
 
-/** Leaves room for the rest of the response. */
+/** The maximum size of a page of instances. It leaves space for the rest of the response. */
 const PAGE_BYTES = MAX_RESPONSE_BYTES - 100_000;
 
 const pageOf = (

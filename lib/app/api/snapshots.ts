@@ -15,7 +15,7 @@ import { snapshotSetView } from '../views/snapshot-views.js';
 import { runGroupCommand } from './command.js';
 import { requireWatchedGroup } from './require-group.js';
 
-/** Lists a group's sets, newest first. The tags find them, so the group need not exist any more. */
+/** Lists a group's snapshot sets, newest first. They are found by their tags, so the group need not exist any more. */
 export const listSnapshotSets = async (
   runtime: Runtime,
   { ID, Set: name }: ApiParams<'Volume.Snapshots'>,
@@ -42,10 +42,10 @@ const refusalsOf = async ({ store }: Runtime, { id, setRequests }: GroupRecord, 
   );
 };
 
-/** A pass serves a request within seconds, so only a script's loop fills the list. */
+/** The maximum number of open snapshot requests. A pass serves a request within seconds, so only a script's loop reaches it. */
 const MAX_REQUESTS = 10;
 
-/** Asks the reconciler, which alone may create snapshots, for a manual set of one pet or of each. */
+/** Requests a manual snapshot set of one pet, or of every pet, from the reconciler, which alone may create snapshots. */
 export const requestSnapshot = (
   runtime: Runtime,
   { ID, Pet, RequestId }: ApiParams<'Volume.Snapshot'>,
@@ -84,7 +84,7 @@ export const requestSnapshot = (
         );
       const at = Math.max(now, (earlier.at(-1)?.at ?? 0) + 1);
       const set = snapshotSetName('manual', contentHash([ID, at]).slice(0, 12));
-      // A served request stays for a while, so that its command can still learn of a refusal.
+      // A completed request stays stored for a while, so that its command can still learn of a refusal.
       const retainedRequests = earlier.filter(
         (it, index) => open.includes(it) || index >= earlier.length - MAX_REQUESTS,
       );

@@ -26,7 +26,10 @@ export const stackDeclarationChange = (
     ? {}
     : { stackResources: withStackResource(stackResourcesOf(group), declaration) };
 
-/** A commit that changes nothing writes nothing, so its request is recorded separately. */
+/**
+ * Writes a stack's request to the group's record. A commit that changes nothing writes nothing, so its request is recorded
+ * separately.
+ */
 export const recordStackRequest = (
   runtime: Runtime,
   id: string,

@@ -103,29 +103,35 @@ export const rollBackStack = async (
   return answer;
 };
 
-/** The commit that undoes a stack's updates, except for the top-level keys `kept`. */
+/** The commit that undoes a stack's updates, except for the top-level keys in `unrestoredKeys`. */
 interface UndoCommit {
   readonly properties: Json;
   readonly origin: CommitOrigin;
   readonly unrestoredKeys: readonly string[];
 }
 
-/** The whole undo, the undos that keep more and more, and the keys that stay if all are refused. */
+/**
+ * The commits to try in turn: the complete undo, then undos that restore fewer and fewer keys. `changed` has the keys that stay if
+ * all are refused.
+ */
 interface UndoCandidates {
   readonly inTurn: readonly UndoCommit[];
   readonly changed: readonly string[];
-  /** Why the whole undo is not among them. */
+  /** Why the complete undo is not among the candidates. */
   readonly danger?: string;
 }
 
 interface UndoOutcome {
   readonly committed?: GroupCommitResult;
   readonly unrestoredKeys: readonly string[];
-  /** Why the whole undo was refused. */
+  /** Why the complete undo was refused. */
   readonly refusal: string | undefined;
 }
 
-/** A refusal would stop the stack in `UPDATE_ROLLBACK_FAILED`, so a refused rollback keeps as few of the update's keys as it can. */
+/**
+ * The sets of keys that a refused rollback leaves as the update set them, smallest first. A refusal would stop the stack in
+ * `UPDATE_ROLLBACK_FAILED`, so the rollback restores as much as it can.
+ */
 const UNRESTORED_KEY_CHOICES: readonly (readonly string[])[] = [
   ['Allocation'],
   INSTANCE_CONFIG_KEYS,
@@ -155,7 +161,10 @@ const reportNotRestored = async (runtime: Runtime, id: GroupId, why: string): Pr
   await publishEvents(runtime, [groupEvent(now, 'group.not-restored', id, reason, { what: `stack-${now}` })]);
 };
 
-/** The other configs since the first of these updates. A user's edit of the update's config has its role too. */
+/**
+ * Returns the configs that were committed since the first of these updates, except the config before it. They include a user's edit
+ * of the update's config, which has the update's role too.
+ */
 const withdrawnConfigs = async (
   runtime: Runtime,
   { id, history }: GroupRecord,
@@ -172,7 +181,7 @@ const withdrawnConfigs = async (
   return [...new Set(configs)].filter((it) => it !== earlier?.spec.configHash);
 };
 
-/** The commits that can undo those of these updates; `undefined` if they made none. */
+/** Returns the commits that can undo these updates; `undefined` if the updates committed nothing. */
 const undoCandidatesFor = async (
   runtime: Runtime,
   group: GroupRecord,
@@ -226,14 +235,18 @@ const undoCandidatesFor = async (
   };
 };
 
-/** The bucket of a `postgres` group is a part of its config, although it stands outside `CONFIG_KEYS`. */
+/**
+ * Whether the undo restores the earlier backup bucket. The bucket of a `postgres` group is a part of its config, although it is
+ * outside `INSTANCE_CONFIG_KEYS`.
+ */
 const restoresBucket = (from: Json, to: Json, earlier: Json): boolean =>
   hashedConfigParts(from).Backup?.Bucket !== hashedConfigParts(to).Backup?.Bucket &&
   configHashOf(to) === configHashOf(earlier);
 
 /**
- * A restore in place creates a cluster again, on renamed volumes. Returns the former name if these updates did that, and `properties`
- * would roll the new cluster onto it. After a restore that never started, the original cluster resumes there instead.
+ * Returns the name of the former volumes if these updates restored a cluster in place, which creates it again on renamed volumes,
+ * and `properties` would roll the new cluster onto the former ones. After a restore that never started, the original cluster
+ * resumes there instead.
  */
 const displacedVolume = async (
   runtime: Runtime,
@@ -255,7 +268,7 @@ const displacedVolume = async (
     .find((name) => volumes.some((it) => it.name === name));
 };
 
-/** `source` is the stored revision whose config the commit has, if there is one. */
+/** Returns the origin of an undo's commit. `source` is the stored revision whose config the commit has, if there is one. */
 const originOf = async (
   runtime: Runtime,
   group: GroupRecord,

@@ -11,7 +11,7 @@ import { commandsAmongSteps, stepView } from '../views/problem-views.js';
 const MAX_NAMED_ORPHANS = 10;
 const RESTORE_RUNBOOK_TEXT = 'follow "Restore the control plane" in docs/reference/runbooks.md';
 
-/** A group whose item cannot be read is not managed, and has no line of its own. */
+/** Returns the problem of a group whose item cannot be read. Such a group is not managed, and has no line of its own in the list. */
 export const damagedItemProblem = ([id, { message }]: readonly [GroupId, Error]): FleetProblemView => ({
   Level: 'blocked',
   Name: 'damaged item',

@@ -8,7 +8,7 @@ import { lastDocumentSize } from '../../core/scaling/kept-size.js';
 import { loadRevisionIfReadable } from '../commit/draft-revision.js';
 import type { Runtime } from '../runtime.js';
 
-/** A new resource's properties of the group, their hash, and the hash of all its properties. */
+/** The group's properties in a new resource, their hash, and the hash of all the resource's properties. */
 interface TakeoverProperties {
   readonly properties: Json;
   readonly document: string | undefined;
@@ -27,7 +27,7 @@ export const isUnchangedTakeover = async (
   const { id, stackResources, stackUpdates, history } = group;
   const [predecessor] = declaringStackResources(stackResourcesOf(group));
   if (predecessor?.document !== undefined) return predecessor.document === document;
-  // The unknown resource's last request may be on record. Its version differs in another stack.
+  // The last request of a predecessor without a stored document may be on record. Its version differs in another stack.
   const request = stackUpdates?.find(({ replaces }) => !stackResources?.some((it) => it.id === replaces));
   if (predecessor !== undefined && request?.version === version) return true;
   const current = await loadRevisionIfReadable(runtime, group);

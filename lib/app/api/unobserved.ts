@@ -4,7 +4,7 @@ import type { GroupStatus } from '../../core/group/group-status.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import type { Runtime } from '../runtime.js';
 
-/** One sweep may fail or be late. After two periods without an observation, the records count as stale. */
+/** The age at which the records count as stale: two sweep periods without an observation, since one sweep may fail or be late. */
 const MAX_AGE_MS = 2 * SWEEP_PERIOD_SECONDS * 1000;
 
 /** When a sweep last observed the fleet, if that is too long ago; `undefined` while the records are fresh. */
@@ -16,7 +16,7 @@ export const fleetUnobservedSince = async ({
   return seenAt !== undefined && clock.now() - seenAt > MAX_AGE_MS ? seenAt : undefined;
 };
 
-/** EC2's error, if sweeps run and fail for it. Call it only while the fleet is not observed. */
+/** Returns EC2's error if it currently makes the sweeps fail. Call it only while the fleet is not observed. */
 export const currentSweepFailure = async ({
   store,
   clock,

@@ -5,15 +5,15 @@ import { lastAppliedFile } from './last-applied.js';
 import type { CommitOrigin } from './origin.js';
 import type { CommitProposal } from './propose-commit.js';
 
-/** Ends the reports that a commit answers, even if it changes no spec. */
+/** Returns the change that clears the problems which a commit resolves, even if it changes no spec. */
 export const acknowledgementChange = (proposal: CommitProposal): GroupChange => ({
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
   ...((proposal.origin.name === 'api' || proposal.origin.upload) && clearedStackNotices(proposal.record)),
 });
 
 /**
- * A commit shows that the group is still wanted after a resource's Delete, and answers a rollback that left it different from its
- * template. A scale or a `Refresh` may be automatic, and does neither.
+ * Returns the change that clears two notices of a stack: a skipped Delete, since a commit shows that the group is still wanted, and
+ * a rollback that left the group different from its template. A scale or a `Refresh` may be automatic, and clears neither.
  */
 export const clearedStackNotices = (record: GroupRecord | undefined): GroupChange => {
   const [{ unrestored, ...newest } = { version: '' }, ...older] = record?.stackUpdates ?? [];
@@ -37,7 +37,7 @@ const takesBackFailure = ({ record, origin, parsed: { spec } }: CommitProposal):
   return previous.configHash === (failed ?? previous).configHash;
 };
 
-/** A file follows its own last version, whatever others have committed since. */
+/** Returns the revision of the previous document. For a file, that is its own last version, whatever others have committed since. */
 const previousDocument = (record: GroupRecord, { mark }: CommitOrigin): CommittedRevision | undefined => {
   const file = mark && lastAppliedFile(record);
   return record.history.find((it) => (file ? it.number === file.revision : isFromDocument(it)));

@@ -42,7 +42,10 @@ const sizeInForce = ({ clock }: Runtime, { revision, record }: RevisionDraft): n
       .allocation,
   );
 
-/** A flavor can refuse the size, as a quorum refuses an even one. A group that follows a load starts again from the new size. */
+/**
+ * Returns the draft with another size, or unchanged if the flavor refuses the size, as a quorum refuses an even one. A group that
+ * follows a load starts again from the new size.
+ */
 const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): RevisionDraft => {
   const { record } = draft;
   const parsed = parser.group(
@@ -64,7 +67,10 @@ const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): R
   };
 };
 
-/** Instances beyond `Max` are scaled in. Only a surge needs no consent: the document may be outdated, or a stopped instance wanted. */
+/**
+ * Returns the findings about adopted instances beyond `Max`, which are scaled in. That needs consent unless they are a surge: the
+ * document may be outdated, or a stopped instance still wanted.
+ */
 const surplusFindings = (
   { revision: { spec }, origin }: RevisionDraft,
   { ownCattle: found = 0, hasStopped }: InstanceAdoption,

@@ -27,17 +27,17 @@ import { isOfAnotherControlPlane } from './explain/explain-namesakes.js';
 export interface InstanceAdoption {
   /** Instances that the next pass adopts. */
   readonly ids: readonly InstanceId[];
-  /** How many of them are in the warm pool or retained, and so hold no place. */
+  /** How many adopted instances are in the warm pool or retained, and so fill no place. */
   readonly warm?: number;
   /** Adopted instances whose config differs from the declared one. They are not replaced. */
   readonly others: readonly InstanceId[];
-  /** Some of them already have this control plane's tag. */
+  /** Some adopted instances already have this control plane's tag. */
   readonly hasOwn?: boolean;
   /** Instances with this group's ID that belong to other control planes. */
   readonly namesakes?: readonly InstanceDescription[];
   /** The number of places that the instances fill, if all are cattle with this control plane's tag. */
   readonly ownCattle?: number;
-  /** Some of them are stopped, apart from the warm pool. */
+  /** Some adopted instances outside the warm pool are stopped. */
   readonly hasStopped?: boolean;
   /** Records of members have outlived the group's item. */
   readonly hasLeftovers?: boolean;
@@ -167,7 +167,7 @@ const tooManyToAdoptError = (
   );
 };
 
-/** A pet without its own logical ID would be terminated as surplus, or block every rollout. */
+/** Refuses to adopt a pet without a declared and free logical ID. It would be terminated as surplus, or block every rollout. */
 const requireFreeLogicalIds = (
   group: GroupId,
   adopted: readonly InstanceDescription[],

@@ -12,7 +12,7 @@ export type CommitPrecondition = 'document' | StoredBasis;
 interface StoredBasis {
   /** 0 for a group that does not exist. */
   readonly revision: number;
-  /** Absent where it is unknown. */
+  /** The group's watch state; absent where it is unknown. */
   readonly watch?: WatchState;
 }
 

@@ -19,7 +19,10 @@ const JOINT_CHECKS: readonly JointCheck[] = [
   duplicateClaimIssues,
 ];
 
-/** The refusals of one group: those of `CHECKS`, the open questions of a strict commit, and a lack of room in its item. They apply before every write. */
+/**
+ * Returns the refusals of one group: the issues from `COMMIT_CHECKS`, the open questions of a strict commit, and a lack of space in
+ * its item. They apply before every write.
+ */
 export const groupCommitIssues = (
   runtime: Runtime,
   request: CommitRequest,
@@ -31,8 +34,8 @@ export const groupCommitIssues = (
 ];
 
 /**
- * The refusals of `proposals` together. The `accepted` groups of the same commit count at their new revisions, whether they are
- * written yet or not, and are not judged again.
+ * Returns the refusals that concern `proposals` together. The `accepted` groups of the same commit count at their new revisions,
+ * whether they are written yet or not, and are not judged again.
  *
  * These checks do not apply to an open commit: it promises that all its groups will be written.
  */

@@ -54,7 +54,10 @@ export const commitRecordChange = async (
   };
 };
 
-/** An empty group adopts nothing. It counts as restored if the fleet is frozen and its commit restores another group. */
+/**
+ * Whether the commit restores a group whose record was lost. An empty group adopts nothing, so it counts as restored if the fleet
+ * is frozen and its commit restores another group.
+ */
 const restoresSpec = (
   { origin, restoresGroups }: CommitRequest,
   { record, adoption }: CommitProposal,
@@ -81,7 +84,10 @@ export const lastFileChange = (
   };
 };
 
-/** A stack's request is recorded in the same write as its revision, so that its rollback knows what was committed. */
+/**
+ * Returns the change that records a stack's request. It is written together with the revision, so that the stack's rollback knows
+ * what was committed.
+ */
 const stackUpdatesAfter = (
   { origin: { stack } }: CommitRequest,
   record: GroupRecord | undefined,
@@ -104,8 +110,9 @@ const stackUpdatesAfter = (
 };
 
 /**
- * No resource declares a new group, unless the group is restored or a stack's request names no resource. A restore adopts this control
- * plane's instances. An empty group has none, so the fleet's freeze is the sign of its restore.
+ * Returns the CloudFormation resources that declare the group after the commit. A new group starts with none, unless the group is
+ * restored or a stack's request names no resource. A restore adopts this control plane's instances. An empty group has none, so the
+ * fleet's freeze is the sign of its restore.
  */
 const stackResourcesAfter = (
   { origin: { stack } }: CommitRequest,
@@ -182,7 +189,7 @@ const lifecycleChange = (
     now,
   );
 
-/** Refuses a commit that leaves its group's item too little room. A revision that was stored before is not refused. */
+/** Refuses a commit that leaves too little space in its group's item. A revision that was stored before is not refused. */
 export const itemSpaceIssues = (
   runtime: Runtime,
   request: CommitRequest,
@@ -201,7 +208,10 @@ export const itemSpaceIssues = (
   return message === undefined ? [] : [{ path: `groups.${id}`, message }];
 };
 
-/** The document as it was sent. A proposal's may hold a size or an encryption step that it took over from the revision in force. */
+/**
+ * Returns the spec as it was sent. A proposal's spec may have a size or an encryption step that it took over from the revision in
+ * force.
+ */
 export const specAsSent = (request: CommitRequest, parsed: ParsedSpec): ParsedSpec =>
   request.specs.find((sent) => sent.spec.id === parsed.spec.id) ?? parsed;
 

@@ -31,7 +31,7 @@ export interface CommitEffects extends RevisionDraft {
   /** The members, without the warm pool and retained instances. */
   readonly records: readonly InstanceRecord[];
   readonly adoption: InstanceAdoption;
-  /** Absent if the group cannot have any. */
+  /** The group's volumes; absent if it cannot have any. */
   readonly volumes: GroupVolumes | undefined;
   readonly members: MemberComparison;
   /** `before` and `revision` with their effective sizes, which `Scaling` may make differ from the declared ones. */
@@ -94,7 +94,7 @@ export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): P
   ];
   const { outdated } = members;
   const changed = before === undefined || !isRepeated || adoption.ids.length > 0;
-  // The plan does not claim replacements that belong to a running or held rollout.
+  // The plan does not count replacements that belong to a running, paused or stopped rollout.
   const begins =
     outdated > 0 &&
     parsed.spec.updating.strategy === 'rolling' &&
@@ -141,7 +141,7 @@ export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): P
   };
 };
 
-/** Only an unwatch or a lost table leaves a plugin's instances to adopt. */
+/** Finds the instances that the commit adopts. A plugin's instances can be adopted only after an unwatch or a lost table. */
 const adoptionOf = async (
   runtime: Runtime,
   { parsed: { spec }, record, before, isPlugin }: RevisionDraft,
@@ -150,6 +150,6 @@ const adoptionOf = async (
     ? { ids: [], others: [] }
     : findInstancesToAdopt(runtime, spec.id, spec, record);
 
-/** A commit to such a group is refused anyway, so adoption is skipped. */
+/** Whether the group is being destroyed or unwatched. A commit to such a group is refused anyway, so adoption is skipped. */
 const isEnding = (record: GroupRecord | undefined): boolean =>
   record?.watch === 'destroying' || record?.watch === 'freeing';

@@ -17,11 +17,11 @@ import { isRollbackOrigin } from './origin.js';
 import { isRevisionStillSigned } from './require-signed.js';
 import { teamLaunchRefusal } from './team-limits.js';
 
-/** The steady revision, which fills places until the committed one has proved itself. */
+/** The steady revision, from which missing instances are launched until the committed one is verified. */
 export interface FallbackRevision {
   readonly revision: Revision;
   readonly limit: FallbackLimit | undefined;
-  /** A rollback has withdrawn it, and a release has interrupted that rollback. */
+  /** A rollback has withdrawn this revision, and a release has interrupted that rollback. */
   readonly isWithdrawn?: boolean;
 }
 
@@ -88,7 +88,10 @@ const mayUse = (
   isRevisionStillSigned(runtime, record, revision.number) &&
   (runtime.team === undefined || teamLaunchRefusal(runtime, runtime.team, revision) === undefined);
 
-/** A cluster may heal from any revision that its members run, so the same decision is stored for each of them. */
+/**
+ * Returns the configs of current members that the caller could not roll back to. A cluster may heal from any revision that its
+ * members run, so the decision is stored for each config.
+ */
 export const configsBarredForCaller = async (
   runtime: Runtime,
   { record, before, revision: { spec, quorum }, origin }: RevisionDraft,

@@ -59,7 +59,7 @@ export const commitGroups = async (
   ];
   if (issues.length > 0)
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);
-  // A proposal in the bucket is reviewed before it is signed.
+  // A proposal in the bucket needs no signatures, because it is reviewed before it is signed.
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireProposalsSigned(fresh);
   if (request.pretend) return first.map(plannedOf);
   requirePlansCurrent(request.basedOn, fresh);
@@ -119,8 +119,8 @@ const plannedOf = (proposal: CommitProposal): GroupCommitResult => ({
 });
 
 /**
- * Writes one group's proposal. After a write conflict, it proposes and checks again. `whole` has the proposals of all groups of the
- * commit, unless the commit is open.
+ * Writes one group's proposal. After a write conflict, it proposes and checks again. `allProposals` has the proposals of all groups
+ * of the commit, unless the commit is open.
  */
 export const commitOneGroup = async (
   runtime: Runtime,
@@ -158,7 +158,7 @@ export const commitOneGroup = async (
   }
 };
 
-/** A document that changes nothing is still the last document. */
+/** Records a document that changes no spec, because it still counts as the group's last document. */
 const recordDocument = async (
   runtime: Runtime,
   request: CommitRequest,
@@ -206,7 +206,8 @@ const writeProposal = async (
   await runtime.store.putSpec(revision.specHash, stored);
   const entry = historyEntryOf(runtime, request, revision, now);
   const change = await commitRecordChange(runtime, request, proposal, entry, committed);
-  // Leftover records refuse a write with a lower fencing number than their own. No count of passes reaches the time.
+  // Leftover records refuse a write with a lower fencing number than their own. The current time exceeds any count of passes, so it
+  // is a safe start.
   const fence = proposal.adoption.hasLeftovers ? now : 0;
   if (record === undefined) await runtime.store.create({ ...newGroup(id, entry, now), fence, ...change });
   else

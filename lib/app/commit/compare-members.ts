@@ -10,7 +10,7 @@ import type { InstanceAdoption } from './adoption.js';
 /** A group's members, including those that the commit adopts, compared with the declared config. */
 export interface MemberComparison {
   readonly count: number;
-  /** A rolling update replaces these. */
+  /** The number of members that a rolling update replaces. */
   readonly outdated: number;
   readonly upToDate: number;
   /** Members with another config that are not replaced, because they were or are being adopted. */
@@ -61,7 +61,10 @@ export const compareMembersToConfig = (
   };
 };
 
-/** The next pass launches up to the declared size, or only up to `basis` during a rollout: a group grows after it has rolled. */
+/**
+ * Returns the places that are filled after the next pass. It launches up to the declared size, or only up to `basis` during a
+ * rollout: a group grows after it has rolled.
+ */
 const afterNextPass = ({ basis, declared }: GroupRecord, { count, slots }: FilledPlaces): FilledPlaces => {
   if (basis === undefined) return { count: Math.max(count, declared) };
   const grown = { count: Math.max(count, declaredSize(basis)) };

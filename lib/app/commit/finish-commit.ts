@@ -89,7 +89,10 @@ const basisOf = ({ before, watch }: OpenCommit['groups'][number]): CommitPrecond
   ...(watch === undefined ? {} : { watch }),
 });
 
-/** Proposes nothing for a group that has this spec, or that was committed, unwatched or destroyed since. */
+/**
+ * Proposes one group of the commit again. It proposes nothing for a group that has this spec, or that was committed, unwatched or
+ * destroyed since.
+ */
 const proposeAgain = async (
   runtime: Runtime,
   commit: OpenCommit,
@@ -105,7 +108,7 @@ const proposeAgain = async (
     runtime.log.warn('a spec of a commit that was cut off cannot be read', { group: id, commit: commit.id });
     return [];
   }
-  // The dry runs were made before the commit was accepted.
+  // Dry runs are skipped, because they were made before the commit was accepted.
   const functions = { ...runtime.functions, call: async () => [] };
   return [
     await proposeCommit(

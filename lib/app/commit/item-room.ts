@@ -17,7 +17,10 @@ interface GroupItemState {
 const reservedItemBytes = ({ group, revision }: GroupItemState): number =>
   claimedItemBytes(group, revision) + dynamoDbBytes(group.adopting);
 
-/** Why the group's item has no room for a change; `undefined` if it has, or if the change claims no more than before. */
+/**
+ * Returns why the group's DynamoDB item has no space for a change; `undefined` if it has, or if the change needs no more space than
+ * before.
+ */
 export const whyItemTooLarge = (
   id: string,
   before: GroupItemState,
@@ -29,7 +32,7 @@ export const whyItemTooLarge = (
   return `the state of group "${id}" could grow to ${kilobytes(bytes)} KB, and DynamoDB stores at most ${kilobytes(MAX_ITEM_BYTES)} KB: ${itemSizeRemedy(id, after)}`;
 };
 
-/** Fewer leftover volumes than this are not what fills an item. */
+/** The number of leftover volumes from which the advice names them as the cause of a full item. */
 const MANY_VOLUMES = 25;
 
 const itemSizeRemedy = (id: string, { group, revision }: GroupItemState): string => {

@@ -32,7 +32,10 @@ const ENCRYPTION_EFFECT_TEXTS: Readonly<Record<EncryptionStep, string>> = {
   required: 'Clients that do not encrypt cannot connect any more',
 };
 
-/** The stored spec is lost, and `none` and `required` have the same config hash. */
+/**
+ * The warning for a running cluster whose encryption is unknown: its stored spec is lost, and `none` and `required` have the same
+ * config hash.
+ */
 const ENCRYPTION_UNKNOWN_WARNING =
   'Without Encryption, new members of this running cluster do not encrypt. Clusters are encrypted by default: if this one is, add "Encryption": "required"';
 
@@ -83,11 +86,17 @@ export const decideEncryption = async (
     : as('none');
 };
 
-/** A rollback moves encryption back by one step. If its target is further away, it restores everything except encryption. */
+/**
+ * Returns the encryption after a rollback, which moves it back by one step. If the target is further away, the rollback restores
+ * everything except encryption.
+ */
 const encryptionAfterRollback = (from: EncryptionStep, stored: EncryptionStep): EncryptionStep =>
   nextEncryptionStep(from, stored) === stored ? stored : from;
 
-/** Members also launch from the steady revision, so a cluster stays within one step of it, and may always return to it. */
+/**
+ * Returns why the cluster cannot move to this encryption step now. Members also launch from the steady revision, so a cluster stays
+ * within one step of it, and may always return to it.
+ */
 const transitionProblem = async (
   { store }: Pick<Runtime, 'store'>,
   { id, watch, steady, configHash, orders, rollsSince, rolledBackTo }: GroupRecord,

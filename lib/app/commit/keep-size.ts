@@ -73,7 +73,7 @@ const sizeToKeep = (
   const size = sizeToCarryOver(record, current.spec, requested.spec);
   if (size === undefined) return {};
   const last = lastDocumentSize(record);
-  // The declared size has no effect on a group that keeps following a load.
+  // The plan says nothing for a group that keeps following a load, because the declared size has no effect on it.
   const lines = (line: string) =>
     scalesOnLoadOrAlarms(current.spec.scaling) && scalesOnLoadOrAlarms(requested.spec.scaling) ? [] : [line];
   if (last === written)
@@ -93,7 +93,10 @@ const sizeToKeep = (
     : {};
 };
 
-/** As in `kubectl apply`, an Allocation that the file did not change does not undo a later scale. */
+/**
+ * Returns the current allocation if a later scale set it and the file has not changed its own. As in `kubectl apply`, an unchanged
+ * value does not undo the scale.
+ */
 const keepsScale = (
   { spec: { allocation } }: ParsedSpec,
   { record, current, repeatsAllocation }: StoredSizeContext,

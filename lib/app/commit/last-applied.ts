@@ -22,7 +22,10 @@ export const lastAppliedFile = ({ applied, upload, history }: GroupRecord): Appl
   return isFollowed ? undefined : { ...upload.document, file: `s3:${upload.key}` };
 };
 
-/** A stored upload may lack `applied`. Such a file follows its own last version, whatever was committed since. */
+/**
+ * Returns the last version of the same uploaded file, for a stored upload that lacks `applied`. Such a file follows its own last
+ * version, whatever was committed since.
+ */
 const lastUpload = ({ applied, upload }: GroupRecord, origin: CommitOrigin): AppliedDocument | undefined =>
   upload?.document &&
   upload.key === groupFileKeyOf(origin) &&
@@ -70,7 +73,10 @@ export const lastAppliedDocument = async (
   };
 };
 
-/** A stored history may lack the document. The oldest revision after the gap then stands for it. */
+/**
+ * Returns the newest revision that came from a document. If the stored history lacks it, the oldest revision after the gap stands
+ * for it.
+ */
 const newestDocument = ({ history, revision }: GroupRecord): CommittedRevision | undefined => {
   const document = history.find(isFromDocument);
   const oldest = history.findLast(({ number }, index) => number === revision - index);

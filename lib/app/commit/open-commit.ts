@@ -9,10 +9,10 @@ import { storeRevertedDocument } from './store-document.js';
 /** The maximum number of concurrent writes in one commit. */
 export const COMMIT_WRITES_AT_ONCE = 25;
 
-/** Added to a function's timeout: until then its writes may still arrive. */
+/** The margin that is added to a function's timeout, during which its writes may still arrive. */
 export const LATE_WRITE_MARGIN_MS = 10_000;
 
-/** The time for a commit's writes, after which `finishCommit` takes over. Both write conditionally, so they may overlap. */
+/** The time for a commit's writes, after which `finishInterruptedCommit` takes over. Both write conditionally, so they may overlap. */
 const WRITING_MS = 60_000;
 
 /** Records a commit of several groups before the first write, so that it can be finished after a crash. One group needs no record. */
@@ -38,7 +38,7 @@ export const recordOpenCommit = async (
     const admission = signed?.get(spec.id)?.admission;
     return admission === undefined ? {} : { file: admissions.indexOf(admission) };
   };
-  // The file names of a thousand groups might not fit into the item. The next commit stores them.
+  // The mark omits the file name, because the names of a thousand groups might not fit into the item. The next commit stores them.
   const markOf = ({ spec }: CommitProposal['parsed']) => {
     const mark = marks?.get(spec.id);
     return mark && { mark: { allocation: mark.allocation, rest: mark.rest } };

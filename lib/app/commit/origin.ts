@@ -21,9 +21,9 @@ export interface CommitOrigin {
   readonly restart?: true;
   /** The pins of the revision to restore, so that a rollback launches the same images. */
   readonly pins?: PinnedValues;
-  /** The number of that revision. */
+  /** The number of the revision that a rollback restores. */
   readonly restores?: number;
-  /** Its config hash, if a kept subnet changes that. */
+  /** The config hash of the restored revision, if a preserved subnet changes the hash. */
   readonly targetConfig?: ConfigHash;
   /** The rollback keeps `Scaling.Max`. */
   readonly keepsMax?: true;
@@ -33,7 +33,7 @@ export interface CommitOrigin {
   readonly rejected?: readonly string[];
   /** The commit repeats a stored revision, possibly with another size. `admission` is that revision's. */
   readonly again?: true;
-  /** The caller of the interrupted commit that this one completes may not use the fallback. */
+  /** The caller of the interrupted commit that this one completes may not launch from the fallback revision. */
   readonly limitsFallback?: true;
   /** The document is an edit of the stored spec. Its author saw the current size, so another `Size` counts as a scale. */
   readonly edited?: true;
@@ -51,7 +51,10 @@ export interface CommitOrigin {
     readonly reverts?: true;
     readonly document?: SpecHash;
   };
-  /** The commit is a stack's update, or its rollback: then with the updates that stay in force, and the `Size` of its template. */
+  /**
+   * The commit is a stack's update or its rollback. A rollback carries the updates that stay in force, and the `Size` of its
+   * template.
+   */
   readonly stack?:
     | { readonly update: StackUpdate; readonly declaration?: StackDeclaration | undefined }
     | {
@@ -66,20 +69,20 @@ export interface CommitOrigin {
   readonly says?: readonly string[];
 }
 
-/** A proposal stands for the file of the same name under `groups/`. */
+/** Returns the key of the uploaded file. For a proposal, it is the key of the file of the same name under `groups/`. */
 export const groupFileKeyOf = ({ upload }: CommitOrigin): string | undefined =>
   upload?.key.startsWith(PROPOSED_PREFIX)
     ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_PREFIX.length)}`
     : upload?.key;
 
-/** The history records the commit as a rollback. */
+/** Whether the history records the commit as a rollback. */
 export const isRollbackOrigin = ({ name, reverts }: CommitOrigin): boolean =>
   name === 'rollback' || reverts !== undefined;
 
-/** The commit is a stack's rollback. */
+/** Whether the commit is a stack's rollback. */
 export const undoesStackUpdate = ({ stack }: CommitOrigin): boolean =>
   stack !== undefined && 'remaining' in stack;
 
-/** The commit is a rollback of the group, or of its stack. */
+/** Whether the commit is a rollback of the group, or of its stack. */
 export const isGroupOrStackRollback = (origin: CommitOrigin): boolean =>
   isRollbackOrigin(origin) || undoesStackUpdate(origin);

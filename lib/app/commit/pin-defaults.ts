@@ -34,8 +34,9 @@ interface LaunchDefaultsContext {
 }
 
 /**
- * Pins one hop for a cluster and encrypted root volumes, for a config that is new to the group. A config that the group runs keeps
- * what it has: a rollback compares only hashes and images, so it could not undo a default that a restart had added.
+ * Pins the launch defaults for a config that is new to the group: a metadata hop limit of 1 for a cluster, and encrypted root
+ * volumes. A config that the group already runs keeps its pins: a rollback compares only hashes and images, so it could not undo a
+ * default that a restart had added.
  */
 export const pinLaunchDefaults = async (
   runtime: Runtime,
@@ -49,7 +50,7 @@ export const pinLaunchDefaults = async (
     const stored = storedRootDevices(launchedImageIds(properties, pins), running);
     if (stored !== undefined) return stored;
     const lookup = runtime.pins.rootDevices(properties, pins);
-    // A rollback must not fail for want of a default.
+    // A rollback continues without the default if EC2 does not answer.
     return isGroupOrStackRollback(origin) ? unlessEc2Unavailable(lookup) : lookup;
   };
   const same = running.find((it) => it.spec.configHash === spec.configHash);
@@ -70,7 +71,7 @@ export const pinLaunchDefaults = async (
   return {
     pins: pinned,
     says: explainDefaults(properties, pinned, running[0]),
-    // No health check notices that containers have lost the role.
+    // A lower hop limit is refused, because no health check notices that containers have lost the role.
     issues:
       lowersLimit && !isGroupOrStackRollback(origin)
         ? [{ path: HOP_LIMIT_PATH, message: STATE_THE_LIMIT }]

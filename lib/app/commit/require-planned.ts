@@ -30,7 +30,10 @@ const linesOf = ({ plan, destroys, question }: CommitProposal): readonly string[
   ...(question === undefined || plan.includes(question) ? [] : [question]),
 ];
 
-/** @throws {ConfirmationNeededError} with the new plans, unless each group has the revision that the user's plan was made for. */
+/**
+ * Checks that each group still has the revision that the user's plan was made for.
+ * @throws {ConfirmationNeededError} with the new plans.
+ */
 export const requirePlansCurrent = (
   basedOn: BaseRevisionsByGroup | undefined,
   proposals: readonly CommitProposal[],

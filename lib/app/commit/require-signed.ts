@@ -70,8 +70,8 @@ export const requireProposalsSigned = (proposals: readonly { readonly unsigned?:
 };
 
 /**
- * An old revision may be restored only if its signatures still meet the threshold. This blocks revisions that were signed with a
- * stolen key, committed in an emergency, or committed before signing was required.
+ * Checks that an old revision's signatures still meet the threshold, so that it may be restored. This blocks revisions that were
+ * signed with a stolen key, committed in an emergency, or committed before signing was required.
  * @throws {NotSignedError}
  */
 export const requireStillSigned = (

@@ -30,7 +30,7 @@ export interface RollbackSpec {
   readonly properties: Json;
   readonly pins: PinnedValues;
   readonly admission: SignatureAdmission;
-  /** The target's config hash, if a kept subnet changes it. */
+  /** The target's config hash, if a preserved subnet changes the hash. */
   readonly targetConfig?: ConfigHash;
   /** The target's `Max`, or its `Size` if it has no `Scaling`, is below the size in force. */
   readonly keepsMax?: true;
@@ -49,7 +49,10 @@ export interface RollbackContext {
 
 const INTERFACE_IDS_PATH = ['Instance', 'Properties', 'NetworkInterfaceIds'];
 
-/** A rollback to a named revision keeps only the size of a group that was scaled since, and the `Max` that its size needs. */
+/**
+ * Returns the spec for a rollback to a named revision. It preserves only the size of a group that was scaled since, and the `Max`
+ * that this size needs.
+ */
 export const rollbackSpecForRevision = (rollback: RollbackContext): RollbackSpec => {
   const { record, good, current } = rollback;
   const plain = buildRollbackSpec(rollback, wasScaledSince(record, good.number), []);
@@ -92,7 +95,10 @@ export const rollbackSpecCandidates = async (
   );
 };
 
-/** A tag or target group stays only if a revision whose signatures count has its current value. */
+/**
+ * Returns the rollback's spec with the later changes, except a tag or target group whose current value is in no revision with valid
+ * signatures.
+ */
 const keepingSigned = (
   rollback: RollbackContext,
   { steps, current }: RollbackSpan,
@@ -167,7 +173,7 @@ const buildRollbackSpec = (
   };
 };
 
-/** The plan lines of a restoration, given the issues of the better ones. */
+/** Returns the plan lines of a rollback's spec, given the issues for which the better candidates were refused. */
 export const rollbackSpecPlanLines = (
   { says, isFallback }: Pick<RollbackSpec, 'says' | 'isFallback'>,
   [issue]: readonly InputIssue[],

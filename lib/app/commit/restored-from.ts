@@ -29,7 +29,10 @@ const newestData = ({ record, revision }: RevisionDraft): VolumeRecord | undefin
     ?.filter((it) => declaresVolume(revision, it) && dataRecencyOf(it) > 0)
     .sort((one, other) => dataRecencyOf(other) - dataRecencyOf(one))[0];
 
-/** The commit brings back the data that the group had when it was destroyed, and not that of an earlier group with its ID. */
+/**
+ * Whether the commit brings back the data that the group had when it was destroyed, and not the data of an earlier group with its
+ * ID.
+ */
 const resumesData = (draft: RevisionDraft): boolean => {
   const newest = newestData(draft);
   return newest !== undefined && declaresVolume(draft.current, newest);

@@ -9,7 +9,7 @@ export const returnsToSteadyConfig = ({
   parsed,
 }: RevisionDraft): boolean => {
   const steady = record?.steady?.configHash;
-  // A kept subnet or a step of encryption changes the hash of the config that was asked for.
+  // A preserved subnet or a step of encryption changes the hash of the requested config, so each variant is compared.
   const requestedHashes = [origin.targetConfig, written.spec.configHash, parsed.spec.configHash];
   return steady !== undefined && steady !== current?.spec.configHash && requestedHashes.includes(steady);
 };

@@ -12,7 +12,8 @@ import type { CommitOrigin } from './origin.js';
 
 /**
  * Turns a document into a rollback if an alarm would refuse it and it returns to the config of the default rollback target,
- * `revertTarget` or `leftForNewer`. That alarm may not clear before the release is undone. @returns `undefined` for any other commit.
+ * `fileRevertTarget` or `revisionLeftForNewerConfig`. That alarm may not clear before the release is undone.
+ * @returns `undefined` for any other commit.
  */
 export const rollbackOriginIfRevert = async (
   runtime: Runtime,

@@ -56,7 +56,7 @@ export const verifyUploadSignatures = async (
   };
 };
 
-/** For `results/`. */
+/** Returns the names of the signers, for the file under `results/`. */
 export const signedByView = ({ signatures = [] }: SignatureAdmission = {}): { readonly signedBy?: string } =>
   signatures.length === 0 ? {} : { signedBy: signerNamesText(signatures) };
 

@@ -31,7 +31,10 @@ const hasRolledBackConfig = ({ record, applied, written }: SkippedGroup): boolea
   return record.watch !== 'destroyed' && withdrawnRevisionOfConfig(record, configHash) !== undefined;
 };
 
-/** Says how a skipped group differs from its file, and whether a commit with this `message` is answerable for its revision. */
+/**
+ * Returns the commit result of a skipped group: how it differs from its file, and the revision to wait for if an earlier commit
+ * with this `message` made it.
+ */
 export const skippedGroupResult = async (
   runtime: Runtime,
   skipped: SkippedGroup,
@@ -57,7 +60,10 @@ export const skippedGroupResult = async (
   };
 };
 
-/** A job that runs again reports the outcome of its first run. Once its revision has converged, later changes are not its concern. */
+/**
+ * Whether the caller should wait for the revision that an earlier commit with the same message made. A job that runs again reports
+ * the outcome of its first run. Once its revision has converged, later changes are not its concern.
+ */
 const isAwaited = ({ record, applied }: SkippedGroup, message: string | undefined): boolean => {
   const entry = record.history.find(({ number }) => number === applied.revision);
   if (message === undefined || entry?.message !== message || record.watch !== 'watched') return false;

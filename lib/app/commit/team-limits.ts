@@ -91,7 +91,10 @@ export const requireTeamMayCommit = async (runtime: Runtime, commit: TeamCommit)
     await requireOwnMembers(runtime, team, record, stored, acting);
 };
 
-/** The commands of a document also run on the instances that it adopts. @throws {HoldfastError} `NotAllowed` */
+/**
+ * Checks that the team may run the document's commands on the instances that the commit adopts.
+ * @throws {HoldfastError} `NotAllowed`
+ */
 export const requireTeamMayAdopt = async (
   runtime: Runtime,
   { revision, origin }: Pick<TeamCommit, 'revision' | 'origin'>,
@@ -136,7 +139,10 @@ const foreignCluster = (runtime: Runtime, team: Team, revision: Revision): strin
 const ROLL_FIRST =
   "first commit one of the team's profiles and clusters, and wait until the group has converged";
 
-/** Members keep their profile until they are replaced, and a held rollout launches more from the steady revision. */
+/**
+ * Checks that the group's members, and the revisions that it may launch from, have the team's profiles and clusters. Members keep
+ * their profile until they are replaced, and a paused rollout launches more from the steady revision.
+ */
 const requireOwnMembers = async (
   runtime: Runtime,
   team: Team,
@@ -177,7 +183,7 @@ const requireOwnInstances = async (
 
 const READS_AT_ONCE = 25;
 
-/** An address is another team's if a group of others runs on it, declares it or joins it. */
+/** Refuses to join an address of another team: one that another team's group runs on, declares or joins. */
 const requireOwnAddresses = async (
   runtime: Runtime,
   team: Team,

@@ -6,7 +6,7 @@ import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
 
-/** Resolves to `undefined` if EC2 cannot be asked now. A commit then goes on without the answer. */
+/** Resolves to `undefined` if the EC2 call is refused or fails transiently. A commit then goes on without the answer. */
 export const unlessEc2Unavailable = <Answer>(lookup: Promise<Answer>): Promise<Answer | undefined> =>
   lookup.catch((error: unknown) => {
     if (isTransientError(error) || error instanceof RefusedError) return undefined;

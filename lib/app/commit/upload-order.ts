@@ -26,7 +26,10 @@ export const isUploadApplied = (record: GroupRecord | undefined, origin: CommitO
   return order === 'older' || order === 'same';
 };
 
-/** Like `isApplied`, but asks the bucket where the sequencers are unordered. The record must have been read before the call. */
+/**
+ * Whether the group has this upload already, or a newer one. Unlike `isUploadApplied`, it reads the bucket where the sequencers are
+ * unordered. The record must have been read before the call.
+ */
 export const isSupersededUpload = async (
   { bucket }: Pick<Runtime, 'bucket'>,
   record: GroupRecord | undefined,

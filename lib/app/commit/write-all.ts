@@ -19,7 +19,7 @@ type GroupWriteOutcome = GroupCommitResult | { readonly id: GroupId; readonly er
 
 /**
  * Writes every group of a commit concurrently. If one is refused because it changed meanwhile, the others are still written, and
- * the error says how many. `open` is the commit's record: it is kept when `finishCommit` must retry some groups.
+ * the error says how many. `open` is the commit's record: it stays when `finishInterruptedCommit` must retry some groups.
  */
 export const writeAllProposals = async (
   runtime: Runtime,
@@ -72,7 +72,7 @@ const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
       ...runtime,
       store: {
         ...runtime.store,
-        // A group is read again after a conflict, which a freeze of the fleet may have caused.
+        // The cached fleet is dropped when a group is read again after a conflict, which a freeze of the fleet may have caused.
         read: (id: GroupId) => {
           fleet = undefined;
           return runtime.store.read(id);

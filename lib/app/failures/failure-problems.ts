@@ -62,7 +62,7 @@ const alarmView = ({ name, since }: FailingFunction): FleetProblemView => ({
   Steps: [stepView(readLogStep(name))],
 });
 
-/** The console lists groups every few seconds, and CloudWatch bills each read. */
+/** How long the functions' alarm states are cached. The console lists groups every few seconds, and CloudWatch bills each read. */
 const FRESH_MS = 30_000;
 const READ_MS = 2_000;
 const lastRead = new WeakMap<
@@ -70,7 +70,7 @@ const lastRead = new WeakMap<
   { readonly at: Instant; readonly raised: readonly FailingFunction[] }
 >();
 
-/** `status` must answer without CloudWatch too. */
+/** Returns the functions whose alarm is raised, or none if CloudWatch does not answer: `status` must work without it. */
 const raisedAlarms = async ({ functionAlarms, clock, log }: Runtime): Promise<readonly FailingFunction[]> => {
   const at = clock.now();
   const known = lastRead.get(functionAlarms);

@@ -17,7 +17,7 @@ export interface FailureRecorderRuntime extends Pick<Runtime, 'clock' | 'failure
   readonly store: FailureStore;
 }
 
-/** Keeps one write within DynamoDB's 4 KB for an expression. */
+/** The maximum number of expired failures that one write removes, to stay within DynamoDB's 4 KB for an expression. */
 const MAX_PRUNED_FAILURES = 20;
 
 /**

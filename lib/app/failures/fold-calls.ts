@@ -13,7 +13,7 @@ const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: Att
   return item.Diagnosis?.Calls?.includes(Call.Action) === true;
 };
 
-/** Joins the entries that one call has caused, in the place of the first. */
+/** Merges the entries that one failing call has caused, at the position of the first. */
 export const mergeEntriesOfSameCall = (
   entries: readonly NonEmptyAttentionItems[],
 ): readonly NonEmptyAttentionItems[] =>

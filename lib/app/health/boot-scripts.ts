@@ -1,4 +1,4 @@
-/** Asks nodes how their boot scripts have run (docs/internals/protocol/health.md#boot-scripts). */
+/** Reads from nodes how their boot scripts have run (docs/internals/protocol/health.md#boot-scripts). */
 
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
@@ -16,7 +16,7 @@ import { type ProbeRuntime, runProbe } from './run-probe.js';
 
 type BootScriptRuntime = ProbeRuntime & Pick<Runtime, 'flavors'>;
 
-/** Returns the command that asks for the boot script's result, if EC2's status checks alone judge the revision's members. */
+/** Returns the command that reads the boot script's result, if EC2's status checks alone judge the revision's members. */
 export const firstBootCommand = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { spec, pins, targetGroups }: Revision,
@@ -25,7 +25,7 @@ export const firstBootCommand = (
     ? undefined
     : flavors.find(spec.flavor.plugin)?.firstBoot?.(spec.flavor.properties);
 
-/** Returns the answers of the nodes that know. A failed call counts as no answer. */
+/** Returns the boot script's result of each node that reports one. A failed call counts as no answer. */
 export const readBootScriptResults = async (
   runtime: ProbeRuntime,
   command: NodeCommand,
@@ -42,7 +42,7 @@ export const readBootScriptResults = async (
   return { boots, isThrottled: [...failedCalls.values()].some(({ throttled }) => throttled) };
 };
 
-/** Holds back the healthy reports of the members whose boot script a rollout waits for. */
+/** Combines the healthy reports of the members that a rollout waits for with the results of their boot scripts. */
 export const withBootScriptResults = async (
   runtime: BootScriptRuntime,
   revision: Revision,

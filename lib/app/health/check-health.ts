@@ -30,7 +30,10 @@ export interface RolloutCheckResult {
   readonly seconds: number;
 }
 
-/** A rollout gets a pass at least this often, so that a dead execution is noticed soon. */
+/**
+ * The longest time for which the health-check machine loops. A rollout gets a pass at least this often, so that a dead execution is
+ * noticed soon.
+ */
 export const MAX_CHECK_LOOP_MS = 110_000;
 
 /**
@@ -90,7 +93,7 @@ export const checkRolloutHealth = async (
           graceEndAfterCopy(record, patience.graceSeconds * 1000, now),
         ),
   );
-  // Only a pass can admit or release a member.
+  // A member that waits to be admitted or released ends the loop, because only a pass can do either.
   const heldForStaleData = cluster?.kind === 'read' ? membersHeldForStaleData(notes) : [];
   const isWaiting = proving.some(
     (record) => isWaitingToJoin(cluster, record) || heldForStaleData.includes(record.id),

@@ -29,7 +29,7 @@ export const foundedClusterPath = (runtime: ClusterPathRuntime, revision: Revisi
   return place?.founds ? place.path : undefined;
 };
 
-/** Addresses of the members that its cluster had before the group joined it. */
+/** Returns the addresses in `Join`: the members that the cluster had before the group joined it. */
 export const joinAddresses = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { flavor }: GroupSpec,
@@ -52,7 +52,10 @@ export const isAnyInstanceAlive = async (
   return false;
 };
 
-/** An adoption only presumes that a member has been healthy. An answer of its own that reports no data refutes that. */
+/**
+ * Returns the test of whether a member may have joined the cluster. An adoption only presumes that a member has been healthy; a
+ * health check in which it reports no data refutes that.
+ */
 const mayHaveJoined = (notes: NodeNotes = new Map()) => {
   const data = memberDataIn(notes);
   const isEmpty = (id: InstanceId) => notes.has(id) && (data.get(id)?.role ?? 'none') === 'none';

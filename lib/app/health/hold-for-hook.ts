@@ -27,7 +27,7 @@ import type { TargetGroupReadings } from './read-target-groups.js';
 
 type HookRuntime = HookDeliveryRuntime & Pick<Runtime, 'random'>;
 
-/** Writes under way at once. */
+/** The maximum number of concurrent writes of hook waits. */
 const HOOK_WRITES_AT_ONCE = 25;
 
 const HOOK_FROZEN_REPORT: HealthReport = {
@@ -94,7 +94,7 @@ export const applyBeforeServiceHook = async (
   return reports;
 };
 
-/** The wait is stored but the hook was not invoked: a process crashed in between, or the function call failed. */
+/** Whether the wait is stored but the hook was not invoked: a process crashed in between, or the function call failed. */
 const needsInvoking = ({ serviceWait }: InstanceRecord, named: string | undefined): boolean =>
   isHookWaitOpen(serviceWait) && needsHookDelivery(serviceWait, named);
 

@@ -5,8 +5,8 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import { hasHealthyTarget, type TargetGroupReadings } from './read-target-groups.js';
 
 /**
- * Whether a freeze keeps this new pet out of service. A user may have frozen the group to keep a release from traffic, so its pets stay
- * out while others serve: the targets of each target group, or without any, another member.
+ * Whether a freeze keeps this new pet out of service. A user may have frozen the group to keep a release from traffic, so its new
+ * pets stay out while others are healthy: a target in each target group or, without target groups, another member.
  */
 export const isPetBlockedByFreeze = (
   group: GroupRecord,

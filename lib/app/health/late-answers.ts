@@ -11,15 +11,18 @@ import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
 import { isCommandAborted, readNodeAnswers, type StartedCommand } from './start-command.js';
 
-/** With the waits of both checks, this pause covers the 30 s for which a check's document may run. */
+/**
+ * The pause before a check that is still running is read again. With the waits of both checks, it covers the 30 s for which a
+ * check's document may run.
+ */
 export const LATE_ANSWER_PAUSE_SECONDS = 20;
-/** A node that has not finished a command of this age is silent. */
+/** The age of an unfinished command at which its node counts as silent. */
 export const COMMAND_OVERDUE_MS = 35_000;
 const VALID_MS = 120_000;
 const VALID_IN_QUORUM_MS = 60_000;
-/** This outlasts the time between two checks of a silent member. */
+/** How long an unfinished command stays stored. This outlasts the time between two checks of a silent member. */
 const LATE_COMMAND_RETENTION_MS = 300_000;
-/** At 50 nodes each, the item stays below 150 KB. */
+/** The maximum number of stored commands. At 50 nodes each, the item stays below 150 KB. */
 const MAX_LATE_COMMANDS = 100;
 
 export interface LateCheckResults {
@@ -38,7 +41,7 @@ export type LateAnswerReader = (
   sentAt: Instant,
 ) => Promise<LateCheckResults>;
 
-/** A check with an `occasion` uses only the commands of checks with the same one. */
+/** Creates the reader of a group's late answers. A check with an `occasion` uses only the commands of checks with the same one. */
 export const lateAnswerReader =
   (
     { store, clock }: Pick<Runtime, 'store' | 'clock'>,
@@ -74,7 +77,10 @@ export const lateAnswerReader =
 
 const nodesOf = (commands: readonly StartedCommand[]) => commands.flatMap(({ targets }) => targets);
 
-/** An answer to an earlier command would undo newer knowledge, or count twice among a rollout's checks. */
+/**
+ * Returns when the member's health or rollout checks last changed. An answer to an earlier command would undo newer knowledge, or
+ * count twice among a rollout's checks.
+ */
 const changedAt = ({ healthSince, checks }: InstanceRecord): Instant =>
   Math.max(healthSince, (checks?.healthy ? checks.at : checks?.notHealthyAt) ?? 0);
 

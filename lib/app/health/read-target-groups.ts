@@ -48,7 +48,7 @@ export const readTargetGroup = async (
   }
 };
 
-/** `undefined` if the target group is unreadable. */
+/** Whether the target group has a healthy target; `undefined` if it is unreadable. */
 export const hasHealthyTarget = (reading: TargetGroupReading | undefined): boolean | undefined => {
   if (reading?.kind === 'read') return [...reading.health.values()].some(({ state }) => state === 'healthy');
   return reading?.kind === 'missing' ? false : undefined;

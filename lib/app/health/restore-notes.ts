@@ -1,7 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { NodeNotes } from './node-notes.js';
 
-/** See `lib/flavors/node/restore-notes.sh`. */
+/** The line in which a node reports a running restore; see `lib/flavors/node/restore-notes.sh`. */
 const RESTORING_NOTE = /^holdfast: restoring (\d{1,4})$/m;
 
 /** Returns the seconds for which each member's restore or recovery may still run; 0 for a member without one. */

@@ -18,7 +18,7 @@ import {
 
 export interface ProbeRuntime
   extends Pick<Runtime, 'instances' | 'shell' | 'clock' | 'clusters' | 'plugins'> {
-  /** Without it, an answer after the wait is lost. */
+  /** Reads the answers of earlier checks. Without it, an answer that comes after the wait is lost. */
   readonly late?: LateAnswerReader;
   /** A longer wait, for a caller that has the time and stores nothing. */
   readonly waitMs?: number;
@@ -29,7 +29,7 @@ export type CommandProbe = Extract<HealthProbe, { kind: 'each' | 'speakers' }>;
 /** The wait for a command on nodes. A pass needs the rest of its minute to act. */
 const MAX_WAIT_MS = 10_000;
 const POLL_MS = 500;
-/** A quarter of the sweep's pause, so that passes and rollouts get their turns first. */
+/** The pause after a throttled call: a quarter of the sweep's, so that passes and rollouts get their turns first. */
 const PAUSE_MS = 250;
 /** How many speakers are queried at once: one answer is enough, but a command is sometimes lost. */
 export const MAX_QUERIED_NODES = 3;

@@ -3,7 +3,7 @@ import type { InstanceId } from '../../core/base/ids.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 
-/** SendCommand's limit. */
+/** The maximum number of instances in one SendCommand call. */
 export const MAX_COMMAND_TARGETS = 50;
 
 export interface StartedCommand {

@@ -21,7 +21,7 @@ export const undecidedByStatusChecks = (answer: ProbeAnswer): readonly InstanceI
 export const failingStatusChecksIn = (answer: ProbeAnswer): readonly InstanceId[] =>
   instancesWith(answer, ({ instance, system }) => instance === 'impaired' || system === 'impaired');
 
-/** A pass stores this, and the sweep compares it. */
+/** Returns a hash of the instances without a verdict, which a pass stores and the sweep compares. */
 export const undecidedDigest = (ids: Iterable<InstanceId>): string | undefined => {
   const sorted = [...ids].sort();
   return sorted.length === 0 ? undefined : contentHash(sorted);

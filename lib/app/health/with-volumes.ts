@@ -25,7 +25,10 @@ export const withVolumeHealth = async (
   return reports;
 };
 
-/** A failed host may never take a volume, and the checks of clusters read no status checks. After a failed call, the next check asks again. */
+/**
+ * Returns the members that fail an EC2 status check. A failed host may never take a volume, and the health checks of clusters read
+ * no status checks. After a failed call it returns none, and the next check reads again.
+ */
 const impairedOf = async (
   { instances }: Pick<Runtime, 'instances'>,
   records: readonly InstanceRecord[],

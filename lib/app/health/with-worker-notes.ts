@@ -7,9 +7,9 @@ import type { Runtime } from '../runtime.js';
 import { type FlavorCheckRuntime, flavorContext } from './ask-flavor.js';
 import { MAX_QUERIED_NODES, runProbe } from './run-probe.js';
 
-/** A worker that joins within this time costs no command of its own. */
+/** The usual time for a worker to join. A worker that joins within it costs no command of its own. */
 const USUAL_BOOT_MS = 120_000;
-/** The managers' check may have taken ten seconds of the pass already. */
+/** The wait for the workers' answers. It is short, because the managers' check may have taken ten seconds of the pass already. */
 const WAIT_MS = 5_000;
 
 /**

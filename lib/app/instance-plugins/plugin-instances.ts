@@ -44,7 +44,7 @@ import { isInconclusiveError } from '../health/start-command.js';
 import type { Runtime } from '../runtime.js';
 import type { PluginListing, PluginSession } from './plugin-session.js';
 
-/** Concurrent `Destroy` calls, and for how long a pass starts new ones. */
+/** The maximum number of concurrent `Destroy` calls, and for how long a pass starts new ones. */
 const DESTROYS_AT_ONCE = 10;
 const DESTROYING_MS = 4_000;
 
@@ -76,11 +76,11 @@ export const pluginInstanceProvider = (
         (one) => isInstanceOfItsOrder(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
       ),
     fleet: async () => liveInstancesOf(await session.recent()),
-    // Candidates have our tags already.
+    // Adoption only reads, because the candidates have Holdfast's tags already.
     adopt: byIds,
     launch: async (call) => [{ ...(await provisionByPlugin(session, call)), launchedAt: clock.now() }],
     terminate: async (ids, context = 'terminate') => {
-      // An ID can pass to another user's instance while the pass waits for a drain.
+      // The instances are listed again, because an ID can pass to another user's instance while the pass waits for a drain.
       const listing = await session.list();
       const until = clock.now() + DESTROYING_MS;
       return mapConcurrently(DESTROYS_AT_ONCE, ids, async (id): Promise<TerminateOutcome> => {
@@ -116,11 +116,11 @@ const checksOf = ({ state, said }: PluginInstance): StatusChecks => {
   return { instance: state === 'pending' ? 'initializing' : checked, system: 'not-applicable' };
 };
 
-/** A provider's direct look-up may deny an instance for a moment after it has accepted its launch. */
+/** Whether the member was launched so recently that a provider's direct lookup may still deny it. */
 const isJustLaunched = ({ unlisted, absentSince }: InstanceRecord, now: Instant): boolean =>
   unlisted === true && now < (absentSince ?? now) + ABSENT_TO_GONE_MS;
 
-/** The listed ones, and as `terminated` the members that the plugin's direct look-up denies. */
+/** Describes the instances that the plugin lists, and as `terminated` the members that its direct lookup denies. */
 const describePluginInstances = async (
   session: PluginSession,
   ids: ReadonlySet<InstanceId>,
@@ -141,7 +141,7 @@ const describePluginInstances = async (
   ];
 };
 
-/** InfraKit's `Spec`. Tags have InfraKit's precedence: the user's, then the flavor's, then ours. */
+/** Builds InfraKit's `Spec` for a launch. Tags have InfraKit's precedence: the user's, then the flavor's, then Holdfast's. */
 const specOf = (launch: LaunchDescription, stack: string): ProvisionParams['Spec'] => {
   const { properties, slot } = launch;
   const declared = isJsonObject(properties) && isJsonObject(properties.Tags) ? properties.Tags : {};
@@ -160,7 +160,10 @@ const specOf = (launch: LaunchDescription, stack: string): ProvisionParams['Spec
   };
 };
 
-/** @throws {PluginError} for an error without a kind, after which the instance may exist. */
+/**
+ * Launches one instance through the plugin.
+ * @throws {PluginError} for an error without a kind, after which the instance may exist.
+ */
 const provisionByPlugin = async (
   session: PluginSession,
   { token, request, orderedAt = 0 }: LaunchCall,

@@ -16,7 +16,7 @@ import type { Runtime } from '../runtime.js';
 export interface PluginListing {
   readonly at: Instant;
   readonly instances: readonly PluginInstance[];
-  /** The plugin's IDs that it has proved not to exist. */
+  /** The plugin's IDs of instances that it has confirmed not to exist. */
   readonly gone: ReadonlySet<string>;
   readonly scope: string | undefined;
   /** The members of the session's group, read just before. */
@@ -39,7 +39,7 @@ export interface PluginSession {
 }
 
 export interface PluginSessionOptions {
-  /** The group whose records tell members from twins, and name the scope that a list must have. */
+  /** The group whose records distinguish its members from duplicates, and name the scope that a list must have. */
   readonly group?: GroupId;
   /** No call starts after this time. */
   readonly until?: Instant;
@@ -91,7 +91,10 @@ export const pluginIdsByInstance = (
 ): ReadonlyMap<InstanceId, string> =>
   new Map(instances.flatMap(({ id, provider }) => (provider === undefined ? [] : [[id, provider.id]])));
 
-/** A plugin that looks at another engine or account would call every member gone. */
+/**
+ * Refuses a list from another scope than the members were launched in. A plugin that points at another engine or account would
+ * report every member as gone.
+ */
 const requireScope = (
   plugin: string,
   scope: string | undefined,

@@ -7,7 +7,7 @@ import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
 import { type PluginSession, pluginIdsByInstance } from './plugin-session.js';
 
-/** As Systems Manager cuts an output, which is what flavors are written for. */
+/** The maximum length of a command's output. Systems Manager cuts an output there, and flavors are written for that. */
 const MAX_OUTPUT = 24_000;
 
 /** `Instance.Run` and `Instance.ReadRun` as a `NodeShell`. The plugin's kit derives a command's deadline from `TimeoutSeconds`. */
@@ -15,7 +15,10 @@ export const pluginShell = (
   { clock, random }: Pick<Runtime, 'clock' | 'random'>,
   session: PluginSession,
 ): NodeShell => {
-  /** The plugin's IDs of those that it has listed or that are on record. An ID never changes, so any earlier list will do. */
+  /**
+   * Returns the plugin's IDs of the instances that it has listed or that are on record. An ID never changes, so any earlier list
+   * will do.
+   */
   const known = async (ids: readonly InstanceId[]): Promise<ReadonlyMap<InstanceId, string>> => {
     const { records, instances } = session.last() ?? (await session.list());
     return pluginIdsByInstance([...records, ...instances].filter(({ id }) => ids.includes(id)));
@@ -57,7 +60,10 @@ export const pluginShell = (
 
 const RUNNING_ANSWER: NodeAnswer = { kind: 'running' };
 
-/** An answer that is missing or malformed counts as still running: the caller's deadline ends the wait. */
+/**
+ * Parses the plugin's answer for one node. A missing or malformed answer counts as still running: the caller's deadline ends the
+ * wait.
+ */
 const answerOf = (reply: Json | undefined, now: Instant): NodeAnswer => {
   const { State, ExitCode, Stdout, Stderr, Reason, Undelivered }: JsonObject = isJsonObject(reply)
     ? reply

@@ -26,7 +26,7 @@ export const runtimeForPlugin = (
   };
 };
 
-/** A plugin's properties are opaque, so they name nothing to resolve. */
+/** The resolver for a plugin's group, which resolves nothing: a plugin's properties are opaque. */
 const NO_PINS: PinResolver = {
   resolve: async () => ({ images: {}, subnets: [] }),
   missing: async () => [],

@@ -8,7 +8,7 @@ import type { Runtime } from '../runtime.js';
 import { canCheckLaunches } from './check-launch.js';
 import { checkLaunchesForPlaces } from './check-places.js';
 
-/** The time that the pass after a check needs. */
+/** The time reserved for the pass that follows a check. */
 const PASS_MS = 25_000;
 
 /** Runs a periodic check without the lease, so that it delays no repair. @returns the verdict if a pass has to store it. */

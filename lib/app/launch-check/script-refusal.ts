@@ -11,7 +11,10 @@ import type { Runtime } from '../runtime.js';
 /** The scripts that a built-in flavor gives two pets differ by less than this. */
 const PET_BYTES = 512;
 
-/** Packing a script costs more than a plan. A revision's script changes its size only when its pets get volumes. */
+/**
+ * Caches the size of each revision's boot script, because packing a script costs more than a plan. The size changes only when the
+ * revision's pets get volumes.
+ */
 const bootScriptSizes = new WeakMap<Revision['spec'], { readonly volumes: number; readonly bytes: number }>();
 
 /** Why EC2 would refuse a revision's boot script. A flavor's part of it may have grown since the commit. */

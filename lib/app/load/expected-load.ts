@@ -19,7 +19,7 @@ export const readExpectedLoad = async (
     const histories = stored.flatMap((profile) => unpackLoadProfile(profile)?.history ?? []);
     return histories.length === 0 ? undefined : expectedLoad(histories, from, count);
   } catch (error) {
-    // The rest of a chart is worth showing without it.
+    // The rest of a chart is worth showing without the expected load.
     if (isTransientError(error)) return undefined;
     throw error;
   }

@@ -18,7 +18,7 @@ import { runtimeFrozenAt } from './read-metrics.js';
 import { readProfileRenewals, renewLoadProfiles } from './renew-profiles.js';
 
 /**
- * Continues what the group has stored with the newer points of its loads; `undefined` without `Short`. A source that the group has
+ * Updates the group's stored forecast with the newer points of its loads; `undefined` without `Short`. A source that the group has
  * not learned from yet is read three days back. Only a pass `renews` the profiles that are due, because that writes.
  */
 export const forecastGroupLoad = async (
@@ -62,7 +62,7 @@ export const forecastGroupLoad = async (
   return learnFromLoadReadings(renewed, settings, readings, now);
 };
 
-/** Notes from when the CPU use of each sampled member counts. */
+/** Records the minute from which the CPU use of each sampled member counts. */
 export const withWarmUpMinutes = (
   learned: LearnedLoadState,
   { track }: ScalingSpec,

@@ -14,7 +14,10 @@ export const MAX_HISTORY_EVENTS = 1_000;
 /** The maximum number of schedule transitions that are computed for one revision. */
 const MAX_CHANGES = 1_000;
 
-/** A group's desired size in a minute since `from`, counted from 1970; `NaN` where its revisions and events do not reach back. */
+/**
+ * Returns a function that gives the group's desired size in any minute since `from`. Minutes are counted from 1970. The size is
+ * `NaN` where the group's revisions and events do not reach back.
+ */
 export const readPastSizes = async (
   runtime: Runtime,
   record: GroupRecord,
@@ -40,7 +43,10 @@ interface RevisionPeriod {
   readonly until: Instant;
 }
 
-/** Oldest first. Revisions that are no longer stored, or no longer parse, are skipped. */
+/**
+ * Returns each revision with the period in which it was current, oldest first. Revisions that are no longer stored, or no longer
+ * parse, are skipped.
+ */
 export const readRevisionPeriods = async (
   runtime: Runtime,
   { id, history }: GroupRecord,
@@ -89,7 +95,10 @@ export const sizeLimitsInPeriod = ({
   return found;
 };
 
-/** Sizes that follow a load come from events. Other sizes are computed from the spec and its schedules. */
+/**
+ * Returns the group's desired sizes over these periods. Sizes that follow a load come from events; other sizes are computed from
+ * the spec and its schedules.
+ */
 export const desiredSizesInPeriods = (
   record: GroupRecord,
   periods: readonly RevisionPeriod[],

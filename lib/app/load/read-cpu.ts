@@ -5,7 +5,10 @@ import type { MetricPoints } from '../../core/scaling/read-points.js';
 import type { MetricQuery } from '../../ports/metric-reader.js';
 import type { LoadReaderRuntime } from '../runtime.js';
 
-/** Basic monitoring reports every five minutes, some minutes late (EC2 User Guide, "Manage detailed monitoring"). */
+/**
+ * How many minutes of CPU use are read. Basic monitoring reports every five minutes, some minutes late (EC2 User Guide, "Manage
+ * detailed monitoring").
+ */
 export const CPU_LOOKBACK_MINUTES = 16;
 
 type CpuReadErrorHandler = (source: CpuSource, error: unknown) => void;

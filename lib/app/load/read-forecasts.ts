@@ -17,16 +17,16 @@ import { CPU_LOOKBACK_MINUTES, readCpuPoints } from './read-cpu.js';
 import { loadSourceKey, readLoad, unreadLoadLogger } from './read-load.js';
 import { readMetricPoints, runtimeFrozenAt } from './read-metrics.js';
 
-/** A group with `Scaling.Short`. Its CPU source has its sample. */
+/** A group with `Scaling.Short`. Its CPU source already names the sampled members. */
 export interface ForecastingGroup {
   readonly settings: ForecastSettings;
   readonly learned: LearnedLoadState;
-  /** Its size in the minutes before its service log begins. */
+  /** The group's size in the minutes before its log of members in service begins. */
   readonly sizeAt?: ((minute: number) => number) | undefined;
 }
 
 /**
- * Reads the minutes that these groups have not learned from yet, at most `mostMinutes`, and returns their forecasts. CloudWatch
+ * Reads the minutes that these groups have not learned from yet, at most `maxMinutes`, and returns their forecasts. CloudWatch
  * charges by the metric, so a longer period costs no more.
  */
 const readForecasts = async (
@@ -100,7 +100,7 @@ const cpuReading = (
   };
 };
 
-/** An hour between two stored states, and the minutes that were not final at the first. */
+/** How far back a sweep reads: an hour between two stored states, and the minutes that were not final at the first. */
 const SWEEP_MINUTES = 90;
 
 /** The sweep's reading: the totals of each group's sources, with their forecasts if the group has `Short`. */

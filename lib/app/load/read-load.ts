@@ -61,7 +61,7 @@ export const unreadLoadLogger =
       error: error instanceof Error ? error.message : String(error),
     });
 
-/** Equal for sources that give the same reading. */
+/** Returns a key that is equal for sources that give the same reading. */
 export const loadSourceKey = (source: LoadSource): string => {
   if ('queue' in source) return source.queue;
   if ('targetGroup' in source) return source.targetGroup;

@@ -116,8 +116,8 @@ const measuredAs = async (
 };
 
 /**
- * ELB User Guide, "CloudWatch metrics for your Application Load Balancer": `RequestCount` is reported while there are requests, and
- * `HealthyHostCount` while there are targets.
+ * Returns the queries for a target group's requests. `RequestCount` is reported while there are requests, and `HealthyHostCount`
+ * while there are targets (ELB User Guide, "CloudWatch metrics for your Application Load Balancer").
  */
 const requestsOf = (arn: string, balancer: string, source: LoadSource): MetricSourceQuery => {
   const about = {

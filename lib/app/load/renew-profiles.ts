@@ -33,14 +33,17 @@ import { type ForecastingGroup, readForecastSources } from './read-forecasts.js'
 
 type ProfileRuntime = LoadReaderRuntime & Pick<Runtime, 'store'>;
 
-/** CloudWatch keeps points of one minute for 15 days, and rounds an earlier start to five minutes (API Reference, GetMetricData). */
+/**
+ * The longest history that is read. CloudWatch keeps points of one minute for 15 days, and rounds an earlier start to five minutes
+ * (API Reference, GetMetricData).
+ */
 const HISTORY_MINUTES = 15 * MINUTES_PER_DAY - 30;
 
-/** A profile that is due, with the minutes that it lacks. */
+/** A load profile that is due for renewal, with the minutes that it lacks. */
 export interface ProfileRenewal {
   readonly key: string;
   readonly profile: LoadProfile | undefined;
-  /** Absent if the outlook has all that the profile lacks. */
+  /** The minutes read from CloudWatch; absent if the outlook has all that the profile lacks. */
   readonly missed?: LoadRootHistory | 'unreadable';
 }
 

@@ -61,15 +61,16 @@ export type LoadReplayResult = ReplayResult & LearnedPatterns & { readonly needs
 
 /** The patterns that a group with `Short` has learned from its loads. */
 interface LearnedPatterns {
-  /** At the end of the replay, by the key of the source's model. */
+  /** The load profiles at the end of the replay, by the key of the source's model. */
   readonly profiles: Map<string, LoadProfile>;
   /** The scored minutes in which a pattern was in use. */
   patternMinutes: number;
 }
 
 /**
- * Plays past loads against a spec, with the functions that decide in the sweep and in a pass. The group begins at its declared size
- * and has no history. CloudWatch has a minute's point one minute after its end, no alarm fires, and a step of a scale-in takes a minute.
+ * Simulates past loads against a spec, with the functions that decide in the sweep and in a pass. The group begins at its declared
+ * size and has no history. CloudWatch has a minute's point one minute after its end, no alarm fires, and a step of a scale-in takes
+ * a minute.
  */
 export const replayLoad = (replay: LoadReplay): LoadReplayResult => runGeneratorToEnd(replayByDay(replay));
 
@@ -145,7 +146,7 @@ const controlPlane = (
   };
 };
 
-/** The plan has to last until the next renewal, which a late source and a long `Every` delay. */
+/** The length of an outlook. Its plan has to last until the next renewal, which a late source and a long `Every` delay. */
 const OUTLOOK_MINUTES = PLAN_RENEWAL_MINUTES + 30;
 
 /** Brings the profiles up to date once an hour, as a pass does. */

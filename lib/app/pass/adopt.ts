@@ -48,7 +48,7 @@ export const adoptChosenInstances = async (state: PassState): Promise<void> => {
   await saveGroupRecord(state, { adopting: left, adoptingSince: left.length > 0 ? since : undefined }, true);
 };
 
-/** A pet's logical ID is free only once its instance is terminated. */
+/** Whether an instance that is shutting down still occupies a pet's logical ID, which is free only once the instance is terminated. */
 const holdsPlace = ({ state, logicalId }: InstanceRecord): boolean =>
   state === 'shutting-down' && logicalId !== undefined;
 
@@ -93,7 +93,7 @@ const adoptedEvent = ({ group, runtime }: PassState, { id }: InstanceRecord, now
         instance: id,
       });
 
-/** An instance with InfraKit's config hash `bootstrap` counts as up to date. */
+/** Returns the record of an adopted instance. An instance with InfraKit's config hash `bootstrap` counts as up to date. */
 const adoptedRecord = (state: PassState, instance: InstanceDescription, now: number): InstanceRecord => {
   const tagged = withRememberedDisks(state.group, newMemberRecord(instance, 'adopted', now), now);
   const { allocation, configHash } = state.revision.spec;

@@ -22,7 +22,7 @@ export const reloadRevision = async (state: PassState): Promise<void> => {
   await readScalingInputs(state);
 };
 
-/** A user's command during the pass makes its writes fail. This rereads the group and repeats the work. */
+/** Runs the work, and repeats it with the reread group if a user's command during the pass has made its writes fail. */
 export const retryOnUserCommand = async <T>(state: PassState, work: () => Promise<T>): Promise<T> => {
   for (let tries = 0; ; tries += 1) {
     try {

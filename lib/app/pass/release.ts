@@ -64,7 +64,8 @@ export const releaseLease = async (
     if (!(error instanceof ConflictError)) throw error;
     return releaseWoken(state, change, last);
   }
-  // The sweep would wake all groups that wait for a launch at one moment, and most would find no turn.
+  // A group that waits to launch sets its own timer. The sweep would wake all such groups at one moment, and most would find no
+  // turn.
   const waitsToLaunch = state.lacksTurn || launchCreditOf(state).from > state.runtime.clock.now();
   await setTimer(
     state.runtime,
@@ -142,13 +143,13 @@ const FIRST_WAIT_MS = 5_000;
 const LONGEST_WAIT_MS = 60_000;
 
 /**
- * Exponential back-off, since all groups share the account's rate limit. Jitter of up to the same time again keeps groups that
- * were throttled together from retrying together.
+ * Returns the wait after a throttled pass. It grows exponentially, since all groups share the account's rate limit. Jitter of up to
+ * the same time again keeps groups that were throttled together from retrying together.
  */
 const waitAfterThrottle = ({ random }: Pick<Runtime, 'random'>, before: number): number =>
   Math.round(Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** Math.min(before, 10)) * (1 + random.fraction()));
 
-/** The sweep covers for a timer that cannot be sent. */
+/** Queues a delayed wake if the next pass is due soon. The sweep covers for a timer that cannot be sent. */
 const setTimer = async (
   runtime: Runtime,
   group: GroupId,

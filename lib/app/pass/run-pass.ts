@@ -22,10 +22,13 @@ import { releaseLease, releaseLeaseAfterError } from './release.js';
 import { reportThrottledPass } from './report/report-problems.js';
 import type { MachineStep } from './rollout/pace-machine.js';
 
-/** How a pass ended: `busy` when another holds the lease, `dropped` when the wake is out of date. */
+/**
+ * How a pass ended: `busy` when another holds the lease, `dropped` when the wake is out of date, `lost` after a write conflict,
+ * `later` after a transient error.
+ */
 export type PassOutcome = 'done' | 'busy' | 'dropped' | 'lost' | 'later';
 
-/** Added to the holder's deadline: the lease outlives the handler, never the other way round. */
+/** The margin that is added to the holder's deadline, so that the lease outlives the handler and never the other way round. */
 const LEASE_MARGIN_MS = 10_000;
 /** A pass observes again when a wake arrives meanwhile, up to this many times in all. */
 const MAX_OBSERVATIONS = 3;
@@ -76,7 +79,8 @@ export const runPassUnderLease = async (
   const lease = { holder: invocation.id, until: invocation.deadline + LEASE_MARGIN_MS };
   const group = await runtime.store.takeLease(wake.group, lease, runtime.clock.now());
   if (group === undefined) {
-    // The pass that holds the lease knows neither the verdict nor the events.
+    // The wake is sent again, because the pass that holds the lease knows neither the launch check's verdict nor the scheduled
+    // events.
     if (verdict !== undefined || wake.readsScheduled) await runtime.wakes.send(wake, CHECK_AGAIN_SECONDS);
     return { outcome: 'busy' };
   }
@@ -102,7 +106,8 @@ export const runPassUnderLease = async (
     await releaseLeaseAfterError(runtime, group, error);
     if (error instanceof ConflictError) return { outcome: 'lost' };
     if (!isTransientError(error)) throw error;
-    // A plugin's silence and Holdfast's own pacing are problems of the group.
+    // Only a failed call to AWS is reported for the function. A plugin's silence and Holdfast's own pacing are problems of the
+    // group.
     if (runtime.failures.callOf(error)) runtime.failures.report(error, { step: 'pass', isFatal: true });
     return { outcome: 'later' };
   }
@@ -132,9 +137,9 @@ const stateOf = async (
   };
 };
 
-/** Only a wake that waited this long is worth a read to see whether it is still needed. */
+/** The age from which a wake is worth a read to see whether it is still needed. */
 const BACKLOG_MS = 30_000;
-/** Clocks differ, and EC2's reads lag behind its events. */
+/** The margin by which an observation must follow a wake's cause, because clocks differ and EC2's reads lag behind its events. */
 const SETTLED_MS = 10_000;
 
 /**

@@ -23,7 +23,11 @@ export const unlessCallFails = async <T>(
   }
 };
 
-/** Like `unlessCallFails`, for work that the plan sets no timer for. The pass is repeated soon. */
+/**
+ * Awaits a step like `unlessCallFails`, and schedules another pass soon if a call fails. It is for work that the plan sets no timer
+ * for.
+ * @returns whether the step succeeded.
+ */
 export const retryLaterIfCallFails = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {
   const isDone = await unlessCallFails(
     state,

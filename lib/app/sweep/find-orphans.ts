@@ -20,7 +20,7 @@ interface OrphanSearchInput {
 
 /**
  * Finds the tagged instances that have no group. A plugin without groups is never called: `holdfast up` always offers Docker and
- * Vagrant, and must not reach them unasked. A provider that does not answer keeps its last result.
+ * Vagrant, and must not reach them unless a group uses them. A provider that does not answer keeps its last result.
  */
 export const findOrphans = async (
   run: SweepRun,
@@ -45,11 +45,17 @@ export const findOrphans = async (
   return (await Promise.all([undefined, ...plugins].map(ofProvider))).flat();
 };
 
-/** `instance provision` needs no group. Its client token is a hash, and an order's is a UUID. */
+/**
+ * Whether `instance provision` launched the instance, which then needs no group. Its client token is a hash, and an order's is a
+ * UUID.
+ */
 const isProvisioned = ({ token }: InstanceDescription): boolean =>
   token?.length === 32 && !token.includes('-');
 
-/** The index may not list a new group yet, and EC2 may still list the members of one that was just destroyed. */
+/**
+ * Whether a consistent read confirms that the group does not exist. The index may not list a new group yet, and EC2 may still list
+ * the members of one that was just destroyed.
+ */
 const isMissing = async (run: SweepRun, id: GroupId): Promise<boolean> => {
   try {
     const group = await beforeSweepDeadline(run, 'read a group', run.runtime.store.read(id));

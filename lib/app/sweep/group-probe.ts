@@ -50,7 +50,7 @@ export const probePartsOf = (probe: HealthProbe): readonly HealthProbe[] =>
 export const commandProbes = (probe: HealthProbe): readonly CommandProbe[] =>
   probePartsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');
 
-/** Probes with the same key give the same output on a node. */
+/** Returns a key that is equal for probes that give the same output on a node. */
 export const probeKey = ({ command, ...probe }: CommandProbe): string =>
   JSON.stringify([
     command.document,

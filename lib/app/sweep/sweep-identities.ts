@@ -5,12 +5,16 @@ import { foundedClusterPath } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
 import { runIsolatedStep, type SweepRun, sweepCallPace } from './sweep-run.js';
 
-/** Each pass reads the parameter before it acts, so this delays only the report. */
+/**
+ * A cluster's ID is compared once in this many sweeps. Each pass reads the parameter before it acts, so this delays only the
+ * report.
+ */
 const EVERY_SWEEPS = 5;
 
 /**
- * Members can stay healthy without their parameters, and an idle group has no passes.
- * @returns whether a group's parameter `cluster` differs from the ID on record, or no pass has stored an ID yet.
+ * Compares each cluster's parameter `cluster` with the ID on record. Members can stay healthy without their parameters, and an idle
+ * group has no passes.
+ * @returns the test of whether a group's parameter differs, or no pass has stored an ID yet.
  */
 export const sweepClusterIdentities = (
   run: SweepRun,

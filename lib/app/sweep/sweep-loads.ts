@@ -7,7 +7,7 @@ import { isIntervalDue, memoizedByKey, runIsolatedStep, type SweepRun } from './
 export const followedLoadOf = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
   watch === 'watched' ? status.load : undefined;
 
-/** Groups are read together only if their loads come from the same services. */
+/** Returns the services that a group's loads come from, as a key. Groups are read together only if it is equal. */
 export const loadServicesKey = ({ track }: LoadTrackingState): string =>
   [...new Set(track.map((it) => ['queue', 'targetGroup'].find((key) => key in it) ?? 'metric'))]
     .sort()

@@ -16,17 +16,17 @@ import {
   sweepIntervalMs,
 } from './sweep-run.js';
 
-/** One group's turn. Neither promise rejects. */
+/** One group's node check in one sweep. Neither promise rejects. */
 export interface NodeCheckTurn {
-  /** `undefined` if no result was due. */
+  /** The result of the pending check; `undefined` if none was due. */
   readonly reading: Promise<SourceReading<NodeCheckResults> | undefined>;
   /** The state to store for the next sweep. */
   readonly next: Promise<NodeCheckState>;
 }
 
-/** One member that stays unknown wakes the group, whose pass checks all. */
+/** The maximum number of silent members that are stored. One member that stays unknown wakes the group, whose pass checks all. */
 const MAX_SILENT_MEMBERS = 10;
-/** An older result is not worth a call. */
+/** The age at which a pending check is dropped: an older result is not worth a call. */
 const PENDING_MS = 3_600_000;
 
 /**
@@ -104,7 +104,10 @@ export const sweepNodeChecks = async (
 const configOf = ({ probe }: GroupProbe): string =>
   contentHash(commandProbes(probe).map(probeKey)).slice(0, 8);
 
-/** The output of another check cannot be judged. A commit that leaves the check unchanged loses no result. */
+/**
+ * Returns the stored check, or an empty one if it is too old or ran another command, whose output cannot be judged. A commit that
+ * leaves the check unchanged loses no result.
+ */
 const usableNodeCheck = (
   { now }: SweepRun,
   subject: GroupProbe,
@@ -115,7 +118,10 @@ const usableNodeCheck = (
     ? check
     : { sentAt: 0 };
 
-/** A check is sent one sweep before the other sources of health are read, or as soon as possible after that. */
+/**
+ * Whether the group's next check is due. It is sent one sweep before the other sources of health are read, or as soon as possible
+ * after that.
+ */
 const isDue = ({ runtime, now }: SweepRun, { sentAt }: NodeCheckState): boolean => {
   const interval = sweepIntervalMs(runtime.probeIntervalSeconds);
   return interval === SWEEP_PERIOD_MS || sentAt < now - ((now + SWEEP_PERIOD_MS) % interval);

@@ -13,7 +13,7 @@ import { isHealthCheckSweep, runIsolatedStep, type SourceReading, type SweepRun 
 
 /** The sources of EC2 or of one instance plugin. No promise rejects, and a source that is not due gives `undefined`. */
 export interface ProviderSources {
-  /** The provider's own answers, which do reject. */
+  /** The provider's raw calls. Unlike the other promises, these reject on failure. */
   readonly listing: Promise<unknown>;
   readonly statusChecks: Promise<unknown> | undefined;
   /** The live instances, by the ID in their group tag. */
@@ -28,7 +28,7 @@ export interface ProviderSources {
 const PLUGIN_MS = 20_000;
 const SPECS_AT_ONCE = 25;
 
-/** Starts the reads for the groups of one provider. The failure of a plugin is not the sweep's. */
+/** Starts the reads for the groups of one provider. The failure of a plugin does not fail the sweep. */
 export const startProviderReads = (
   given: SweepRun,
   plugin: string | undefined,
@@ -107,7 +107,7 @@ export const startProviderReads = (
   };
 };
 
-/** Warm instances are not in service, so their health is not checked. */
+/** Whether the instance is in the warm pool. Such instances are not in service, so their health is not checked. */
 export const isWarmInstance = ({ tags }: InstanceDescription): boolean => tags[WARM_TAG] !== undefined;
 
 export const isHealthCheckedInstance = (instance: InstanceDescription): boolean =>

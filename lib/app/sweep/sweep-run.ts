@@ -6,14 +6,14 @@ import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
 import type { CallPace } from '../health/call-pacer.js';
 import type { Runtime } from '../runtime.js';
 
-/** What the sources of one sweep share. */
+/** The state that the sources of one sweep share. */
 export interface SweepRun {
   readonly runtime: Runtime;
   /** When the sweep began. */
   readonly now: Instant;
   /** No paced call starts later than this after `now`. */
   readonly lastCallMs?: number;
-  /** What the previous sweep stored. */
+  /** The node checks and lags of each group, as the previous sweep stored them. */
   readonly earlier: Promise<ReadonlyMap<GroupId, GroupCheckState>>;
   /** The first of these is thrown when all other work is done, so that the function's alarm fires. */
   readonly errors: unknown[];
@@ -24,7 +24,7 @@ export interface SourceReading<Value> extends HealthReadAttempt {
   readonly value?: Value;
 }
 
-/** The function has 50 s. The time after the deadline is for the last wakes and writes. */
+/** The deadline of the sweep's sources. The function has 50 s, and the rest is for the last wakes and writes. */
 const DEADLINE_MS = 39_000;
 const LAST_CALL_MS = 35_000;
 const PAUSE_MS = 1_000;
@@ -38,7 +38,10 @@ export const sweepCallPace = (
   until: now + lastCallMs,
 });
 
-/** @throws {UnansweredError} at the deadline of the sweep's sources. */
+/**
+ * Awaits one step of the sweep.
+ * @throws {UnansweredError} at the deadline of the sweep's sources.
+ */
 export const beforeSweepDeadline = <Value>(
   { runtime, now }: Pick<SweepRun, 'runtime' | 'now'>,
   step: string,
@@ -60,7 +63,7 @@ export const runIsolatedStep = async <Value>(
   }
 };
 
-/** An error of one group is logged. Any other also fails the sweep, at its end. */
+/** Logs the error of a step. Unless it concerns only one group, it also fails the sweep, at its end. */
 export const reportSweepError = (
   { runtime, errors }: Omit<SweepRun, 'earlier'>,
   step: string,
@@ -72,11 +75,11 @@ export const reportSweepError = (
   if (group === undefined) errors.push(error);
 };
 
-/** An interval as a whole number of sweeps. */
+/** Rounds an interval to a whole number of sweeps, and returns it in milliseconds. */
 export const sweepIntervalMs = (seconds: number): number =>
   Math.max(1, Math.round(seconds / 60)) * SWEEP_PERIOD_MS;
 
-/** Once in every interval, in the sweep of its first minute. */
+/** Whether this sweep runs a task with this interval: the sweep in the interval's first minute does. */
 export const isIntervalDue = (seconds: number, now: Instant): boolean =>
   now % sweepIntervalMs(seconds) < SWEEP_PERIOD_MS;
 

@@ -13,10 +13,13 @@ import {
   sweepCallPace,
 } from './sweep-run.js';
 
-/** Half of the account's 40 reads at once and 10 a second (ELB User Guide, "Request throttling for the ELB API"). */
+/**
+ * The sweep's share of ELB's rate limit: half of the account's 40 reads at once and 10 a second (ELB User Guide, "Request
+ * throttling for the ELB API").
+ */
 const ELB_READ_BURST = 20;
 const GAP_MS = 200;
-/** The metrics of a load balancer are read after it was looked up. */
+/** The latest start of a load balancer's lookup, which leaves time to read its metrics afterwards. */
 const LAST_LOOKUP_MS = 20_000;
 /** Beyond this many lookups in one sweep, a warm function reuses those of the last hour. */
 const FRESH_LOOKUPS = 10;

@@ -30,7 +30,7 @@ export interface SweepResult {
   readonly woken: number;
 }
 
-/** A wake waits this long for its group's other sources, because their results save the pass its own health check. */
+/** How long a wake waits for its group's other sources, because their results save the pass its own health check. */
 const HINT_WAIT_MS = 3_000;
 
 /**
@@ -114,7 +114,7 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
   return { groups: all.length, woken: sent.length };
 };
 
-/** Tries the fields that are read for all groups together, so that a damaged item cannot fail the others. */
+/** Whether the fields that are read for all groups together are intact, so that a damaged item cannot fail the others. */
 const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
   try {
     const load = followedLoadOf(group);
@@ -167,7 +167,7 @@ const followGroup = async (
   }
 };
 
-/** A pass rewrites a status that cannot be compared. */
+/** Returns the group's wake, or a plain one if its status cannot be compared: a pass rewrites such a status. */
 const safeWakeFor = (
   run: SweepRun,
   group: GroupSummary,
@@ -199,7 +199,7 @@ const recordListing = async (
   await run.runtime.store.putSeenAt(run.now);
 };
 
-/** A log that could not be read is not replaced, so that no age starts again. */
+/** Stores the log of checks. A log that could not be read is not replaced, so that no age starts again. */
 const saveCheckLog = async (
   { runtime, now }: SweepRun,
   before: SweepCheckLog | undefined,

@@ -1,6 +1,6 @@
 import type { WakeQueue, WakeRequest } from '../../ports/outbox.js';
 
-/** @returns a function that sends a wake at once. Wakes that arrive while a call is under way share the next one. */
+/** Creates a function that sends a wake at once. Wakes that arrive while a call is under way share the next one. */
 export const wakeSender = (queue: WakeQueue): ((wake: WakeRequest) => Promise<void>) => {
   const waiting: WakeRequest[] = [];
   let sent = Promise.resolve();

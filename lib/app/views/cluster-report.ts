@@ -24,7 +24,7 @@ export interface ClusterReport {
   readonly AllEnded?: true;
   /** Why `Flavor.Recover` would refuse every survivor of the lost quorum. */
   readonly NoRecovery?: string;
-  /** The quorum is kept by one leader, and needs no majority. */
+  /** One leader maintains the quorum, which needs no majority. */
   readonly ByLeader?: true;
   /** Each member has only a part of the data. */
   readonly Sharded?: true;
@@ -34,7 +34,7 @@ export interface ClusterReport {
 
 /** The figures that a member of the flavor `postgres` reports. */
 export interface PostgresGaugesView {
-  /** Its volumes, and its root disk. */
+  /** The member's volumes, and its root disk. */
   readonly Disks?: readonly {
     readonly Mount: string;
     readonly UsedBytes: number;

@@ -13,7 +13,7 @@ export interface AttentionEntry extends AttentionItem {
 export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly AttentionEntry[] => {
   const byCause = new Map<string, [AttentionItem, ...AttentionItem[]]>();
   const problems = new Set(items.filter(({ Name }) => Name === 'frozen').map(keyOf));
-  // A freeze that holds something back is shown as that problem.
+  // A freeze that blocks some work is shown as the problem `frozen`.
   const isRepeated = (item: AttentionItem) => item.Name === 'freeze' && problems.has(keyOf(item));
   for (const item of [...items.filter((it) => !isRepeated(it)), ...items.filter(isRepeated)]) {
     const same = byCause.get(keyOf(item));
@@ -48,7 +48,10 @@ export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly 
 const rollbackOf = ({ Steps, Group }: AttentionItem) =>
   Steps?.find(({ Command }) => Command?.endsWith(` group rollback ${Group}`));
 
-/** Extends an entry's rollback to all its groups that are offered one. The command would read a number as a revision. */
+/**
+ * Extends an entry's rollback command to all its groups that are offered one. A numeric ID is left out, because the command would
+ * read it as a revision.
+ */
 const withJointRollback = (root: AttentionItem, items: readonly AttentionItem[]): AttentionItem => {
   const step = rollbackOf(root);
   if (step === undefined) return root;

@@ -1,4 +1,4 @@
-/** Tells a pet's volume from the others that have its tags. */
+/** Distinguishes a pet's volume from other volumes that have the same tags. */
 
 import type { VolumeId } from '../../core/base/ids.js';
 import { logicalId } from '../../core/base/ids.js';
@@ -9,7 +9,10 @@ import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../
 import type { VolumeView } from '../api-types.js';
 import { ownerOfVolume } from './volume-views.js';
 
-/** The pet's volume in this one's place, by record or else by rank; `undefined` unless that is another. @param all the volumes of its group. */
+/**
+ * Returns the volume that the pet uses instead of this one, by record or else by rank; `undefined` if it uses this one.
+ * @param all the volumes of its group.
+ */
 const otherVolumeOfPet = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],

@@ -8,7 +8,7 @@ import { foldAttentionByCause } from './fold-attention.js';
 import { statusLinesOfView } from './state-views.js';
 import { waitsToShow } from './wait-views.js';
 
-/** A shorter cause is easier to read again than a reference to it. */
+/** Whether a cause is long enough to be replaced by a reference. A shorter one is easier to read again. */
 export const isWorthAReference = (cause: string): boolean => cause.length > 24;
 
 interface UnrepeatedDetails {

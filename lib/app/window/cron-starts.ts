@@ -4,10 +4,13 @@ import { zoneOffset } from './zone-offset.js';
 
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
-/** No zone changes its clocks and takes that back within so short a time. */
+/**
+ * The span over which an equal offset proves that the clocks did not change: no zone changes them and takes that back within a
+ * week.
+ */
 const WEEK_MS = 7 * DAY_MS;
 
-/** Open from `open` to just before `close`. */
+/** A span in which a window is open: from `open` to just before `close`. */
 export interface WindowSpan {
   readonly open: Instant;
   readonly close: Instant;
@@ -22,7 +25,7 @@ interface ChangeRule {
   readonly repeats: boolean;
 }
 
-/** When a cron expression starts things in a time zone. A day is given as the UTC midnight of its date. */
+/** The start times of a cron expression in a time zone. A day is given as the UTC midnight of its date. */
 export interface CronStarts {
   /** The minutes of the day, ascending, 0 to 1,439; the same on every day that `isOn`. */
   readonly minutes: readonly number[];
@@ -38,11 +41,11 @@ export interface CronStarts {
 const cronStartsCache = new Map<string, CronStarts>();
 
 /**
- * Parses five fields; the result is kept, as a pass asks for the same few again and again.
+ * Parses a cron expression of five fields. The result is cached, as a pass needs the same few again and again.
  *
- * When the clocks go forward or back, the rule is that of cron(8), which croner calls `no-wildcard`: with fixed times (no `*`
- * and no step in minute and hour) a time that is skipped starts right after the gap, and one that comes twice starts
- * the first time only; with any other expression what is skipped is left out, and what comes twice starts twice.
+ * When the clocks go forward or back, the rule is that of cron(8), which croner calls `no-wildcard`. With fixed times (no `*` and
+ * no step in minute and hour), a skipped time starts right after the gap, and a repeated time starts only the first time. With any
+ * other expression, a skipped time is left out, and a repeated time starts twice.
  * @throws {TypeError} when croner does not understand the expression; {RangeError} for an unknown zone.
  */
 export const cronStarts = (cron: string, timeZone: string): CronStarts => {
@@ -89,7 +92,7 @@ const parseCronStarts = (cron: string, timeZone: string): CronStarts => {
   };
 };
 
-/** If both day of month and day of week are given, either may match. */
+/** Whether the pattern matches this date. If both day of month and day of week are given, either may match. */
 const isOn = (pattern: CronPattern, date: Date): boolean => {
   if (!pattern.month[date.getUTCMonth()]) return false;
   const inMonth = Boolean(pattern.day[date.getUTCDate() - 1]);

@@ -30,5 +30,5 @@ const timesOf = (at: Instant, timeZone: string): string => {
   return `${local} ${timeZone} (${local.startsWith(day) ? time : utc} UTC)`;
 };
 
-/** `2026-11-22 13:56`. */
+/** Formats a time to the minute, such as `2026-11-22 13:56`. */
 const minuteOf = (at: Instant): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ');

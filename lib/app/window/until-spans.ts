@@ -22,7 +22,7 @@ interface WindowCrons {
   readonly ordinary: readonly (readonly WindowEdge[])[];
 }
 
-/** Every valid expression matches within this time; 29 February may be eight years away. */
+/** The longest search for a match of a cron expression: 29 February may be eight years away. */
 const LONGEST_GAP_MS = 8 * 366 * DAY_MS;
 
 const windowCronsCache = new Map<string, WindowCrons>();
@@ -51,7 +51,10 @@ const changesAmong = (edges: readonly WindowEdge[]): readonly WindowEdge[] =>
     .filter(({ at }, index, all) => all[index + 1]?.at !== at)
     .filter(({ opens }, index, all) => all[index - 1]?.opens !== opens);
 
-/** A skipped end closes the window after the gap. A repeated end closes it again if its start repeats too. */
+/**
+ * Returns a window's starts and ends on one day. An end that a clock change skips closes the window after the gap. A repeated end
+ * closes it again if its start repeats too.
+ */
 const edgesOn = ({ starts, ends, ordinary }: WindowCrons, day: Instant): readonly WindowEdge[] => {
   const [opens, closes] = [starts.isOn(day), ends.isOn(day)];
   if (!opens && !closes) return [];

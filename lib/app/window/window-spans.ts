@@ -11,8 +11,8 @@ import {
 import { spansUntilCron } from './until-spans.js';
 
 /**
- * The spans in which one window is open between two instants, ascending, the overlapping and the adjoining merged. The
- * first may begin later than it does in truth when that is before `from`; the last may go on beyond `until`.
+ * Yields the spans in which one window is open between two instants, ascending; overlapping and adjoining spans are merged. A first
+ * span that began before `from` may be given a later start, and the last may go on beyond `until`.
  */
 export function* windowSpans(
   window: MaintenanceWindow,

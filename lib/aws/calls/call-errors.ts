@@ -3,7 +3,7 @@ import { truncateText } from '../../core/text/issue-path.js';
 import { isThrottling } from '../is-throttling.js';
 import { isOutcomeUnknownError } from '../lost-answer.js';
 
-/** Parts of error codes. */
+/** These patterns match parts of AWS's error codes. */
 const DENIED = /AccessDenied|Unauthorized|NotAuthorized|Forbidden/;
 const EXPECTED_REFUSAL_CODES =
   /NotFound|NoSuchKey|NoSuchVersion|AlreadyExists|ConditionalCheckFailed|PreconditionFailed|InvalidInstanceId|InvalidTarget/;
@@ -18,7 +18,10 @@ export const callFailureKindOf = (error: Error): CallFailureKind => {
   return isOutcomeUnknownError(error) && !NO_CAPACITY.test(error.name) ? 'unanswered' : 'refused';
 };
 
-/** Whether the error is a regular answer about one resource. EC2's refusals become problems of their group. */
+/**
+ * Whether the error is an expected refusal that concerns one resource, and not a failure of the service. EC2's refusals are
+ * reported as problems of their group.
+ */
 export const isExpectedRefusal = (action: string, error: Error): boolean =>
   callFailureKindOf(error) === 'refused' &&
   (action.startsWith('ec2:') ||
@@ -35,7 +38,7 @@ interface BatchOutput {
   readonly Failed?: readonly { readonly Code?: string; readonly Message?: string }[];
 }
 
-/** PutEvents and SendMessageBatch succeed even if every entry fails. */
+/** Returns an error if every entry of a batch has failed. PutEvents and SendMessageBatch succeed even then. */
 export const wholeBatchError = ({ Entries, Successful, Failed }: BatchOutput): Error | undefined => {
   const event = Entries?.every(({ ErrorCode }) => ErrorCode) ? Entries[0] : undefined;
   const message = Successful?.length ? undefined : Failed?.[0];

@@ -31,12 +31,18 @@ interface SdkClient {
   readonly middlewareStack: { add(middleware: unknown, options: object): void };
 }
 
-/** A call can outlive its invocation, and the local cloud runs many invocations on the same clients. */
+/**
+ * The state of the invocation that each call belongs to. A call can outlive its invocation, and the local cloud runs many
+ * invocations on the same clients.
+ */
 const scopes = new AsyncLocalStorage<Scope>();
 const thrownBy = new WeakMap<Error, ControlPlaneFailure>();
 const MAX_SDK_CAUSE_DEPTH = 5;
 
-/** Watches the calls of these clients. Middleware that was added earlier, such as the pacing of EC2, stays outside. */
+/**
+ * Records the failures of these clients' calls. Middleware that was added earlier, such as the rate limit of EC2 calls, wraps this
+ * one and is not watched.
+ */
 export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock): FailureWatch => {
   for (const client of clients) {
     const { middlewareStack: stack } = client;
@@ -123,7 +129,7 @@ const watchCall: Around = async (scope, call, next) => {
   }
 };
 
-/** Stops the SDK's retries of a call that was given up. Lambda would resume them with the next invocation, minutes later. */
+/** Stops the SDK's retries of an abandoned call. Lambda would resume them with the next invocation, minutes later. */
 const guardAttempt: Around = (scope, call, next) =>
   scope.isOver || scope.limit.skips(call)
     ? Promise.reject(Object.assign(new Error('the call was given up'), { name: 'AbortError' }))
@@ -138,13 +144,16 @@ const note = (
   const failure = { action, kind: callFailureKindOf(error), message: callErrorMessage(error) };
   thrownBy.set(error, failure);
   markFailedCall(error, action);
-  // A denial is the result that a dry run asks for.
+  // A denied dry run is a valid result, so it is not recorded as a failure.
   if (input.DryRun || input.InvocationType === 'DryRun') return;
   if (isExpectedRefusal(action, error)) answered.add(action);
   else if (failure.kind === 'denied' || !failed.has(action)) failed.set(action, failure);
 };
 
-/** An action that was also answered has failed only if it was denied, or its caller has reported it. */
+/**
+ * Returns which actions succeeded and which failed in an invocation. An action that also succeeded counts as failed only if it was
+ * denied, or if its caller has reported the failure.
+ */
 const outcomesOf = ({ clock, group, answered, failed, reported, pending }: Scope): AwsCallOutcomes => {
   const now = clock.now();
   const abandoned = [...pending]

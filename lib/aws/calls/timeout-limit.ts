@@ -9,26 +9,29 @@ export interface WatchedSdkCall {
   readonly input: { readonly DryRun?: boolean; readonly InvocationType?: string };
 }
 
-/** A call that fails sooner, as after a reset connection, is cheap to try again. */
+/**
+ * A call that stays unanswered for this long counts as hanging. One that fails sooner, as after a reset connection, is cheap to
+ * retry.
+ */
 export const HANGS_AFTER_MS = 2_000;
 /** After a timeout, a service's reads get only `HANGS_AFTER_MS` for this long. */
 const SUSPECT_MS = 120_000;
-/** No pass works without these services, and a launch takes seconds. */
+/** The services whose timeouts are never shortened. No pass works without them, and a launch takes seconds. */
 const ALWAYS_AWAITED: ReadonlySet<string> = new Set(['EC2', 'DynamoDB']);
-/** Lambda's client waits for longer than a function runs. A request that Lambda only queues gets this long. */
+/** The timeout of an asynchronous Lambda invocation. The client's own timeout is longer than a function runs. */
 const QUEUED_INVOKE_MS = 10_000;
-/** The time that a function keeps for reporting a function that does not answer. */
+/** The time that a function reserves before its deadline, to report that a function it invoked has not answered. */
 const REPORT_MS = 2_000;
 
 export interface TimeoutLimit {
-  /** The earlier timeout for which this call is not made. */
+  /** Returns the earlier timeout error if this call must be skipped because of it. */
   skips(call: WatchedSdkCall): Error | undefined;
   send<T>(call: WatchedSdkCall, next: () => Promise<T>): Promise<T>;
 }
 
 /**
- * Keeps one invocation from waiting twice for a service that hangs. `suspects` holds the end of each service's short timeouts, and
- * outlives the invocation.
+ * Keeps one invocation from waiting twice for a service that hangs. `suspects` holds, for each service, the time until which its
+ * timeouts are shortened. That map outlives the invocation.
  */
 export const timeoutLimit = (
   clock: TimerClock,
@@ -74,15 +77,15 @@ export const timeoutLimit = (
   };
 };
 
-/** Only a read is abandoned early. Any other call still takes effect, and would be sent again. */
+/** Whether an action only reads. Only a read is abandoned early, because any other call still takes effect, and would be sent again. */
 export const isReadOnlyAction = (action: string): boolean =>
   /:(?:Describe|Get|BatchGet|List|Query|Scan)/.test(action);
 
-/** A slow function says nothing about Lambda, or about other functions. */
+/** Whether the call is a synchronous Lambda invocation. A slow function says nothing about Lambda, or about other functions. */
 const awaitsFunction = ({ service, input }: WatchedSdkCall): boolean =>
   service === 'Lambda' && (input.InvocationType ?? 'RequestResponse') === 'RequestResponse';
 
-/** Adapters know a timeout by the SDK's name for it. */
+/** The error of a call that was abandoned. Its `name` is the SDK's for a timeout, so that adapters treat it as one. */
 export class CallAbandonedError extends Error {
   constructor(ms: number) {
     super(`no answer within ${Math.round(ms / 1000)} s`);

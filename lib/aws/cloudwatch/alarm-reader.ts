@@ -10,7 +10,7 @@ import { isOutcomeUnknownError } from '../lost-answer.js';
 const PAGE = 100;
 const STATES: ReadonlySet<string> = new Set<AlarmState>(['OK', 'ALARM', 'INSUFFICIENT_DATA']);
 
-/** States of metric and composite alarms of this account and region. CloudWatch leaves out names that it does not know. */
+/** Reads the states of metric and composite alarms in this account and region. CloudWatch leaves out names that it does not know. */
 export function cloudWatchAlarmReader(client: CloudWatchClient): AlarmReader {
   return {
     states: async (names) => {

@@ -2,7 +2,10 @@ import { type CloudWatchClient, paginateDescribeAlarms } from '@aws-sdk/client-c
 import { FUNCTION_NAMES, functionAlarmText } from '../../core/deployment.js';
 import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
 
-/** CloudFormation generates the alarms' names, so they are found by their topic and their description. */
+/**
+ * Reads the alarms on the control plane's Lambda functions. CloudFormation generates their names, so they are found by their topic
+ * and their description.
+ */
 export const cloudWatchFunctionAlarms = (
   client: CloudWatchClient,
   stack: string,

@@ -25,8 +25,8 @@ export function groupAlarmName(stack: string, group: GroupId): string {
 }
 
 /**
- * Each alarm watches its group's `Divergence`. That metric is published only while it is not 0, so missing data is not
- * a breach.
+ * Creates and deletes the groups' alarms. Each watches its group's `Divergence` metric, which is published only while it is not 0,
+ * so missing data is not a breach.
  */
 export function cloudWatchGroupAlarms(options: {
   readonly client: CloudWatchClient;

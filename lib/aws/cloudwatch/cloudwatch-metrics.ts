@@ -35,7 +35,7 @@ export function cloudWatchMetrics(client: CloudWatchClient): MetricReader {
   };
 }
 
-/** One invalid query fails the whole call, so a failed batch is split in half and retried. */
+/** Reads a batch of metrics. One invalid query fails the whole call, so a failed batch is split in half and retried. */
 const readSome = async (
   client: CloudWatchClient,
   queries: readonly MetricQuery[],
@@ -109,7 +109,7 @@ const asQuery = (
   },
 });
 
-/** A metric's points may span pages. The status on the last page applies. */
+/** Adds one page's points to a metric's result. The points may span pages, and the status on the last page applies. */
 const merged = (
   before: Result | undefined,
   { Timestamps = [], Values = [], StatusCode }: MetricDataResult,
@@ -126,7 +126,7 @@ const pointsOf = (result: Result | undefined, span: Span): MetricPoints | undefi
     ? Array.from({ length: span.count }, (_, index) => result.values.get(startOf(span, span.count - index)))
     : undefined;
 
-/** API Reference, GetMetricData and "Common errors". */
+/** The error codes of an invalid query (CloudWatch API Reference, GetMetricData and "Common errors"). */
 const INVALID: ReadonlySet<string> = new Set([
   'InvalidParameterCombination',
   'InvalidParameterCombinationException',

@@ -16,7 +16,7 @@ export interface OrphanedAlarmsClients {
   readonly cloudwatch: CloudWatchClient;
 }
 
-/** DeleteAlarms allows three calls a second for the whole account. */
+/** The SDK's attempts for each call. They are many, because DeleteAlarms allows three calls a second for the whole account. */
 const ATTEMPTS = 8;
 /** The page size of DescribeAlarms, and the batch limit of DeleteAlarms. */
 const PAGE = 100;
@@ -93,7 +93,7 @@ async function namesOf(
   return names;
 }
 
-/** One unknown name fails the whole batch, so a failed batch is retried one name at a time. */
+/** Deletes a batch of alarms. One unknown name fails the whole batch, so a failed batch is retried one name at a time. */
 async function removeBatch(
   client: CloudWatchClient,
   names: readonly string[],

@@ -4,7 +4,10 @@ import type { GroupStore } from '../../ports/group-store.js';
 import { CHECK_LOG_KEY } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 
-/** The log is written each minute and billed by the KB. Compressed, a group with its own command takes about 40 bytes. */
+/**
+ * Stores the sweep's log of health checks. It is written each minute and billed by the KB, so it is compressed: a group with its
+ * own command then takes about 40 bytes.
+ */
 export function dynamoCheckLog(table: DynamoTable): Pick<GroupStore, 'checkLog' | 'putCheckLog'> {
   return {
     checkLog: async () => {

@@ -4,7 +4,7 @@ import type { TableItem } from './dynamo-table.js';
 /** The names of the required attributes, by their kind. */
 type Shape = Readonly<Partial<Record<'string' | 'number' | 'list' | 'map', readonly string[]>>>;
 
-/** Every release has written these attributes, so only an edit by hand can remove one. */
+/** The attributes that every group summary must have. Every release has written them, so only a manual edit can remove one. */
 export const REQUIRED_SUMMARY_ATTRIBUTES = {
   string: ['id', 'watch'],
   number: ['revision'],

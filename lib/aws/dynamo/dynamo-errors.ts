@@ -16,7 +16,7 @@ export function translateDynamoError(error: unknown): unknown {
   return error;
 }
 
-/** DynamoDB's own message for a missing table does not name it. */
+/** Returns an error that names the table if DynamoDB reports it as missing. DynamoDB's own message does not name it. */
 export const missingTableError = (error: unknown, table: string): HoldfastError | undefined =>
   error instanceof Error && error.name === 'ResourceNotFoundException'
     ? new HoldfastError(

@@ -16,7 +16,7 @@ const itemOf = (event: GroupEvent): TableItem => ({
   [TABLE_KEYS.ttl]: Math.ceil(event.time / 1000) + EVENT_TTL_SECONDS,
 });
 
-/** The `EVENT#` items. A key always identifies the same event, so unconditional batch writes are safe. */
+/** Stores a group's events as `EVENT#` items. A key always identifies the same event, so unconditional batch writes are safe. */
 export function dynamoEvents(
   table: DynamoTable,
   writeId: () => string,

@@ -12,7 +12,10 @@ const WHAT = 'the record of failures';
 const nameOf = (record: ControlPlaneFailureSeries): string =>
   `${PREFIX}${record.function}_${record.action}`.replace(/\W/g, '_');
 
-/** Each series is an attribute of one item, so that one call reads all, and functions do not overwrite each other. */
+/**
+ * Stores the records of failed AWS calls. Each record is an attribute of one item, so that one call reads all, and functions do not
+ * overwrite each other.
+ */
 export const dynamoFailureStore = (table: DynamoTable): FailureStore => ({
   failures: async () =>
     Object.entries((await table.get(KEY, WHAT)) ?? {}).flatMap(([name, value]) =>

@@ -22,8 +22,8 @@ type Expected = WriteGuard & { readonly revision?: number };
 type Groups = Pick<GroupStore, 'read' | 'list' | 'create' | 'takeLease' | 'update' | 'command' | 'wake'>;
 
 /**
- * The `GROUP` item. Every write is one conditional update of named attributes, and carries a write ID. After a failed
- * condition the item is read back. If it has our ID, an earlier attempt succeeded, its response was lost, and the SDK's
+ * Reads and writes the `GROUP` item. Every write is one conditional update of named attributes, and carries a write ID. After a
+ * failed condition the item is read back. If it has our ID, an earlier attempt succeeded, its response was lost, and the SDK's
  * retry conflicted with our own write.
  */
 export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups {

@@ -26,8 +26,8 @@ type Instances = Pick<
 const AT_ONCE = 25;
 
 /**
- * The `INSTANCE#` items. An SDK retry is harmless: it succeeds again with the same fencing number, or finds a higher
- * one and writes nothing.
+ * Stores instance records as `INSTANCE#` items. An SDK retry is harmless: it succeeds again with the same fencing number, or finds
+ * a higher one and writes nothing.
  */
 export function dynamoInstances(table: DynamoTable): Instances {
   const what = (id: string) => `instance ${id}`;
@@ -137,14 +137,17 @@ export function dynamoInstances(table: DynamoTable): Instances {
   };
 }
 
-/** Every record has a `fence`, so the condition needs no case for an item without one. */
+/**
+ * The condition that the record is absent, or has no higher fencing number or schema version. Every record has a `fence`, so there
+ * is no case for an item without one.
+ */
 const notNewerThan = (fence: number, schemaVersion: number): WriteCondition => ({
   text: 'attribute_not_exists(#pk) OR (#fence <= :fence AND #schemaVersion <= :schemaVersion)',
   names: { '#pk': TABLE_KEYS.partition, '#fence': 'fence', '#schemaVersion': 'schemaVersion' },
   values: { ':fence': fence, ':schemaVersion': schemaVersion },
 });
 
-/** The record exists and has no later event. Events arrive in any order. */
+/** The condition that the record exists and has no later state event. Events arrive in any order. */
 const isNewer = ({ at }: InstanceStateEvent): WriteCondition => ({
   text: 'attribute_exists(#pk) AND (attribute_not_exists(#told) OR #told.#at <= :at)',
   names: { '#pk': TABLE_KEYS.partition, '#told': 'told', '#at': 'at' },
@@ -152,7 +155,8 @@ const isNewer = ({ at }: InstanceStateEvent): WriteCondition => ({
 });
 
 /**
- * The record exists, and a rebalance recommendation never overwrites an interruption, in whichever order they arrive.
+ * The condition for storing a Spot notice: the record exists, and a rebalance recommendation never overwrites an interruption, in
+ * whichever order they arrive.
  */
 const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): WriteCondition => {
   const onRecord = { text: 'attribute_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
@@ -164,7 +168,7 @@ const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): Write
   };
 };
 
-/** The record is `proving`, and its last check still has the timestamp of `before`. */
+/** The condition that the record is `proving`, and that its last health check still has the timestamp of `before`. */
 const checkedAs = (before: RolloutHealthChecks | undefined, schemaVersion: number): WriteCondition => {
   const isProving: WriteCondition = {
     text: 'attribute_exists(#proving) AND #schemaVersion <= :schemaVersion',
@@ -180,7 +184,7 @@ const checkedAs = (before: RolloutHealthChecks | undefined, schemaVersion: numbe
   };
 };
 
-/** The record exists, and its hook field still has the timestamp of `before`. */
+/** The condition that the record exists, and that its hook field still has the timestamp of `before`. */
 const hookedAs = (
   name: string,
   before: { readonly at?: Instant } | undefined,

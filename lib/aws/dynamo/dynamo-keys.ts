@@ -26,7 +26,7 @@ export const instanceKey = (id: GroupId, instance: string): TableKey => ({
   pk: partition(id),
   sk: `${INSTANCE_KEY_PREFIX}${instance}`,
 });
-/** The number is padded, so that keys sort numerically. */
+/** The key of a rollout's item. The number is padded, so that keys sort numerically. */
 export const rolloutKey = (id: GroupId, number: number): TableKey => ({
   pk: partition(id),
   sk: `${ROLLOUT_KEY_PREFIX}${String(number).padStart(10, '0')}`,
@@ -40,13 +40,16 @@ export const eventKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
   sk: `${EVENT_KEY_PREFIX}${key}`,
 });
-/** Turns are counted in units of `everyMs`, so each rate needs its own item. */
+/** The key of a rate limit's item. Slots are counted in units of `everyMs`, so each rate needs its own item. */
 export const rateLimitItemKey = ({ name, everyMs }: RateLimit): TableKey => ({
   pk: `LINE#${name}`,
   sk: `LINE#${everyMs}`,
 });
 export const FLEET_KEY: TableKey = { pk: 'FLEET', sk: 'FLEET' };
-/** This item is written every minute, so it is separate from the one that users' commands change. */
+/**
+ * The key of the fleet's `seenAt` time. This item is written every minute, so it is separate from the one that users' commands
+ * change.
+ */
 export const LAST_SEEN_KEY: TableKey = { pk: 'FLEET', sk: 'SEEN' };
 export const TRUSTED_SIGNERS_KEY: TableKey = { pk: 'FLEET', sk: 'TRUST' };
 export const CHECK_LOG_KEY: TableKey = { pk: 'FLEET', sk: 'CHECKS' };
@@ -57,7 +60,7 @@ export const LIST_SHARDS: readonly string[] = Array.from(
   (_, shard) => `LIST#${shard}`,
 );
 
-/** Spreads groups over the list's shards: FNV-1a of the id. Never change it: the shard is stored. */
+/** Returns a group's shard of the list index, by the FNV-1a hash of its ID. Never change it: the shard is stored. */
 export function listShardOfGroup(id: GroupId): string {
   let hash = 0x811c9dc5;
   for (const character of Buffer.from(id)) hash = Math.imul(hash ^ character, 0x01000193) >>> 0;

@@ -5,7 +5,7 @@ import type { DynamoTable } from './dynamo-table.js';
 
 const LATE_COMMANDS_TTL_SECONDS = 3_600;
 
-/** The `LATE` item of a group, which only exists after a health check was slow or lost. */
+/** Stores a group's late health check commands in its `LATE` item, which exists only after a health check was slow or lost. */
 export function dynamoLateCommands(table: DynamoTable): Pick<GroupStore, 'putLateCommands' | 'lateCommands'> {
   return {
     putLateCommands: (group, commands) => {

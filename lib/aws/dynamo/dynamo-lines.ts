@@ -7,8 +7,8 @@ import type { AttributeUpdate, DynamoTable, WriteCondition } from './dynamo-tabl
 const names = { '#place': 'place' };
 
 /**
- * The `LINE#` items hold the last turn taken under each rate limit. A caller needs one write, or two after an idle
- * period.
+ * Reserves slots under shared rate limits. Each `LINE#` item holds the last slot that was reserved. A caller needs one write, or
+ * two after an idle period.
  */
 export function dynamoRateLimits(table: DynamoTable): Pick<GroupStore, 'joinLine'> {
   return {

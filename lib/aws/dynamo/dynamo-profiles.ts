@@ -6,10 +6,10 @@ import { loadProfileItemKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 import { absentOrSupportedSchema } from './schema-version-condition.js';
 
-/** The profile of a source that no group tracks any more expires after this time. */
+/** A load profile expires after this time if no group tracks its source any more. */
 const LOAD_PROFILE_TTL_SECONDS = 30 * 86_400;
 
-/** The `PROFILE#` items hold the past of the loads that a group forecasts, as JSON text. */
+/** Stores the history of the loads that a group forecasts, as JSON text in `PROFILE#` items. */
 export function dynamoLoadProfiles(table: DynamoTable): Pick<GroupStore, 'putProfile' | 'profile'> {
   return {
     putProfile: async (group, key, profile) => {

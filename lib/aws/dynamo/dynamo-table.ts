@@ -40,10 +40,10 @@ export interface WriteCondition {
 const BATCH = 25;
 const BATCH_TRIES = 4;
 
-/** Item-level access to the table. All errors except a failed condition go through `tableError`. */
+/** Item-level access to the table. All errors except a failed condition go through `translateDynamoError`. */
 export interface DynamoTable {
   readonly schemaVersion: number;
-  /** Strongly consistent. */
+  /** Reads an item with strong consistency. */
   get(key: TableKey, what: string): Promise<TableItem | undefined>;
   put(key: TableKey, item: TableItem, condition?: WriteCondition): Promise<void>;
   /** @returns the item as it is after the update. */
@@ -145,7 +145,10 @@ const conditional = (condition: WriteCondition | undefined) =>
       }
     : {};
 
-/** Uses a placeholder for every name and value, because many attribute names are reserved words. */
+/**
+ * Builds the expressions of an UpdateItem call. Every name and value gets a placeholder, because many attribute names are reserved
+ * words.
+ */
 function updating(attributes: AttributeUpdate, condition: WriteCondition) {
   const names: Record<string, string> = { ...condition.names };
   const values: Record<string, unknown> = { ...condition.values };

@@ -8,7 +8,10 @@ import { absentOrSupportedSchema } from './schema-version-condition.js';
 
 const PARTITION = 'UPLOADS';
 
-/** An S3 key can be longer than a sort key may be, so it is hashed. Proposals sort last. */
+/**
+ * Returns the sort key's prefix for one file's uploads, or for all. An S3 key can be longer than a sort key may be, so it is
+ * hashed. Proposals sort last.
+ */
 const prefixOf = (key: string | undefined): string =>
   key === undefined ? 'UPLOAD#' : `UPLOAD#${Number(key.startsWith(PROPOSED_PREFIX))}#${contentHash(key)}#`;
 
@@ -17,7 +20,10 @@ const keyOf = ({ key, version }: OpenUpload): TableKey => ({
   sk: `${prefixOf(key)}${contentHash(version)}`,
 });
 
-/** Each version of a file has its own item, so the late event of one version cannot overwrite the error of another. */
+/**
+ * Stores the open uploads. Each version of a file has its own item, so the late event of one version cannot overwrite the error of
+ * another.
+ */
 export function dynamoOpenUploads(
   table: DynamoTable,
 ): Pick<GroupStore, 'openUploads' | 'putOpenUpload' | 'dropOpenUpload'> {

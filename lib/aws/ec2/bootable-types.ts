@@ -2,8 +2,9 @@ import type { Image } from '@aws-sdk/client-ec2';
 import type { InstanceTypeFacts } from './find-types.js';
 
 /**
- * An image without a boot mode, or with `uefi-preferred`, boots in a mode of the type (EC2 User Guide, "Instance launch behavior with
- * Amazon EC2 boot modes"). Nitro types need an image with the attribute `enaSupport` ("Enable enhanced networking with ENA").
+ * Whether an instance type can boot an image. An image without a boot mode, or with `uefi-preferred`, boots in a mode of the type
+ * (EC2 User Guide, "Instance launch behavior with Amazon EC2 boot modes"). Nitro types need an image with the attribute
+ * `enaSupport` ("Enable enhanced networking with ENA").
  */
 const canBoot = ({ bootModes, needsEna }: InstanceTypeFacts, { BootMode, EnaSupport }: Image): boolean => {
   const lacksMode =

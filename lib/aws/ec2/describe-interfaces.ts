@@ -9,7 +9,10 @@ import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js
 /** EC2's limit on the values of one filter. */
 const FILTER_VALUES = 200;
 
-/** Uses a filter, because a request by ID fails completely on one unknown ID. Unknown interfaces are omitted. */
+/**
+ * Describes network interfaces, and omits unknown ones. It uses a filter, because a request by ID fails completely on one unknown
+ * ID.
+ */
 export const describeInterfaces = async (
   client: EC2Client,
   ids: readonly string[],
@@ -46,7 +49,7 @@ export const describeInterfaces = async (
 };
 
 /**
- * The facts that a commit pins for these interfaces.
+ * Returns the details of these network interfaces that a commit stores with its revision.
  * @throws {InvalidInputError} naming the logical ID of each missing interface.
  */
 export const pinnedInterfaces = async (

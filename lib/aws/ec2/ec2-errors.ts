@@ -18,11 +18,11 @@ export type Ec2ErrorKind =
   | 'no-room'
   /** The region's quota for this market and these instance families is used up. */
   | 'no-quota'
-  /** The private address or interface is still held. */
+  /** The private address or network interface is still in use. */
   | 'address-in-use'
-  /** The token was used with other parameters. */
+  /** The client token was used with other parameters. */
   | 'token-mismatch'
-  /** The token's instances are terminated. */
+  /** The instances of the client token are terminated. */
   | 'token-ended'
   /** Too many requests in this account. */
   | 'throttled'
@@ -30,7 +30,7 @@ export type Ec2ErrorKind =
   | 'unanswered'
   /** The dry run would have succeeded. */
   | 'would-succeed'
-  /** Termination or stop protection. */
+  /** The instance has termination protection or stop protection. */
   | 'protected'
   | 'unknown-instance'
   | 'unauthorised';
@@ -74,7 +74,10 @@ const MEANINGS: ReadonlyMap<string, Ec2ErrorKind> = new Map([
   ['AccessDenied', 'unauthorised'],
 ]);
 
-/** The other codes for insufficient capacity concern one subnet, host, reservation or price. */
+/**
+ * The only code which means that an instance type is short in a whole zone. The other codes for insufficient capacity concern one
+ * subnet, host, reservation or price.
+ */
 const TYPE_IS_SHORT = 'InsufficientInstanceCapacity';
 
 export const ec2ErrorKindOf = (error: unknown): Ec2ErrorKind | undefined => {

@@ -27,7 +27,7 @@ const PETS_AT_ONCE = 100;
 
 const isNamed = (error: unknown, name: string): boolean => error instanceof Error && error.name === name;
 
-/** The snapshots of this account that have a control plane's tags. */
+/** Creates, lists and deletes the account's EBS snapshots that have a control plane's tags. */
 export const ec2Snapshots = ({
   client,
   stack,
@@ -41,7 +41,7 @@ export const ec2Snapshots = ({
       [SNAPSHOT_SET_TAG]: name,
       [SNAPSHOT_GROUP_TAG]: `${stack}/${group}`,
       [SNAPSHOT_PET_TAG]: slot,
-      // Only the copied tags tell a volume of `Volumes` from a disk that is as young as its instance.
+      // Only the copied tags distinguish a volume of `Volumes` from a disk that was created with its instance.
       ...(isYoung && (copiesTags || !hasVolumes) && { [YOUNG_SNAPSHOT_TAG]: 'true' }),
     };
     const command = new CreateSnapshotsCommand({
@@ -89,7 +89,7 @@ export const ec2Snapshots = ({
   return {
     take: (set) =>
       create(set, { copiesTags: true })
-        // A volume may have all 50 tags, and a set without their copies is better than none.
+        // A volume may already have the maximum of 50 tags. Snapshots without the copied tags are better than none.
         .catch((error: unknown) =>
           isNamed(error, 'TagLimitExceeded') ? create(set, { copiesTags: false }) : Promise.reject(error),
         )
@@ -124,7 +124,10 @@ export const ec2Snapshots = ({
   };
 };
 
-/** The states of the Recycle Bin count as `pending`, so such a snapshot is neither restored nor deleted. */
+/**
+ * Converts EC2's description of a snapshot. The states of the Recycle Bin count as `pending`, so such a snapshot is neither
+ * restored nor deleted.
+ */
 const describedSnapshot = (snapshot: Snapshot): SnapshotDescription => ({
   id: snapshot.SnapshotId ?? '',
   volume: snapshot.VolumeId ?? '',

@@ -26,9 +26,9 @@ const bucketOf = (operation: string): Bucket => {
   return /^(?:Describe|Get)/.test(operation) ? BUCKETS.reading : BUCKETS.changing;
 };
 
-/** A call waits this long for its turn; a pass leaves time for that. */
+/** The longest that a call waits for its slot under the rate limit. A pass leaves time for that. */
 const PATIENCE_MS = 5_000;
-/** A group waits for its instances between passes, so it can wait long. */
+/** The longest that a group waits for its share of the instance launch rate. It waits between passes, so this can be long. */
 const INSTANCE_PATIENCE_MS = 7 * 86_400_000;
 
 interface Paced {
@@ -54,7 +54,10 @@ const callLine = (
   };
 };
 
-/** Each call launches an instance at least, so a raised rate of calls raises the default for instances too. */
+/**
+ * Returns the rate limit on launched instances. Each call launches at least one instance, so a raised rate of calls raises this
+ * default too.
+ */
 const instanceLine = ({
   share = DEFAULT_EC2_RATE_SHARE,
   instances,
@@ -69,7 +72,7 @@ const instanceLine = ({
 export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => ({
   reserve: (instances) => store.joinLine(instanceLine(perSecond), clock.now(), instances),
   turn: () => store.joinLine(callLine('RunInstances', perSecond), clock.now()),
-  // A place here permits no call, so groups that return late, and together, cannot exceed the rate.
+  // A slot in this queue permits no call, so groups that return late, and together, cannot exceed the rate.
   queue: () =>
     store.joinLine(
       {
@@ -84,15 +87,15 @@ export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => 
 
 const turns = new WeakMap<object, Instant>();
 
-/** Marks a command's input as having its turn from the `LaunchPacer` already. */
+/** Marks a command's input as already having its slot from the `LaunchPacer`. */
 export const withReservedSlot = <Input extends object>(input: Input, turn: Instant | undefined): Input => {
   if (turn !== undefined) turns.set(input, turn);
   return input;
 };
 
 /**
- * Makes the client's calls queue with those of every other paced process. A call that would wait too long fails as if EC2 had
- * throttled it, so that its group comes back later.
+ * Makes the client's calls share one rate limit with those of every other rate-limited process. A call that would wait too long
+ * fails as if EC2 had throttled it, so that its group is retried later.
  */
 export const rateLimitEc2Client = (client: EC2Client, { store, clock, perSecond }: Paced): EC2Client => {
   client.middlewareStack.add(

@@ -1,8 +1,8 @@
 import type { LaunchRefusalClass, LaunchRefusalDetails } from '../../core/base/errors.js';
 
 /**
- * By the code's part before its dot (EC2 Developer Guide, "Error codes for the Amazon EC2 API"). A new security group can be unknown
- * for a while (same guide, "Eventual consistency").
+ * The resource that a refusal concerns, by the part of the error code before its dot (EC2 Developer Guide, "Error codes for the
+ * Amazon EC2 API"). A new security group can be unknown for a while (same guide, "Eventual consistency").
  */
 const SUBJECTS: ReadonlyMap<string, NonNullable<LaunchRefusalDetails['subject']>> = new Map([
   ['InvalidAMIID', 'image'],
@@ -13,7 +13,7 @@ const SUBJECTS: ReadonlyMap<string, NonNullable<LaunchRefusalDetails['subject']>
   ['InvalidLaunchTemplateName', 'template'],
 ]);
 
-/** By the code's part before its dot, from the same list. */
+/** The class of a refusal, by the part of the error code before its dot, from the same list. */
 const CLASSES: ReadonlyMap<string, LaunchRefusalClass> = new Map([
   ['UnauthorizedOperation', 'launch-denied'],
   ['AccessDenied', 'launch-denied'],
@@ -28,10 +28,16 @@ const CLASSES: ReadonlyMap<string, LaunchRefusalClass> = new Map([
   ['Unsupported', 'type-not-offered'],
 ]);
 
-/** These have no code of their own. Terraform's `aws_instance` retries the same two messages while IAM propagates. */
+/**
+ * The messages about an invalid instance profile, which has no error code of its own. Terraform's `aws_instance` retries the same
+ * two messages while IAM propagates.
+ */
 const PROFILE_MESSAGES = ['Invalid IAM Instance Profile', 'has no associated IAM Roles'];
 
-/** Which part of a launch EC2 has refused. An unknown error names none, and counts only against the pool that was tried. */
+/**
+ * Returns which part of a launch EC2 has refused. An unknown error names no part, and counts only against the capacity pool that
+ * was tried.
+ */
 export const launchRefusalDetailsOf = ({ name, message }: Error): LaunchRefusalDetails => {
   const [code = ''] = name.split('.');
   const known = CLASSES.get(code) ?? (code.endsWith('LimitExceeded') ? 'resource-quota-full' : undefined);
@@ -41,6 +47,6 @@ export const launchRefusalDetailsOf = ({ name, message }: Error): LaunchRefusalD
     return name === 'InvalidGroup.NotFound' ? { subject, transient: true } : { subject };
   if (name !== 'InvalidParameterValue' && name !== 'InvalidParameterCombination') return {};
   if (PROFILE_MESSAGES.some((text) => message.includes(text))) return { subject: 'profile', transient: true };
-  // The messages about an image's architecture, boot mode or ENA driver all say this.
+  // The messages about an image's architecture, boot mode or ENA driver all contain "instance type".
   return message.includes('instance type') ? { subject: 'type' } : {};
 };

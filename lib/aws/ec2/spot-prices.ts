@@ -15,8 +15,8 @@ import { ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 const PRODUCT = 'Linux/UNIX';
 
 /**
- * With the current time as its start, the price history returns each zone's current price (API Reference,
- * DescribeSpotPriceHistory). vCPU counts never change, and are cached.
+ * Returns a reader of current Spot prices. With the current time as its start, the price history returns each zone's current price
+ * (API Reference, DescribeSpotPriceHistory). vCPU counts never change, and are cached.
  */
 export function spotPriceReader(client: EC2Client): InstanceProvider['spotPrices'] {
   const vcpus = new Map<string, number>();

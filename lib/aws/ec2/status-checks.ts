@@ -60,8 +60,8 @@ export async function findImpairedInstances(client: EC2Client): Promise<Impaired
 }
 
 /**
- * The third status check fails if any attached volume is unable to complete I/O (EC2 User Guide, "Attached EBS status checks"). For
- * more instances than one call can name, the account's failing ones are listed instead.
+ * Returns the instances that fail the third status check, which means that an attached volume is unable to complete I/O (EC2 User
+ * Guide, "Attached EBS status checks"). For more instances than one call can name, the account's failing ones are listed instead.
  */
 export async function instancesWithImpairedVolumes(
   client: EC2Client,
@@ -158,6 +158,6 @@ const CHECKS: ReadonlyMap<string, CheckStatus> = new Map(
   ]),
 );
 
-/** A missing or unknown status proves nothing. */
+/** Converts the status of one check. A missing or unknown status proves nothing, and counts as `insufficient-data`. */
 const check = (summary: InstanceStatusSummary | undefined): CheckStatus =>
   CHECKS.get(summary?.Status ?? '') ?? 'insufficient-data';

@@ -29,7 +29,7 @@ const CLOSED: ReadonlySet<string> = new Set(['AccessDeniedException', 'ResourceN
 /** The longest wait for one call: the API's timeout, and time for its cold start and its response. */
 export const GROUP_API_TIMEOUT_MS = (FUNCTION_SETTINGS['group-api'].timeoutSeconds + 5) * 1000;
 
-/** An unanswered call may still be running, so the SDK must not retry it. */
+/** Creates a Lambda client without retries, because an unanswered call may still be running. */
 export const groupApiClient = (): LambdaClient =>
   new LambdaClient(awsClientConfig({}, { ...LAMBDA_TIMEOUTS, answerMs: GROUP_API_TIMEOUT_MS }));
 

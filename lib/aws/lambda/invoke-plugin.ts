@@ -44,7 +44,7 @@ const parsed = (payload: Uint8Array): Json | undefined => {
   }
 };
 
-/** Reads Lambda's error payload. */
+/** Returns the reason in Lambda's error payload. */
 const whyFailed = (said: Json | undefined): string => {
   const { errorType, errorMessage } = isJsonObject(said) ? said : {};
   return (

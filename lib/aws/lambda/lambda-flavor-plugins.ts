@@ -43,7 +43,7 @@ export interface FlavorPluginOptions {
   readonly mostMs?: Partial<typeof FLAVOR_METHOD_TIMEOUTS_MS>;
 }
 
-/** Flavors behind Lambda functions: each invocation is one JSON-RPC request. */
+/** Calls flavor plugins that are Lambda functions. Each invocation is one JSON-RPC request. */
 export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginOptions): FlavorPlugins => {
   const names = Object.keys(functions).sort();
   /** The plugins that lack `HealthyMany`, remembered for the life of the process. */
@@ -66,7 +66,7 @@ export const lambdaFlavorPlugins = ({ client, functions, mostMs }: FlavorPluginO
     return rpcResult(plugin, await invokePlugin(client, plugin, arn, request, limit));
   };
 
-  /** All calls share one timeout. The failure of one does not affect the others. */
+  /** Calls `Flavor.Healthy` for each instance. All calls share one timeout, and the failure of one does not affect the others. */
   const askEach = async (flavor: PluginSpec, instances: readonly PluginInstance[]) => {
     const limit = limitOf('Flavor.Healthy');
     const reports = new Map<InstanceId, HealthReport>();

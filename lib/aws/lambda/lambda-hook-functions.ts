@@ -4,8 +4,8 @@ import type { HookFunctions } from '../../ports/hook-functions.js';
 import { isThrottling } from '../is-throttling.js';
 
 /**
- * With an asynchronous invocation, Lambda queues the request and retries a failed function. A dry run checks the
- * permission (API Reference, "Invoke").
+ * Invokes the Lambda functions of hooks asynchronously, so that Lambda queues the request and retries a failed function. A dry run
+ * checks the permission (API Reference, "Invoke").
  */
 export const lambdaHookFunctions = (client: LambdaClient): HookFunctions => ({
   ask: (name, question) =>

@@ -5,10 +5,13 @@ import { INSTANCE_CALL_TIMEOUT_MS, instanceRpcResult } from '../../core/spec/ins
 import type { InstancePlugins } from '../../ports/instance-plugins.js';
 import { invokePlugin } from './invoke-plugin.js';
 
-/** The limit is below Lambda's maximum response of 6 MB. */
+/** The maximum size of a plugin's response. It is below Lambda's own maximum of 6 MB. */
 const MAX_ANSWER_BYTES = 5_000_000;
 
-/** Instance plugins behind Lambda functions, by their ARNs. The client must not retry: the function may still run. */
+/**
+ * Calls instance plugins that are Lambda functions, by their ARNs. The client must not retry, because the function may still be
+ * running.
+ */
 export const lambdaInstancePlugins = (
   client: LambdaClient,
   functions: Readonly<Record<string, string>>,

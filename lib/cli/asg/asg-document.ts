@@ -23,7 +23,7 @@ export interface AsgDocument {
   readonly left: readonly OmittedSetting[];
 }
 
-/** Translates an Auto Scaling group into a group's Properties, and names each setting that has no place there. Pure. */
+/** Translates an Auto Scaling group into a group's Properties, and lists each setting that cannot be carried over. It is pure. */
 export function translateAsg(read: AsgFacts, now: Instant): AsgDocument {
   const { facts, left: units } = convertUnitsToInstances(read);
   const policies = translateScalingPolicies(facts);

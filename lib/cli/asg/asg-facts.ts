@@ -20,7 +20,7 @@ export interface AsgAccount {
   readonly ec2: EC2Client;
 }
 
-/** Everything that AWS says about an Auto Scaling group and the source of its launches. */
+/** An Auto Scaling group as AWS describes it, with its policies, hooks and launch template or configuration. */
 export interface AsgFacts {
   readonly group: AutoScalingGroup;
   readonly policies: readonly ScalingPolicy[];
@@ -34,7 +34,7 @@ export interface AsgFacts {
   readonly overrideTemplates?: readonly (ResponseLaunchTemplateData | undefined)[];
   /** The architecture of each image, if overrides have their own images. */
   readonly architectures?: Readonly<Record<string, string | undefined>>;
-  /** Older groups have one instead of a launch template. */
+  /** The launch configuration, which older groups have instead of a launch template. */
   readonly configuration?: LaunchConfiguration | undefined;
   /** The subnets of a group that names zones only. */
   readonly defaultSubnets: readonly string[];

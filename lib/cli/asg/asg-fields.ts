@@ -29,7 +29,7 @@ export type FieldTreatmentTree = { readonly [field: string]: FieldTreatment | Fi
 
 type Item<T> = NonNullable<T extends readonly (infer Element)[] ? Element : T>;
 
-/** A structure that is carried over must list its fields, so that a new one is noticed. */
+/** The treatment of each field of a structure. A structure that is carried over must list its fields, so that a new one is noticed. */
 type FieldsOf<T> = {
   readonly [Key in keyof T]-?: Item<T[Key]> extends string | number | boolean | Date
     ? FieldTreatment
@@ -147,7 +147,7 @@ const GROUP: FieldsOf<AutoScalingGroup> = {
   ...{ PredictedCapacity: STATE, CreatedTime: STATE, Status: STATE, WarmPoolSize: STATE, Context: RESERVED },
 };
 
-/** A template that is referred to carries all its fields over; these are the fates in one that is written out. */
+/** The treatment of the fields of a launch template that is written out. A template that is referred to carries all its fields over. */
 const TEMPLATE: FieldsOf<ResponseLaunchTemplateData> = {
   ...carried('ImageId', 'InstanceType', 'KernelId', 'RamDiskId', 'KeyName', 'EbsOptimized', 'UserData'),
   ...carried('SecurityGroupIds', 'InstanceInitiatedShutdownBehavior'),
@@ -327,7 +327,7 @@ const NOTIFICATION: FieldsOf<NotificationConfiguration> = {
   AutoScalingGroupName: IDENTITY,
 };
 
-/** The keys are those of `AsgFacts`. */
+/** How the import treats each field of AWS's models, under the keys of `AsgFacts`. */
 export const ASG_FIELD_TREATMENTS = {
   group: GROUP,
   template: TEMPLATE,

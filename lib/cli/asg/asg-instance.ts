@@ -10,7 +10,7 @@ import {
   withoutUndefinedKeys,
 } from './leftover.js';
 
-/** The limits of a document. */
+/** The most subnets and target groups that a config document accepts. */
 const MAX_LIST_LENGTHS = { subnets: 16, targetGroups: 5 };
 
 /** The properties of `aws/ec2-instance`: the source of instances, and where they run. */

@@ -13,8 +13,9 @@ import {
 import { translateSecurityGroups } from './security-groups.js';
 
 /**
- * `RunInstancesInput`, and `UserDataBase64` where it is needed. `types`: the document's keys for types and images, which take precedence.
- * A launch template is referred to, unless RunInstances cannot use it; then it is written out, like a launch configuration.
+ * Translates the launch template or configuration into `RunInstancesInput`, and `UserDataBase64` where it is needed. `types`: the
+ * document's keys for types and images, which take precedence. A launch template is referred to, unless RunInstances cannot use it;
+ * then it is written out, like a launch configuration.
  */
 export function translateLaunchSource(facts: AsgFacts, types: TranslatedInstanceTypes): TranslatedKeys {
   const { configuration, template = {} } = facts;
@@ -194,7 +195,10 @@ const fromConfiguration = (configuration: LaunchConfiguration, ids: readonly str
   };
 };
 
-/** The primary interface is repeated in the request: EC2 refuses a subnet beside the interfaces of a template, but not in those of the request. */
+/**
+ * Copies the template's primary network interface into the request. EC2 refuses a subnet beside the interfaces of a template, but
+ * not in those of the request.
+ */
 const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   if (all.length === 0) return { keys: {}, left: [] };
   const primary = all.find(
@@ -236,7 +240,10 @@ const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   };
 };
 
-/** The group's placement group overrides the template's. A template that is referred to needs no repetition without one. */
+/**
+ * Returns the request's `Placement`, in which the group's placement group overrides the template's. Without a placement group, a
+ * template that is referred to needs no `Placement` in the request.
+ */
 const placementOf = ({ group, template, configuration }: AsgFacts, isReferredTo: boolean): Source['keys'] => {
   if (isReferredTo && !group.PlacementGroup) return {};
   const { AvailabilityZone, AvailabilityZoneId, SpreadDomain, ...placement } = template?.Placement ?? {};
@@ -249,7 +256,10 @@ const placementOf = ({ group, template, configuration }: AsgFacts, isReferredTo:
   };
 };
 
-/** Holdfast's request always has `MetadataOptions`, with IMDSv2 required by default. So every known option is spelled out. */
+/**
+ * Returns `MetadataOptions` with every known option spelled out, because Holdfast's request always has that field, with IMDSv2
+ * required by default.
+ */
 const metadataOf = ({ template, configuration, metadata }: AsgFacts): Source => {
   const known = {
     ...withoutEmptyValues({ ...metadata }),
@@ -267,7 +277,10 @@ const metadataOf = ({ template, configuration, metadata }: AsgFacts): Source => 
   };
 };
 
-/** Auto Scaling launches with its service-linked role; the control plane needs permissions of its own. */
+/**
+ * Lists the permissions that the control plane needs for these launches. Auto Scaling launches with its service-linked role
+ * instead.
+ */
 const accessOf = ({ template, configuration }: AsgFacts, input: JsonObject): readonly OmittedSetting[] => {
   const { Arn, Name } = template?.IamInstanceProfile ?? {};
   const profile = configuration?.IamInstanceProfile || Arn || Name;

@@ -10,7 +10,7 @@ import {
   withoutUndefinedKeys,
 } from './leftover.js';
 
-/** The limits of a document. */
+/** The most items of `Track` and `Rules` that a config document accepts. */
 const MAX_SCALING_ITEMS = { Track: 5, Rules: 20 };
 
 export interface TranslatedPolicies extends TranslatedKeys {

@@ -5,19 +5,19 @@ import { remarksWhere, toDocumentDuration } from './leftover.js';
 
 /** The largest change that a rule takes. */
 const MAX_RULE_CHANGE = 9_999;
-/** Alarms are read once a minute. */
+/** The shortest cooldown of a rule, because alarms are read once a minute. */
 const MIN_COOLDOWN_SECONDS = 60;
 
 export interface TranslatedRules {
   /** One item of `Scaling.Rules` for each alarm. */
   readonly items: readonly JsonObject[];
-  /** Instances or per cent; negative when the policy removes instances. */
+  /** The change in instances or percent; negative when the policy removes instances. */
   readonly change: number;
   /** The differences from the policy, or the reason why there is no rule. */
   readonly remarks: readonly string[];
 }
 
-/** A step or simple policy as rules. */
+/** Translates a step or simple scaling policy into items of `Scaling.Rules`. */
 export function translateStepPolicy(policy: ScalingPolicy, { group }: AsgFacts): TranslatedRules {
   const none = (why: string): TranslatedRules => ({ items: [], change: 0, remarks: [why] });
   const alarms = (policy.Alarms ?? []).flatMap(({ AlarmName }) => AlarmName ?? []);
@@ -71,6 +71,9 @@ const stepsOf = ({ StepAdjustments = [], ScalingAdjustment }: ScalingPolicy) =>
     .filter(({ by }) => by !== 0)
     .sort((one, other) => one.distance - other.distance);
 
-/** API Reference, StepAdjustment: bounds count from the alarm's threshold, and a missing one is infinite. */
+/**
+ * Returns how far a step begins from the alarm's threshold. Its bounds count from the threshold, and a missing one is infinite (API
+ * Reference, StepAdjustment).
+ */
 const distanceOf = (step: StepAdjustment): number =>
   Math.max(0, step.MetricIntervalLowerBound ?? 0, -(step.MetricIntervalUpperBound ?? 0));

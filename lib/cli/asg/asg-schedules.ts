@@ -141,7 +141,10 @@ const stretchesOf = (
   }));
 };
 
-/** One size and one pair of limits for all times. An action that happens once does not count. */
+/**
+ * Returns the largest size and limits of today and the coming week, to apply at all times. An action that happens once does not
+ * count.
+ */
 const largest = (
   actions: readonly Action[],
   today: AsgSizes,
@@ -164,7 +167,10 @@ const largest = (
   };
 };
 
-/** CPU and requests cannot start a group that has no instance. It keeps one, unless it is turned off. */
+/**
+ * Raises a minimum of 0 to 1 if the group scales only on CPU or requests, which cannot start a group that has no instance. A group
+ * that is turned off stays off.
+ */
 const awake = (sizes: AsgSizes, { needsInstance }: Load): AsgSizes =>
   needsInstance && sizes.min === 0 && sizes.max > 0 ? withDesiredAtMinimum({ ...sizes, min: 1 }) : sizes;
 
@@ -244,7 +250,7 @@ const limitsOf = (
   return { ...(Min !== base.min && !isImplied && { Min }), ...(Max !== base.max && { Max }) };
 };
 
-/** `MON-FRI`, `SAT-SUN`, `MON,WED`, or `*`. */
+/** Formats days of the week for cron: `MON-FRI`, `SAT-SUN`, `MON,WED`, or `*`. */
 const daysText = (days: readonly number[]): string => {
   const fromMonday = [...new Set(days)].map((day) => (day + 6) % 7).sort((one, other) => one - other);
   if (fromMonday.length === 7) return '*';

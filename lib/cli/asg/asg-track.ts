@@ -19,10 +19,10 @@ interface Load {
   readonly remarks?: readonly string[];
 }
 
-/** An item of `Scaling.Track` with what differs from the policy, or only why there is none. */
+/** An item of `Scaling.Track` with its differences from the policy, or only the reason why there is no item. */
 export interface TranslatedTracking {
   readonly item?: JsonObject;
-  /** Equal for two policies that follow one load. */
+  /** A key for the load, which is equal for two policies that track the same load. */
   readonly load?: string;
   readonly remarks: readonly string[];
 }
@@ -30,7 +30,10 @@ export interface TranslatedTracking {
 const MAX_TRACK_TARGETS = { CPU: 100, PerInstance: 1_000_000_000, RequestsPerMinute: 1_000_000_000 };
 const EACH_MINUTE = 'loads are read once a minute, not more often';
 
-/** API Reference, PredefinedMetricSpecification: the target is an average for each instance, or for each and a minute. */
+/**
+ * Translates a target tracking policy into an item of `Scaling.Track`. The target is an average per instance, or per instance and
+ * minute (API Reference, PredefinedMetricSpecification).
+ */
 export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts): TranslatedTracking {
   const { TargetValue = 0 } = policy.TargetTrackingConfiguration ?? {};
   const load = loadOf(policy, facts);
@@ -61,7 +64,7 @@ export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts):
   };
 }
 
-/** @returns the reason as a string, if Holdfast cannot track the load. */
+/** Returns the load that a policy tracks, or a string with the reason why Holdfast cannot track it. */
 const loadOf = (policy: ScalingPolicy, facts: AsgFacts): Load | string => {
   const { PredefinedMetricSpecification: predefined, CustomizedMetricSpecification: customized } =
     policy.TargetTrackingConfiguration ?? {};
@@ -108,7 +111,10 @@ const cpuOf = (metric: CustomizedMetricSpecification, facts: AsgFacts): Load | s
   };
 };
 
-/** A total divided by the number of instances in service: the backlog for each, as AWS's user guide computes it. */
+/**
+ * Translates metric math that divides a total by the number of instances in service. That is the backlog per instance, as AWS's
+ * user guide computes it.
+ */
 const totalOf = (
   queries: NonNullable<CustomizedMetricSpecification['Metrics']>,
   facts: AsgFacts,

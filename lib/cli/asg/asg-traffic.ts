@@ -3,7 +3,7 @@ import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 const sourcesOf = ({ TrafficSources = [] }: AutoScalingGroup, type: string): readonly string[] =>
   TrafficSources.flatMap(({ Identifier, Type }) => (Identifier && Type === type ? [Identifier] : []));
 
-/** Target groups of Elastic Load Balancing, attached in either way. */
+/** Returns the group's Elastic Load Balancing target groups, from `TargetGroupARNs` and from `TrafficSources`. */
 export const asgTargetGroupsOf = (group: AutoScalingGroup): readonly string[] => [
   ...new Set([
     ...(group.TargetGroupARNs ?? []),
@@ -13,7 +13,7 @@ export const asgTargetGroupsOf = (group: AutoScalingGroup): readonly string[] =>
   ]),
 ];
 
-/** Classic Load Balancers, attached in either way. */
+/** Returns the group's Classic Load Balancers, from `LoadBalancerNames` and from `TrafficSources`. */
 export const classicLoadBalancersOf = (group: AutoScalingGroup): readonly string[] => [
   ...new Set([...(group.LoadBalancerNames ?? []), ...sourcesOf(group, 'elb')]),
 ];

@@ -80,7 +80,10 @@ export function translateInstanceTypes(facts: AsgFacts): TranslatedInstanceTypes
 const overridesOf = ({ group }: AsgFacts): readonly LaunchTemplateOverrides[] =>
   group.MixedInstancesPolicy?.LaunchTemplate?.Overrides ?? [];
 
-/** A document has one set of requirements. Those that differ only in the maker of the CPU, as for two architectures, are merged. */
+/**
+ * Translates the overrides' instance requirements into the single set that a document has. Sets that differ only in the CPU
+ * manufacturer, as for two architectures, are merged.
+ */
 const requirementsOf = (all: readonly object[]): TranslatedKeys | undefined => {
   const sets = all
     .map(withoutEmptyValues)
@@ -108,7 +111,7 @@ const requirementsOf = (all: readonly object[]): TranslatedKeys | undefined => {
   };
 };
 
-/** AWS's public aliases have the architecture in their names. */
+/** Returns the architecture in an image alias. AWS's public aliases have it in their names. */
 const inName = (image = ''): string | undefined =>
   image.startsWith('ami-')
     ? undefined

@@ -5,8 +5,8 @@ import { omittedSettingsWhere, type TranslatedKeys } from './leftover.js';
 const MAX_IMPORTED_WARM_SIZE = 100;
 
 /**
- * The warm pool with as many instances as it has at this size. User guide, "Warm pools": the maximum, or `MaxGroupPreparedCapacity`, less the desired capacity,
- * and `MinSize` at least.
+ * Translates the warm pool, with the size that it has at the group's current capacity. That is the group's maximum, or
+ * `MaxGroupPreparedCapacity`, less the desired capacity, and at least `MinSize` (User Guide, "Warm pools").
  */
 export function translateWarmPool(
   { group, template, configuration }: AsgFacts,

@@ -23,7 +23,10 @@ export const importedDocumentYaml = (
   return [`# yaml-language-server: $schema=${schema}`, '#', ...head, '', document].join('\n');
 };
 
-/** Standard output escapes invisible characters. YAML reads such an escape back only within double quotes. */
+/**
+ * Writes YAML, with double quotes around strings that have invisible characters. Standard output escapes those, and YAML reads such
+ * an escape back only within double quotes.
+ */
 const yamlOf = (value: JsonObject): string => {
   const document = new Document(value, { aliasDuplicateObjects: false });
   visit(document, {

@@ -8,13 +8,13 @@ export interface OmittedSetting {
   readonly why: string;
 }
 
-/** A part of a document, and what it leaves out. */
+/** Some keys of an imported document, and the settings that they leave out. */
 export interface TranslatedKeys {
   readonly keys: JsonObject;
   readonly left: readonly OmittedSetting[];
 }
 
-/** The leftovers whose condition holds. */
+/** Returns an omitted setting for each row whose condition holds. */
 export const omittedSettingsWhere = (
   ...rows: readonly (readonly [isSet: boolean, setting: string, why: string])[]
 ): readonly OmittedSetting[] => rows.flatMap(([isSet, setting, why]) => (isSet ? [{ setting, why }] : []));
@@ -36,7 +36,7 @@ export const omittedBeyondLimit = (
     `a document takes ${most}, so the first ${most} are in it`,
   ]);
 
-/** A structure of the SDK as JSON, without the empty texts, lists and structures that AWS returns for what is not set. */
+/** Converts a structure of the SDK to JSON, without the empty strings, lists and structures that AWS returns for unset fields. */
 export const withoutEmptyValues = (structure: object): JsonObject => {
   const prune = (key: string, value: Json): Json | undefined => {
     // `NoDevice: ""` is how EC2 leaves out a device.

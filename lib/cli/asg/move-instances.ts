@@ -15,7 +15,7 @@ import { findAsg } from './read-asg.js';
 import { liveInstanceIdsAmong, readTaggedInstances, tagForGroup } from './tagged-instances.js';
 import { countedInstanceIds, describeGroupIfExists, MAX_MOVE_WAIT_MS, waitUntilTrue } from './waiting.js';
 
-/** The freeze expires by itself if the command is interrupted. */
+/** The duration of the freeze during an adoption. It expires by itself if the command is interrupted. */
 const FROZEN_FOR = '15m';
 const FREEZE_REASON = 'instances are being moved here';
 
@@ -26,7 +26,7 @@ export interface AsgMove {
   readonly name: string;
   /** The group's final spec. */
   readonly spec: SpecDocument;
-  /** How many may be out of service at once. */
+  /** The most instances that may be out of service at once. */
   readonly most: number;
 }
 
@@ -79,7 +79,10 @@ export async function moveInstances(
   }
 }
 
-/** How many instances the group will have: its members, a batch that is on its way, and those that are still to come. */
+/**
+ * Counts the instances that the group will have: its members, the batch that is being moved, and the instances still in the Auto
+ * Scaling group.
+ */
 export async function countAfterMove(
   { io }: CommandContext,
   { account, target, spec }: AsgMove,
@@ -95,7 +98,10 @@ export async function countAfterMove(
   ]).size;
 }
 
-/** Tags before it detaches, so that an instance that was detached but not adopted can be found again. */
+/**
+ * Tags a batch of instances, and detaches it from the Auto Scaling group. The tags come first, so that an instance that was
+ * detached but not adopted can be found again.
+ */
 const leave = async (
   account: AsgAccount,
   AutoScalingGroupName: string,
@@ -161,7 +167,7 @@ const adopt = async (context: CommandContext, move: AsgMove, batch: readonly str
   await thaw(context, move);
 };
 
-/** Omits the keys that would resize the group or terminate instances before all have moved. */
+/** Commits the group with this size. It omits the keys that would resize the group or terminate instances before all have moved. */
 const commit = async (
   context: CommandContext,
   target: ControlPlaneClient,

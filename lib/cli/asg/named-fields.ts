@@ -7,7 +7,7 @@ import {
 } from './asg-fields.js';
 import { type OmittedSetting, omittedSettingsWhere, withoutEmptyValues } from './leftover.js';
 
-/** One note for each field in use that `ASG_FIELDS` has a message for. */
+/** Returns one note for each field in use that `ASG_FIELD_TREATMENTS` has a message for. */
 export const unsupportedFieldNotes = (facts: AsgFacts): readonly OmittedSetting[] => [
   ...notesOf(ASG_FIELD_TREATMENTS, [facts], []),
   ...omittedSettingsWhere([
@@ -17,7 +17,10 @@ export const unsupportedFieldNotes = (facts: AsgFacts): readonly OmittedSetting[
   ]),
 ];
 
-/** `values`: the values at `path`, of every item of the lists on the way. */
+/**
+ * Returns the notes for one field and the fields below it. `values` are the values at `path`, from every item of the lists on that
+ * path.
+ */
 const notesOf = (
   entry: FieldTreatment | FieldTreatmentTree,
   values: readonly unknown[],

@@ -1,6 +1,6 @@
 import type { Instance } from '@aws-sdk/client-auto-scaling';
 
-/** DetachInstances and AttachInstances: "You can specify up to 20 instances." */
+/** The most instances in one call of DetachInstances or AttachInstances: "You can specify up to 20 instances." */
 export const MAX_ATTACH_BATCH = 20;
 
 type Seen = Pick<Instance, 'InstanceId' | 'AvailabilityZone' | 'LifecycleState' | 'HealthStatus'>;

@@ -2,7 +2,7 @@ import type { CommandArguments, CommandContext } from '../command.js';
 import { CommandFailure } from '../failure.js';
 import type { AsgAccount } from './asg-facts.js';
 
-/** The account that is named, or that of the stack; else the local cloud's. */
+/** Returns clients for the AWS account that the options or the stack name, or else for the local cloud's account. */
 export async function connectToAsgAccount(
   { world, choice, target }: CommandContext,
   given: Pick<CommandArguments, 'text'>,

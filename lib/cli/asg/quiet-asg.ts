@@ -18,7 +18,7 @@ export interface AsgSettingsBeforeMove {
   readonly suspended: readonly string[];
 }
 
-/** Uses only characters that a tag value allows. */
+/** Formats the settings as a tag value, with only the characters that a tag value allows. */
 const textOf = ({ size, min, suspended }: AsgSettingsBeforeMove): string =>
   [`size=${size}`, `min=${min}`, `suspended=${suspended.join('+')}`].join(' ');
 
@@ -30,7 +30,10 @@ export const settingsBeforeMoveOf = ({ Tags = [] }: AutoScalingGroup): AsgSettin
   return { size: Number(size), min: Number(min), suspended: suspended.split('+').filter((it) => it !== '') };
 };
 
-/** The group as it was before `quieten`, so that a document that is written during or after a move has the original sizes. */
+/**
+ * Returns the Auto Scaling group as it was before `prepareAsgForMove`, so that a document that is written during or after a move
+ * has the original sizes.
+ */
 export const asgAsBeforeMove = (group: AutoScalingGroup, weight = 1): AutoScalingGroup => {
   const before = settingsBeforeMoveOf(group);
   if (before === undefined) return group;
@@ -55,7 +58,10 @@ const tagOf = (name: string) => ({
   PropagateAtLaunch: false,
 });
 
-/** With weights, desired capacity counts units (API Reference, `LaunchTemplateOverrides.WeightedCapacity`). */
+/**
+ * Returns the size of an Auto Scaling group in instances. With weights, desired capacity counts units instead (API Reference,
+ * `LaunchTemplateOverrides.WeightedCapacity`).
+ */
 export const asgSizeInInstances = ({ DesiredCapacity = 0, Instances = [] }: AutoScalingGroup): number =>
   Instances.some(({ WeightedCapacity }) => WeightedCapacity !== undefined)
     ? Instances.length
@@ -89,8 +95,8 @@ export async function prepareAsgForMove(
 }
 
 /**
- * The Auto Scaling group with the minimum and the processes that it had before `quieten`. AWS launches what is missing to the minimum
- * (API Reference, `UpdateAutoScalingGroup`). Safe to repeat.
+ * Restores the minimum and the processes that the Auto Scaling group had before `prepareAsgForMove`. AWS then launches instances up
+ * to the minimum (API Reference, `UpdateAutoScalingGroup`). Safe to repeat.
  */
 export async function restoreAsgSettings(
   { autoScaling }: AsgAccount,

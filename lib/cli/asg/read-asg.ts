@@ -17,7 +17,10 @@ import { readSecurityGroups } from './security-groups.js';
 import { smallestWeight } from './smallest-weight.js';
 import { readUnlessRefused } from './unless-refused.js';
 
-/** @throws {Failure} when the group does not exist, with a suggestion of a similar name. */
+/**
+ * Reads an Auto Scaling group by name.
+ * @throws {CommandFailure} when the group does not exist, with a suggestion of a similar name.
+ */
 export async function findAsg({ autoScaling }: AsgAccount, name: string): Promise<AutoScalingGroup> {
   const { DescribeAutoScalingGroupsCommand, paginateDescribeAutoScalingGroups } = await import(
     '@aws-sdk/client-auto-scaling'
@@ -121,7 +124,7 @@ const readNotifications = async (
   return found;
 };
 
-/** The SDK knows every partition: its endpoint for a region is `ec2.<region>.<suffix>`. */
+/** Returns the DNS suffix of the partition, from the SDK's endpoint for the region: `ec2.<region>.<suffix>`. */
 const readDnsSuffix = async ({ ec2: { config } }: AsgAccount): Promise<string> => {
   const Region = await config.region();
   const { hostname } = config.endpointProvider({ Region }).url;
@@ -154,7 +157,7 @@ const readConfiguration = async (
   return found;
 };
 
-/** A group without subnets launches into the default subnet of each of its zones. */
+/** Reads the default subnet of each of the group's zones. A group without subnets launches into those. */
 const readDefaultSubnets = async (
   { ec2 }: AsgAccount,
   { AvailabilityZones = [] }: AutoScalingGroup,

@@ -4,7 +4,7 @@ import { readImages } from './read-images.js';
 import { describeLiveInstances } from './tagged-instances.js';
 import { readUnlessRefused } from './unless-refused.js';
 
-/** A few instances are enough to find one of the current image. */
+/** The most instances that are described. A few are enough to find one that runs the current image. */
 const MAX_SAMPLED_INSTANCES = 100;
 
 /**

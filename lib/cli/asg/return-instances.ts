@@ -30,15 +30,15 @@ export interface AsgMoveBack {
 
 export interface MoveBackResult {
   readonly moved: readonly string[];
-  /** AWS attaches running instances only. */
+  /** The stopped instances, which were not moved, because AWS attaches only running ones. */
   readonly stopped: readonly string[];
-  /** Permissions without which a check was skipped. */
+  /** The missing permissions for which a check was skipped. */
   readonly unchecked: readonly string[];
 }
 
 /**
  * Unwatches the group and attaches its instances to the Auto Scaling group. They stay in their target groups all the time. Safe to
- * repeat. @throws {Failure} before anything is changed, when AWS would refuse.
+ * repeat. @throws {CommandFailure} before anything is changed, when AWS would refuse.
  */
 export async function moveInstancesBack(context: CommandContext, way: AsgMoveBack): Promise<MoveBackResult> {
   const { account, target, id, name } = way;
@@ -100,7 +100,10 @@ const vpcOf = async (
   return { id: Subnets[0]?.VpcId };
 };
 
-/** @returns the instances that were attached. */
+/**
+ * Attaches the group's instances to the Auto Scaling group, and restores its settings.
+ * @returns the instances that were attached.
+ */
 const handOver = async (
   context: CommandContext,
   { account, target, id, name }: AsgMoveBack,

@@ -55,8 +55,8 @@ export const sizesAfterAction = (
 };
 
 /**
- * The changes that these firings make, in order and one for each instant. `followsLoad`: only the limits count then, so `desired`
- * is the minimum, lifted for `LIFT_MS` by an action that asks for more.
+ * Returns the size changes that these firings make, in order and one for each instant. With `followsLoad` only the limits count, so
+ * `desired` is the minimum. An action that asks for more raises it for `DESIRED_AS_MINIMUM_MS`.
  */
 export const sizeChangesByFirings = (
   firings: readonly ActionFiring[],
@@ -79,14 +79,14 @@ export const sizeChangesByFirings = (
 
 export const withDesiredAtMinimum = ({ min, max }: AsgSizes): AsgSizes => ({ min, max, desired: min });
 
-/** Dates of the local cloud arrive as text. */
+/** Converts a date of the SDK to an instant. Dates of the local cloud arrive as text. */
 export const instantOfDate = (date: Date | undefined): Instant | undefined =>
   date === undefined ? undefined : new Date(date).getTime();
 
 export const actionStartTime = ({ StartTime, Time }: Action): Instant | undefined =>
   instantOfDate(StartTime ?? Time);
 
-/** Whether its times can be computed here. */
+/** Whether the times of a scheduled action can be computed: its cron expression is valid, and its time zone is known. */
 export const isScheduleParsable = ({ Recurrence, TimeZone }: Action): boolean =>
   !Recurrence || (cronExpressionError(Recurrence) === undefined && isKnownTimeZone(TimeZone || 'UTC'));
 
@@ -105,7 +105,7 @@ export const firingsOfWeek = (actions: readonly Action[], now: Instant): readonl
     })
     .sort((one, other) => one.at - other.at);
 
-/** From a day before the week to a day after it, which covers every time zone. */
+/** Returns the times at which an action recurs, from a day before the coming week to a day after it, which covers every time zone. */
 const recurrences = ({ Recurrence, TimeZone }: Action, now: Instant): readonly Instant[] => {
   if (!Recurrence) return [];
   const cron = cronStarts(Recurrence.trim(), TimeZone || 'UTC');

@@ -18,9 +18,10 @@ export interface MoveSizeFacts {
 }
 
 /**
- * The `Size` to commit at the end of a move that is run at `now`. It is the document's when a schedule explains the number of instances,
- * and otherwise that number. A size that is scheduled, here or there, is never lowered: this may be its night.
- * @throws {Failure} when the document's limits would terminate instances that move.
+ * Returns the `Size` to commit at the end of a move that is run at `now`. It is the document's size when a schedule explains the
+ * number of instances, and otherwise that number. If the document or the Auto Scaling group has schedules, the size is never
+ * lowered, because the move may run during an off-peak window.
+ * @throws {CommandFailure} when the document's limits would terminate instances that move.
  */
 export function sizeAfterMove(properties: JsonObject, fleet: MoveSizeFacts, now: Instant): number {
   const declared = Number((isJsonObject(properties.Allocation) && properties.Allocation.Size) || 0);
@@ -32,7 +33,7 @@ export function sizeAfterMove(properties: JsonObject, fleet: MoveSizeFacts, now:
     const sizes = [[], ...schedules.map((it) => [it])].map((open) =>
       clampToSizeLimits(declared, scheduledSizeLimits(scaling, open)),
     );
-    // The schedule has moved on since, and would have done so to the Auto Scaling group, too.
+    // The schedule has changed the size since the move began, and would have changed the Auto Scaling group's too.
     if (found === fleet.desired && sizes.includes(found)) return declared;
   }
   const limits = sizeLimitsInForce(scaling, now);

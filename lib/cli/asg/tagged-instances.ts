@@ -8,9 +8,9 @@ export interface TaggedInstance {
   readonly vpc: string;
   readonly image: string;
   readonly type: string;
-  /** The Auto Scaling group that has it. */
+  /** The Auto Scaling group that the instance belongs to. */
   readonly scalingGroup?: string | undefined;
-  /** A control plane owns it. */
+  /** Whether a control plane owns the instance. */
   readonly isOwned: boolean;
   readonly isRunning: boolean;
 }

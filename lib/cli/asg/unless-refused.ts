@@ -11,5 +11,5 @@ export async function readUnlessRefused<T>(read: () => Promise<T>): Promise<T | 
   }
 }
 
-/** Network errors have neither property. */
+/** Whether an error is an answer from AWS. Network errors have neither property. */
 const isAnswer = (error: Error): boolean => '$fault' in error || '$response' in error;

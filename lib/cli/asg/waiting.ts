@@ -5,12 +5,12 @@ import { startProgress } from '../progress.js';
 import type { ControlPlaneClient } from '../target/target.js';
 
 const MOVE_POLL_MS = 5_000;
-/** The longest deregistration delay is an hour, so a longer wait means a problem. */
+/** The timeout of each wait during a move. The longest deregistration delay is an hour, so a longer wait means a problem. */
 export const MAX_MOVE_WAIT_MS = 90 * 60_000;
 
 /**
  * Waits for a condition, and shows `what` as progress.
- * @throws {Failure} after an hour and a half, or when the user interrupts.
+ * @throws {CommandFailure} after an hour and a half, or when the user interrupts.
  */
 export async function waitUntilTrue(
   context: CommandContext,
@@ -48,6 +48,6 @@ export async function describeGroupIfExists(
 /** The buckets of instances that do not count towards the size. */
 const BESIDE = ['ending', 'gone', 'warm', 'standby', 'stopped'];
 
-/** Ids of the instances that its size counts. */
+/** Returns the IDs of the instances that count towards the group's size. */
 export const countedInstanceIds = (view: GroupView | undefined): readonly string[] =>
   (view?.Instances ?? []).flatMap(({ ID, Bucket }) => (BESIDE.includes(Bucket) ? [] : [ID]));

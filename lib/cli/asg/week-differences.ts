@@ -6,7 +6,7 @@ import { clampToSizeLimits, type SizeLimits } from '../../core/scaling/size-limi
 import type { OmittedSetting } from './leftover.js';
 import { type AsgSizes, firingsOfWeek, sizeChangesByFirings, WEEK_MS } from './scheduled-sizes.js';
 
-/** Times that are listed for one difference, and differences that are listed. */
+/** The most times that are listed for one difference, and the most differences that are listed. */
 const MAX_LISTED_DIFFERENCES = { times: 3, differences: 6 };
 
 interface Original {
@@ -80,7 +80,7 @@ const exactly = (size: number): SizeLimits => ({ min: size, max: size });
 
 const rangeText = ({ min, max }: SizeLimits): string => (min === max ? `${min}` : `${min} to ${max}`);
 
-/** `Mon 23 Nov 07:00` */
+/** Formats a time in UTC, such as `Mon 23 Nov 07:00`. */
 const timeText = (at: Instant): string => {
   const [day = '', date, month, , time = ''] = new Date(at).toUTCString().split(' ');
   return `${day.slice(0, 3)} ${date} ${month} ${time.slice(0, 5)}`;

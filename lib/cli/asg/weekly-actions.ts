@@ -18,11 +18,11 @@ const MAX_WEEKLY_FIRINGS = 200;
 const YEAR_MS = 366 * DAY_MS;
 
 export interface WeeklyActions {
-  /** In order; `at` counts from the start of Sunday in `timeZone`. */
+  /** The firings in order. Their `at` counts from the start of Sunday in `timeZone`. */
   readonly firings: readonly ActionFiring[];
   readonly timeZone: string;
   readonly hasSummerTime: boolean;
-  /** Recurring actions that have no firing above. */
+  /** The recurring actions that are not part of `firings`. */
   readonly omitted: readonly Action[];
   readonly left: readonly OmittedSetting[];
 }

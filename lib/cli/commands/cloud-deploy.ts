@@ -149,7 +149,7 @@ const asDeployment = (written: GroupFile): GroupFile => ({
     written.warned(plans).map((plan) => withDeploymentWarning(plan, propertiesOf(written, plan.ID))),
 });
 
-/** Neither a terminal nor `--yes` answers a question that fails a stack. */
+/** Fails if a commit would ask for confirmation, as a stack's deployment would. Neither a terminal nor `--yes` can give it. */
 async function requireNoQuestion(target: ControlPlaneClient, written: GroupFile): Promise<void> {
   const { Groups } = await withIssuePositions(written, () =>
     target.call('Group.CommitGroups', { ...written.declares, Pretend: true }),
@@ -182,7 +182,10 @@ async function removeGroup(
     await waitForGroups(context, target, { ids: [ID], wanted: 'destroyed', timeout });
 }
 
-/** A plan needs the resources that its groups name. It must not change one that running groups use. */
+/**
+ * Returns the template's resources that the local cloud lacks. A plan needs the resources that its groups name, but must not change
+ * one that running groups use.
+ */
 async function missingFacts(
   target: ControlPlaneClient,
   facts: Declared['facts'],
@@ -204,7 +207,7 @@ async function otherStacks(context: CommandContext, file: string): Promise<Reado
   return texts;
 }
 
-/** A file that is no template declares no group. */
+/** Returns the IDs of the groups that these templates declare. A file that is not a template declares none. */
 const groupIdsIn = (templates: ReadonlyMap<string, string>): readonly string[] =>
   [...templates.values()].flatMap((text) => {
     try {

@@ -1,7 +1,10 @@
 import type { Command, CommandArguments, CommandContext } from '../command.js';
 import { CommandFailure, usageError } from '../failure.js';
 
-/** Runs before any connection is opened, because `cloud` commands must never reach a stack. */
+/**
+ * Throws a usage error if the target is a stack. It runs before any connection is opened, because `cloud` commands must never reach
+ * a stack.
+ */
 export function requireLocalCloud({ choice }: CommandContext): void {
   if (choice.kind === 'stack') {
     throw usageError(

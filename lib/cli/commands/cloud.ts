@@ -278,7 +278,7 @@ const ruleText = (rule: Json): string => {
   return [String(kind), ...Object.entries(fields).map(([key, value]) => `${key}=${String(value)}`)].join(' ');
 };
 
-/** Fault rules take only strings and numbers. */
+/** Converts numeric values to numbers. Fault rules take only strings and numbers. */
 const valuesOf = (fields: Readonly<Record<string, string>>): Readonly<Record<string, Json>> =>
   Object.fromEntries(
     Object.entries(fields).map(([key, value]) => [

@@ -2,7 +2,7 @@ import type { Command, CommandOrFamily } from '../command.js';
 import { COMPLETION_SHELLS, completionScript, isCompletionShell } from '../completion/completion.js';
 import { usageError } from '../failure.js';
 
-/** The tree is handed in, since this command is part of it. */
+/** Builds the `completion` command. The tree of commands is passed in, because this command is part of it. */
 export const completionCommand = (entries: () => readonly CommandOrFamily[]): Command => ({
   name: 'completion',
   summary: `print a completion script for ${COMPLETION_SHELLS.join(', ')}`,

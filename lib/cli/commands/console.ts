@@ -2,7 +2,7 @@ import type { Command } from '../command.js';
 import { CommandFailure } from '../failure.js';
 import { portOption } from '../options/port-option.js';
 
-/** The port differs from the local cloud's, so that both can run. */
+/** The console's default port. It differs from the local cloud's, so that both can run. */
 const PORT = '4581';
 
 export const consoleCommand: Command = {

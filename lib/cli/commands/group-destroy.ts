@@ -89,7 +89,7 @@ type Ended = {
 const including = (retained: readonly string[]): string =>
   retained.length === 0 ? '' : `, including the retained ${retained.join(', ')}`;
 
-/** A group that cannot be described is left to the destroy, which reports why. */
+/** Describes the groups, and skips any that cannot be described. The destroy then reports why. */
 const describedGroups = async (target: ControlPlaneClient, ids: readonly string[]): Promise<Views> => {
   const views = new Map<string, GroupView>();
   for (const ID of ids) {
@@ -107,7 +107,10 @@ const retainedIn = (views: Views): readonly string[] =>
 const endText = ({ id, instances, retained = [] }: Ended, isPretended: boolean): string =>
   `${isPretended ? `Destroying ${id} would terminate` : `Destroy ${id} initiated:`} ${plural(instances, 'instance')}${including(retained)}`;
 
-/** Destroying several groups requires their count, because a pattern may match more than the user expects. */
+/**
+ * Asks for confirmation of a destroy. Destroying several groups requires their count, because a pattern may match more than the
+ * user expects.
+ */
 async function confirmEnd(
   context: CommandContext,
   target: ControlPlaneClient,
@@ -124,7 +127,7 @@ async function confirmEnd(
   }
   if (hasPretendFlag(given)) return;
   if (expected !== undefined) {
-    // A count confirms the names, and not the harm to another group.
+    // `--expect` confirms which groups are destroyed, but not the risk to another group's quorum.
     if (risksQuorum && !given.flag('yes'))
       await askForConfirmation(context, `this destroys ${names}${warned}`);
     return;

@@ -38,7 +38,10 @@ const STYLES: Readonly<Record<string, TextStyle>> = {
 const rolloutText = ({ Status, Replaced, Total }: NonNullable<RevisionView['Rollout']>): string =>
   Status === 'succeeded' ? Status : `${Status} at ${Replaced} of ${Total}`;
 
-/** An automatic rollback is the rollout of the revision after the one that failed, so its progress is not that revision's. */
+/**
+ * Describes a failed revision's rollout. An automatic rollback is the rollout of the next revision, so its progress is not shown
+ * here.
+ */
 const failedText = (rollout: RevisionView['Rollout']): string =>
   rollout === undefined
     ? 'failed'

@@ -110,7 +110,7 @@ export const groupRollbackCommand: Command = {
   },
 };
 
-/** A later argument that names no group may be a mistyped revision, which is a usage error. */
+/** Throws a usage error for a later argument that names no group, because it may be a mistyped revision. */
 const refuseUnknownWord = async (target: ControlPlaneClient, words: readonly string[]): Promise<void> => {
   for (const ID of words.filter((word) => !isGroupPattern(word)))
     await target.call('Group.History', { ID }).catch((error: unknown) => {
@@ -122,7 +122,7 @@ const refuseUnknownWord = async (target: ControlPlaneClient, words: readonly str
     });
 };
 
-/** A later argument without a letter or a wildcard is a revision. */
+/** Returns the revision among the arguments: a later argument without a letter or a wildcard. */
 const revisionOf = ({ words }: CommandArguments): { readonly Revision: number } | undefined => {
   const revision = words.slice(1).find((word) => !/[a-z*?]/i.test(word));
   if (revision === undefined) return undefined;

@@ -62,5 +62,5 @@ export const groupScaleCommand: Command = {
   },
 };
 
-/** The message is InfraKit's. */
+/** Formats a group's size, in InfraKit's words. */
 const atText = (id: string, size: number): string => `Group ${id} at ${size} instances`;

@@ -11,7 +11,7 @@ interface Way {
   readonly summary: string;
   /** A reason, for the examples. */
   readonly why: string;
-  /** The result, which the time of expiry follows. */
+  /** The message on success. The time of expiry is appended to it. */
   readonly done: string;
   readonly back: string;
 }

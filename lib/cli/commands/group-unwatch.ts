@@ -17,7 +17,7 @@ export const groupUnwatchCommand: Command = {
       RequestId: context.world.random.id(),
     });
     return {
-      // InfraKit's command keeps InfraKit's answer.
+      // InfraKit's alias `free` prints InfraKit's message.
       text: [
         `${given.calledAs === 'free' ? 'Freed' : 'Unwatched'} ${id}`,
         ...remainingVolumesLines(Volumes, context),

@@ -68,7 +68,7 @@ const forwardingOf = (ports: string): SessionTask => {
   return { kind: 'port', port: portOption(port), localPort: portOption(local) };
 };
 
-/** Prefers the leader, then a healthy instance. */
+/** Returns the named instance, or else the leader, a healthy instance or any running one, in that order. */
 const instanceOf = ({ ID, Instances }: GroupView, named: string | undefined): string => {
   const running = Instances.filter(({ State }) => State === 'running');
   const chosen =

@@ -104,7 +104,7 @@ const waitForPet = (
   });
 };
 
-/** @throws {Failure} if the restore has ended, and the pet still has the volumes that it was to replace. */
+/** @throws {CommandFailure} if the restore has ended, and the pet still has the volumes that it was to replace. */
 const requireExchanged = async (
   target: ControlPlaneClient,
   { ID, Pet, Names, Replaces, Lost = [] }: Restore,

@@ -7,7 +7,7 @@ import { snapshotSetsText } from '../render/snapshots.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import { TIMEOUT_FLAG, timeoutOptionMs } from './group-wait.js';
 
-/** The groups that have an instance with a logical ID, or a volume. A destroyed group is found only by its name. */
+/** Returns the IDs of the EC2 groups that have logical IDs. A destroyed group is not among them, and is found only by its name. */
 const petGroups = async (target: ControlPlaneClient): Promise<readonly string[]> => {
   const { Groups } = await target.call('Group.List', {});
   const pets: string[] = [];

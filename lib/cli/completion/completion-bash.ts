@@ -37,8 +37,8 @@ const caseOf = (place: CommandCompletions): string => {
 };
 
 /**
- * For bash 3.2 and newer, without bash-completion. bash breaks words at `:` and `=`, so the value of `--url` may come in
- * several.
+ * Returns the completion script for bash 3.2 and newer, which does not need bash-completion. bash breaks words at `:` and `=`, so
+ * the value of `--url` may arrive as several words.
  */
 export const bashCompletionScript = ({ places, valued, files }: CompletionModel): string => {
   const families = places.filter(({ words, paths }) => words.length > 0 && !paths.includes(''));

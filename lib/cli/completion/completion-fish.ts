@@ -47,7 +47,10 @@ const flagLine = (
   return line(when, '-l', word.replace(/^--/, ''), ...value, '-d', quoted(help));
 };
 
-/** The script defines its own conditions, because fish's mistake an option's value for a command. */
+/**
+ * Returns the completion script for fish. It defines its own conditions, because fish's built-in ones mistake an option's value for
+ * a command.
+ */
 export const fishCompletionScript = ({ places, ...options }: CompletionModel): string =>
   [
     '# holdfast completion for fish; load it with: holdfast completion fish | source',

@@ -21,7 +21,7 @@ export interface CommandCompletions {
   readonly words: readonly CompletionCandidate[];
   readonly flags: readonly CompletionCandidate[];
   readonly slots: readonly ArgumentCandidates[];
-  /** The last slot may be typed again and again. */
+  /** Whether the last argument may be repeated. */
   readonly several: boolean;
 }
 

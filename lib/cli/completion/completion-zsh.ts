@@ -7,7 +7,7 @@ import {
   TARGET_FLAGS,
 } from './completion-model.js';
 
-/** In zsh's quotes nothing is special but the quote itself. */
+/** Quotes a text for zsh, where nothing is special inside single quotes except the quote itself. */
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Formats candidates for `_describe`, as `word:description`. */
@@ -37,7 +37,7 @@ const caseOf = (place: CommandCompletions): readonly string[] => [
   '      ;;',
 ];
 
-/** To be sourced after `compinit`, or to be saved as `_holdfast` in a folder of `fpath`. */
+/** Returns the completion script for zsh. Source it after `compinit`, or save it as `_holdfast` in a folder of `fpath`. */
 export const zshCompletionScript = ({ places, valued, files }: CompletionModel): string => {
   const families = places.filter(({ words, paths }) => words.length > 0 && !paths.includes(''));
   return [

@@ -45,7 +45,7 @@ export async function accountClients(where: { readonly profile?: string; readonl
   };
 }
 
-/** The account for one run of the doctor. */
+/** Adds a cache of reads to the clients, for one run of the doctor. */
 export function withReadCache(clients: AccountClients): DoctorAccount {
   const answers = new Map<string, Promise<unknown>>();
   return {

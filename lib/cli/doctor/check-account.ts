@@ -42,7 +42,7 @@ export const checkCdkBootstrap = (
 
 const CONCURRENT_EXECUTIONS = 'L-B99A9384';
 
-/** A pass for each group may run at once, beside one call of each other function. */
+/** Checks that Lambda's concurrency allows a pass for each group at once, beside one call of each other function. */
 export const checkLambdaConcurrency = (account: DoctorAccount, groups: number): Promise<DoctorFinding> =>
   runDoctorCheck('lambda', 'Lambda concurrency', async () => {
     const { AccountLimit } = await account.lambda.send(new GetAccountSettingsCommand({}));
@@ -60,7 +60,10 @@ export const checkLambdaConcurrency = (account: DoctorAccount, groups: number): 
 
 const SSM_DOCUMENTS = 'L-60D2045D';
 
-/** @param needed how many the deployment creates; 0 after it. */
+/**
+ * Checks that the quota of SSM documents has room for the deployment.
+ * @param needed how many the deployment creates; 0 after it.
+ */
 export const checkSsmDocumentQuota = (account: DoctorAccount, needed: number): Promise<DoctorFinding> =>
   runDoctorCheck('documents', 'SSM documents', async () => {
     const pages = paginateListDocuments(
@@ -82,8 +85,8 @@ export const checkSsmDocumentQuota = (account: DoctorAccount, needed: number): P
 const ELASTIC_IPS = 'L-0263D0A3';
 
 /**
- * The CDK gives each NAT gateway an Elastic IP address. EC2 also lists the addresses that a load balancer manages, which do not count
- * towards the quota (github.com/jantman/awslimitchecker, issue 594).
+ * Checks the quota of Elastic IP addresses, of which the CDK gives each NAT gateway one. EC2 also lists the addresses that a load
+ * balancer manages, which do not count towards the quota (github.com/jantman/awslimitchecker, issue 594).
  */
 export const checkElasticIps = (account: DoctorAccount, needed: number): Promise<DoctorFinding> =>
   runDoctorCheck('elastic-ips', 'Elastic IP addresses', async () => {
@@ -108,7 +111,7 @@ const SERVICE_ROLES = {
   },
 } as const;
 
-/** The service-linked roles that the groups need. */
+/** Checks that the service-linked roles that the groups need exist. */
 export async function checkServiceRoles(
   account: DoctorAccount,
   groups: readonly GroupSpec[],

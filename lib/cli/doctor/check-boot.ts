@@ -28,7 +28,7 @@ export async function checkBootObstacles(
   return findings;
 }
 
-/** A private image may have more software than its name suggests. */
+/** Returns the name of a cluster's AMI if that is public. A private image may have more software than its name suggests. */
 async function publicImageName(account: DoctorAccount, spec: GroupSpec): Promise<string | undefined> {
   const { image, usesParameters } = await readGroupAccountNeeds(account, spec);
   if (!usesParameters || !image?.startsWith('ami-')) return undefined;

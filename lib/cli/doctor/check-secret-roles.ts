@@ -25,8 +25,9 @@ interface SecretUse {
 }
 
 /**
- * The role of each cluster's nodes may use the control plane's key for their secrets.
- * @param committed the stack's groups. A document without `Encryption` keeps the step of its group, and a new cluster is encrypted.
+ * Checks that the role of each cluster's nodes may use the control plane's key for their secrets.
+ * @param committed the stack's groups. A document without `Encryption` keeps its group's current mode, and a new cluster is
+ * encrypted.
  */
 export const checkSecretRoles = (
   account: DoctorAccount,
@@ -152,7 +153,7 @@ async function judgeRole(
   );
 }
 
-/** Stands for the key of a control plane that has yet to be upgraded, so that its roles can be checked first. */
+/** A placeholder for the key of a control plane that has yet to be upgraded, so that its roles can be checked first. */
 const FUTURE_KEY = '00000000-0000-0000-0000-000000000000';
 
 const policyOf = ({ kms, once }: DoctorAccount, KeyId: string): Promise<string> =>

@@ -29,7 +29,7 @@ interface StoredSecret {
   readonly version: number | undefined;
 }
 
-/** Parameter Store allows few of these calls a second. */
+/** The number of concurrent calls. Parameter Store allows few of these a second. */
 const AT_ONCE = 2;
 
 /** The secrets of a control plane's clusters, without their values. */
@@ -109,7 +109,10 @@ async function unreadableSecrets(
   return undefined;
 }
 
-/** An overwrite leaves the earlier versions readable as `NAME:1` (Systems Manager User Guide, "Working with parameter versions"). */
+/**
+ * Whether any version of a secret is under the AWS managed key. An overwrite leaves the earlier versions readable as `NAME:1`
+ * (Systems Manager User Guide, "Working with parameter versions").
+ */
 async function hasOpenVersion(
   { ssm: client }: DoctorAccount,
   { name, key, version }: StoredSecret,
@@ -121,7 +124,7 @@ async function hasOpenVersion(
       (it) => it.Type === 'SecureString' && isAwsKey(it.KeyId),
     );
   } catch (error) {
-    // Its cluster has just been destroyed.
+    // The secret's cluster has just been destroyed.
     if (error instanceof Error && error.name === 'ParameterNotFound') return false;
     throw error;
   }

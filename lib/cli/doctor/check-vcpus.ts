@@ -41,7 +41,7 @@ const FAMILIES: readonly Family[] = [
   { name: 'standard', types: /^(?!mac)[acdhimrtz]/, 'on-demand': 'L-1216C47A', spot: 'L-34B43A08' },
 ];
 
-/** Three swarm managers on the default type. */
+/** The vCPUs of three swarm managers on the default instance type. */
 const SMALL_CLUSTER_VCPUS = 6;
 
 /** Instances of one type in one market, or the vCPUs that they have. */
@@ -50,15 +50,15 @@ interface Usage {
   readonly declared: number;
   /** The usage of the groups at their largest, during a rollout. */
   readonly peak: number;
-  /** Running, and not in the groups. */
+  /** The usage of running instances outside the groups. */
   readonly others: number;
 }
 
 type Demand = Usage & { readonly type: string; readonly market: PurchaseMarket };
 
 /**
- * One finding for each quota that the groups draw on; without groups, for the standard on-demand quota.
- * @param stackTag of the control plane whose instances are the groups' own.
+ * Checks each vCPU quota that the groups use; without groups, the standard on-demand quota.
+ * @param stackTag the tag of the control plane that owns the groups' instances.
  */
 export async function checkVcpuQuotas(
   account: DoctorAccount,
@@ -171,7 +171,7 @@ async function otherInstances(
     }));
 }
 
-/** DescribeInstanceTypes takes 100 types. */
+/** Returns the vCPUs of each instance type. DescribeInstanceTypes takes 100 types in a call. */
 async function vcpusOfTypes(
   { ec2 }: DoctorAccount,
   demands: readonly Demand[],

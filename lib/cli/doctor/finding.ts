@@ -1,6 +1,6 @@
 import { untrustedCertificateAdvice } from '../target/untrusted-certificate.js';
 
-/** `failed`: something will not work. `warning`: it may not, or not at full size. */
+/** The outcome of a check. `failed`: something will not work. `warning`: it may not work, or not at full size. */
 export type DoctorStatus = 'ok' | 'warning' | 'failed' | 'not checked';
 
 export type DoctorCheckName =
@@ -53,7 +53,7 @@ export function verdictOnError(error: unknown): DoctorVerdict {
     : notCheckedVerdict(words);
 }
 
-/** Runs one check, whatever AWS answers. */
+/** Runs one check, and turns an error of AWS into its verdict. */
 export const runDoctorCheck = async (
   check: DoctorCheckName,
   subject: string,

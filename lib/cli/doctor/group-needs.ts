@@ -32,17 +32,17 @@ interface Ec2Properties {
 
 /** The resources that a group needs in its account. */
 export interface GroupAccountNeeds {
-  /** The launch itself asks for Spot; `spec.spot` is the other way. */
+  /** Whether the launch request itself asks for Spot. `spec.spot` is the other way to get Spot instances. */
   readonly isAllSpot: boolean;
-  /** Empty for the default subnets, and where there are `interfaces`. */
+  /** The subnet IDs; empty for the default subnets, and where there are `interfaces`. */
   readonly subnets: readonly string[];
   readonly interfaces: readonly string[];
-  /** Empty for the VPC's default group. */
+  /** The security groups; empty for the VPC's default group. */
   readonly securityGroups: readonly string[];
-  /** Absent where the subnet decides. */
+  /** Whether instances get a public address; absent where the subnet decides. */
   readonly publicAddress: boolean | undefined;
   readonly image: string | undefined;
-  /** Name or ARN; absent for the control plane's own. */
+  /** The name or ARN of the instance profile; absent for the control plane's own. */
   readonly profile: string | undefined;
   /** The name or ID of the launch template. With one, the control plane adds no profile of its own. */
   readonly template: string | undefined;
@@ -60,7 +60,10 @@ export interface GroupAccountNeeds {
 /** EC2's default (API Reference, RunInstances, `InstanceType`). */
 const DEFAULT_TYPE = 'm1.small';
 
-/** Reads the launch template where the group names one; the request's values go before the template's. */
+/**
+ * Returns the resources that a group needs in its account. It reads the launch template where the group names one; the request's
+ * values override the template's.
+ */
 export async function readGroupAccountNeeds(
   account: DoctorAccount,
   spec: GroupSpec,
@@ -147,16 +150,16 @@ const usesAgent = ({ id, allocation, flavor: { plugin, properties } }: GroupSpec
   );
 };
 
-/** One thing that a group names. Groups that name the same thing in the same way share a line. */
+/** One resource that a group names. Groups that use the same resource in the same way share a line of the report. */
 export interface NamedResource<Use> {
   readonly name: string;
   readonly use: Use;
 }
 
-/** IAM's simulator and Service Quotas take few calls a second. */
+/** The number of concurrent checks. IAM's simulator and Service Quotas allow few calls a second. */
 const AT_ONCE = 3;
 
-/** Checks each thing once, however many groups name it. */
+/** Checks each resource once, however many groups name it. */
 export async function checkNamedResources<Use>(
   check: DoctorCheckName,
   groups: readonly GroupSpec[],

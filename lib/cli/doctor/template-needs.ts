@@ -2,7 +2,7 @@ import type { SpecDocument } from '../../app/api-types.js';
 
 /** The parts of a synthesized stack that the doctor checks. */
 export interface TemplateNeeds {
-  /** They name subnets and roles that do not exist before the deployment. */
+  /** The template's groups. They name subnets and roles that do not exist before the deployment. */
   readonly groups: readonly SpecDocument[];
   /** The number of its SSM documents. */
   readonly documents: number;

@@ -4,7 +4,7 @@ import { usageError } from '../failure.js';
 
 const RELEASES = { 12: 'bookworm', 13: 'trixie' } as const;
 
-/** Debian Policy Manual, 5.6.1. */
+/** The pattern of a Debian package name (Debian Policy Manual, 5.6.1). */
 const PACKAGE = /^[a-z0-9][a-z0-9+.-]{1,99}$/;
 
 /** The image that `up` gives real nodes; `undefined` if no flag names one. */

@@ -7,7 +7,7 @@ import type { OutputStream } from '../io.js';
 export const OUTPUT_FORMATS = ['text', 'json', 'yaml', 'wide', 'name'] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
-/** Reads the raw arguments, so that a usage error is also reported in JSON. */
+/** Finds the output format in the raw arguments, so that a usage error is also reported in JSON. */
 export const outputFormatOf = (argv: readonly string[]): OutputFormat => {
   const end = argv.indexOf('--');
   const words = argv.slice(0, end === -1 ? argv.length : end);
@@ -18,13 +18,16 @@ export const outputFormatOf = (argv: readonly string[]): OutputFormat => {
   return OUTPUT_FORMATS.find((format) => format === given) ?? 'text';
 };
 
-/** @throws {Failure} for an unknown format. */
+/**
+ * Checks the value of `--output`.
+ * @throws {CommandFailure} for an unknown format.
+ */
 export const checkOutputFormat = (given: string | undefined): void => {
   if (given === undefined || OUTPUT_FORMATS.some((format) => format === given.replace(/^=/, ''))) return;
   throw usageError(`"${given}" is not an output format; give one of ${OUTPUT_FORMATS.join(', ')}`);
 };
 
-/** Commands make a document for these, and print nothing else on standard output. */
+/** Whether a format is for programs. With such a format, a command prints only its document on standard output. */
 export const isMachineReadableFormat = (format: OutputFormat): boolean =>
   format !== 'text' && format !== 'wide';
 

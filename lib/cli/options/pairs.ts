@@ -1,6 +1,6 @@
 import { usageError } from '../failure.js';
 
-/** `key=value` words; a value may hold further equals signs. */
+/** Parses `key=value` arguments. A value may contain further equals signs. */
 export function parseKeyValuePairs(words: readonly string[]): Readonly<Record<string, string>> {
   const found: Record<string, string> = {};
   for (const word of words) {

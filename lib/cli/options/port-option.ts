@@ -1,6 +1,6 @@
 import { usageError } from '../failure.js';
 
-/** A port of this machine as the user typed it. */
+/** Parses the value of a port option, from 1 to 65535. */
 export function portOption(text: string): number {
   const port = Number(text);
   if (!/^\d+$/.test(text) || port < 1 || port > 65_535) {

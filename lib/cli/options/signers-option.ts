@@ -15,7 +15,7 @@ export async function readSignersOption(
     files.map(async (file) => (await readFileArgument(context, file)).text.trim()),
   );
   const signers = { threshold: Number(given.text('signatures')), keys };
-  // Loaded only here, as most commands know no keys.
+  // The import is lazy, because most commands handle no keys.
   const { signersMistakes } = await import('../../config/signing/document-signers.js');
   const [mistake] = signersMistakes(signers);
   if (mistake === undefined) return signers;

@@ -14,18 +14,18 @@ const STYLES: Readonly<Record<AttentionEntry['Level'], TextStyle>> = {
   warning: 'doubtful',
 };
 
-/** More groups than this are counted, and `group ls` names them. */
+/** The most groups that one entry names. Further groups are counted, and `group ls` names them. */
 const MAX_NAMED_STATUS_GROUPS = 8;
 
 const timePhrase = (word: string, time: string | undefined): string =>
   time === undefined ? '' : ` ${word} ${utcTimeText(time)} UTC`;
 
-/** Says how many members of these groups serve. */
+/** Returns a text that says how many members of these groups are healthy. */
 export type HealthyCountFormatter = (
   groups: readonly Pick<AttentionEntry, 'Stack' | 'Group'>[],
 ) => string | undefined;
 
-/** One cause in `holdfast status`. */
+/** Renders one entry of `holdfast status`: a cause, the groups that it affects, and the next steps. */
 export function attentionEntryText(
   entry: AttentionEntry,
   serving: HealthyCountFormatter,

@@ -40,7 +40,10 @@ export const backupLines = (
   ];
 };
 
-/** The source has no `s3://`, because scripts find the group's own archive by that prefix. */
+/**
+ * Returns the line that names the archive from which a group was restored. The source has no `s3://`, because scripts find the
+ * group's own archive by that prefix.
+ */
 export const restoredFromLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
   if (RestoredFrom === undefined) return [];
   const { From, Time, Pending } = RestoredFrom;

@@ -12,7 +12,7 @@ const HEALTH: Readonly<Record<string, TextStyle>> = {
   unknown: 'doubtful',
 };
 
-/** The percentage is that of `df`, which leaves out the blocks that are reserved for root. */
+/** Formats a disk's use. The percentage is that of `df`, which leaves out the blocks that are reserved for root. */
 const diskText = ({ Mount, UsedBytes, FreeBytes }: NonNullable<Checked['Disks']>[number]): string =>
   `${Mount} ${Math.ceil((100 * UsedBytes) / Math.max(1, UsedBytes + FreeBytes))}% of ${bytesText(UsedBytes + FreeBytes)}`;
 

@@ -8,7 +8,7 @@ export interface PlannedGroup {
   readonly lines: readonly string[];
 }
 
-/** GitHub refuses comments of more than 65,536 characters, and GitLab of a million. */
+/** The most characters of plans in a comment. GitHub refuses comments of more than 65,536 characters, and GitLab of a million. */
 const MAX_COMMENT_LENGTH = 60_000;
 
 /** Formats plans as a comment on a pull request or merge request, with the spec diffs collapsed. A warning that `refusal` states is left out. */
@@ -35,7 +35,7 @@ export function markdownPlans(
   return `${short.slice(0, MAX_COMMENT_LENGTH)}\n\n${note}`;
 }
 
-/** The room that the longest plan leaves in a comment. */
+/** The most characters of a refusal, which is the room that the longest plan leaves in a comment. */
 const MAX_COMMENT_REFUSAL_LENGTH = 4_000;
 
 export const markdownRefusal = (why: string): string => {
@@ -58,7 +58,7 @@ const section = ({ plan, lines }: PlannedGroup, stated: string, withLines: boole
       : []),
   ].join('\n\n');
 
-/** Longer than any run of backticks inside, so that users' text stays text. */
+/** Returns a code fence that is longer than any run of backticks in the text, so that a user's text cannot end it. */
 const fenceFor = (text: string, least: number): string =>
   '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
 

@@ -4,7 +4,7 @@ import { toCamelCaseObject } from '../camel.js';
 import type { CommandContext, CommandResult } from '../command.js';
 import { escapeToOneLine } from './terminal-text.js';
 
-/** A plan's text repeats its warnings, for clients that show nothing else. */
+/** Returns the lines of a plan without its warnings. A plan's text repeats them, for clients that show nothing else. */
 export const planLinesWithoutWarnings = ({
   Plan,
   Warnings,
@@ -13,7 +13,10 @@ export const planLinesWithoutWarnings = ({
   return Plan.split('\n').filter((line) => !warned.has(line));
 };
 
-/** A plan for `--json`. No option takes its `BasedOn`, so a pretended command prints what the real one does. */
+/**
+ * Converts a plan for `--json`. It omits `BasedOn`, which no option takes, so that a pretended command prints the same as the real
+ * one.
+ */
 export const planAsJson = ({ BasedOn: _, ...plan }: GroupCommitResult) => toCamelCaseObject(plan);
 
 export const warningLines = (
@@ -21,7 +24,7 @@ export const warningLines = (
   { paint }: Pick<CommandContext, 'paint'>,
 ): readonly string[] => warnings.map((warning) => `  ${paint('doubtful', `warning: ${warning}`)}`);
 
-/** The first line has InfraKit's format. */
+/** Renders one group's plan. The first line has InfraKit's format. */
 const planLines = (
   committed: GroupCommitResult,
   how: 'committed' | 'pretended',

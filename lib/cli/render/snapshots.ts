@@ -6,7 +6,7 @@ import type { CommandContext } from '../command.js';
 import { renderTable } from './table.js';
 import { compactDurationText, elapsedSinceText, utcTimeText } from './time.js';
 
-/** One row for each snapshot. The further rows of a set leave out what they share with its first. */
+/** Renders a table with one row for each snapshot. Only the first row of a set has the time, reason and state. */
 export const snapshotSetsText = (
   sets: readonly SnapshotSetView[],
   look: Pick<CommandContext, 'paint' | 'width'>,

@@ -10,7 +10,7 @@ import { wrapText } from './wrap.js';
 
 const GAP = 2;
 
-/** Rows one below the other, a line for each cell: for terminals that are too narrow for the table. */
+/** Renders each row as a block with a line for each cell, for terminals that are too narrow for the table. */
 export function renderRowsAsBlocks(
   columns: readonly TableColumn[],
   rows: readonly TableRow[],

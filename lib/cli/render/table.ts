@@ -10,13 +10,13 @@ import {
 import { wrapText } from './wrap.js';
 
 const GAP = 2;
-/** Words up to here are never broken: an instance's id has 19 characters. */
+/** The length up to which a word is never broken. An instance ID has 19 characters. */
 const UNBROKEN = 24;
 const NOTE_INDENT = '  ';
 
 /**
- * Columns as wide as their content. When that is wider than `width`, the widest are wrapped at spaces; when that is not
- * enough, rows become stanzas. Nothing is cut off. In a pipe each row stays one line, for `grep` and `awk`.
+ * Renders a table with columns as wide as their content. If that exceeds `width`, the widest columns are wrapped at spaces; if that
+ * is not enough, each row becomes a block of lines. Nothing is cut off. In a pipe each row stays one line, for `grep` and `awk`.
  */
 export function renderTable(
   columns: readonly TableColumn[],

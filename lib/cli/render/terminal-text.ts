@@ -4,7 +4,7 @@ import type { OutputStream, ProcessIo } from '../io.js';
 /** Marks the colour codes that `paint` wrote. It is random in each process, so a user's text cannot forge it. */
 const OURS = `\u0011${randomUUID()}`;
 
-/** A colour code that gets through `terminalText`. */
+/** Returns a colour code that `escapeForTerminal` lets through. */
 export const colourCode = (code: number): string => `${OURS}[${code}m`;
 
 /**
@@ -15,7 +15,7 @@ const OBEYED =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it is about
   /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/g;
 
-/** Uses JSON's escape, so that a JSON document keeps its meaning. */
+/** Escapes a character as JSON does, so that a JSON document keeps its meaning. */
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
 /** Escapes the characters that a terminal would interpret, except our own colours. */
@@ -26,8 +26,8 @@ export const escapeForTerminal = (text: string): string =>
     .join('');
 
 /**
- * A user's text on one line, as wide as it will be shown: its line breaks are written out, so that it cannot pass for a
- * line of ours. What `paint` has coloured stays as it is.
+ * Escapes a user's text to a single line, so that it cannot pass for a line of ours and its length is the width shown. Text that
+ * `paint` has coloured is returned unchanged.
  */
 export const escapeToOneLine = (text: string): string =>
   text.includes(OURS) ? text : text.replace(/\r\n?|\n/g, '\\n').replace(OBEYED, escaped);

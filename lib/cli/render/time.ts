@@ -7,7 +7,7 @@ const UNITS = [
   { letter: 's', ms: 1_000 },
 ] as const;
 
-/** The largest unit and the next one below: `45s`, `3m20s`, `2h`, `12d4h`. */
+/** Formats a duration with its largest unit and the next one below: `45s`, `3m20s`, `2h`, `12d4h`. */
 export function compactDurationText(milliseconds: number): string {
   let rest = Math.max(0, milliseconds);
   const parts: string[] = [];
@@ -26,5 +26,5 @@ export function compactDurationText(milliseconds: number): string {
 export const elapsedSinceText = (iso: string | undefined, now: Instant): string =>
   iso === undefined ? '' : compactDurationText(now - Date.parse(iso));
 
-/** `2026-11-22 13:56:05` in UTC, as everything in the ledger is. */
+/** Formats an ISO time as `2026-11-22 13:56:05`. It stays in UTC, like every stored time. */
 export const utcTimeText = (iso: string): string => iso.replace('T', ' ').replace(/(\.\d+)?Z$/, '');

@@ -22,7 +22,7 @@ const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})$/;
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})[-/.](\d{4}|\d{2})$/;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
-/** The cell has a time of day and no date. */
+/** Whether a cell has a time of day and no date. */
 export const isTimeOfDay = (cell: string): boolean =>
   cell.length <= MAX_DATE_CELL_LENGTH && CLOCK.exec(cell)?.index === 0;
 
@@ -62,7 +62,7 @@ const dateOf = (text: string): CellTimestamp | undefined => {
   return { year: fullYear(last), month, day: Number(day) };
 };
 
-/** The stamp as if it were in UTC; `NaN` if there is no such date. */
+/** Converts a timestamp to an instant as if it were in UTC; `NaN` if there is no such date. */
 export const timestampAsUtcInstant = (stamp: CellTimestamp, isDayFirst: boolean): Instant => {
   const [month, day] = stamp.isAmbiguous && isDayFirst ? [stamp.day, stamp.month] : [stamp.month, stamp.day];
   const midnight = Date.UTC(stamp.year, month - 1, day);

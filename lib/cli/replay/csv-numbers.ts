@@ -17,7 +17,7 @@ const NO_VALUE = new Set([
   'no data',
 ]);
 
-/** The cell says that there is no value. */
+/** Whether a cell is empty, or has a placeholder such as `n/a`. */
 export const isMissingValue = (cell: string): boolean => NO_VALUE.has(cell.toLowerCase());
 
 const WITH_POINT =
@@ -36,8 +36,8 @@ export const isNumericCell = (cell: string): boolean =>
   (parseCellNumber(cell, '.') ?? parseCellNumber(cell, ',')) !== undefined;
 
 /**
- * The decimal mark of a column. Most cells prove one. If all of them fit both, as `1,234` does, the cells without a mark decide;
- * failing that, the result is such a cell.
+ * Detects the decimal mark of a column. Most cells fit only one mark. If all cells with a mark fit both, as `1,234` does, the cells
+ * without a mark decide. Failing that, it returns one of the ambiguous cells.
  */
 export const decimalMarkOf = (cells: readonly string[]): DecimalMark | { readonly ambiguous: string } => {
   const votes = { '.': 0, ',': 0 };

@@ -4,7 +4,7 @@ import { isNumericCell } from './csv-numbers.js';
 export interface CellQuantity {
   readonly digits: string;
   readonly factor: number;
-  /** Without its multiplier; may be empty. */
+  /** The unit without its multiplier; it may be empty. */
   readonly unit: string;
 }
 
@@ -20,7 +20,7 @@ const SUFFIX = /^[\p{L}/][\p{L}/ ]{0,30}$/u;
 const WORD = /^([A-Za-z]{1,8})(?: |$|(?=\/))/;
 const PREFIX = /^([kKMGT])(i?)(?=[Bb]|p\/s|pps|req|rp[sm]|ops)/;
 
-/** `undefined` for text, and for a number without a suffix. */
+/** Parses a number with a suffix. It returns `undefined` for text, and for a number without a suffix. */
 export const parseCellQuantity = (cell: string): CellQuantity | undefined => {
   const at = cell.length > MAX_QUANTITY_CELL_LENGTH ? -1 : cell.search(/[\p{L}/]/u);
   if (at < 1) return undefined;

@@ -85,7 +85,7 @@ const parse = (text: string): Json => {
 const noPoints = (what: string): LoadFileError =>
   new LoadFileError(`${what} has no points; check the query's names, time range and period`);
 
-/** Also takes the list alone, as `--query` or `jq` leaves it. */
+/** Finds the series in a JSON export. It also accepts the bare list, as `--query` or `jq` leaves it. */
 const seriesOf = (document: Json): readonly Series[] => {
   const { MetricDataResults, Datapoints, data, result, status, error } = objectOf(document);
   if (status === 'error')
@@ -108,7 +108,10 @@ const seriesOf = (document: Json): readonly Series[] => {
   return read(items);
 };
 
-/** CloudWatch API Reference, `Datapoint`: one key for each requested statistic. */
+/**
+ * Reads the series of `get-metric-statistics`. A point has one key for each requested statistic (CloudWatch API Reference,
+ * `Datapoint`).
+ */
 const fromStatistics = (points: readonly JsonObject[], first: JsonObject): readonly Series[] => {
   const times = points.map(({ Timestamp }) => Timestamp);
   // A request has at most ten percentiles.
@@ -121,7 +124,10 @@ const fromStatistics = (points: readonly JsonObject[], first: JsonObject): reado
   }));
 };
 
-/** CloudWatch API Reference, `MetricDataResult`. A series has one result for each page, and the series of a search share an `Id`. */
+/**
+ * Reads the series of `get-metric-data`. A series has one result for each page, and the series of a search share an `Id`
+ * (CloudWatch API Reference, `MetricDataResult`).
+ */
 const fromMetricData = (results: readonly JsonObject[]): readonly Series[] => {
   const namesOf = ({ Label, Id }: JsonObject = {}) => [Label, Id].map(cellOf).filter(Boolean);
   const pages = new Map<string, JsonObject[]>();
@@ -137,7 +143,10 @@ const fromMetricData = (results: readonly JsonObject[]): readonly Series[] => {
   }));
 };
 
-/** `StatusCode` is `PartialData` on each page of a series but the last. `InternalError` and `Forbidden` report a failure. */
+/**
+ * Returns notes for a series that may be incomplete. `StatusCode` is `PartialData` on each page of a series but the last.
+ * `InternalError` and `Forbidden` report a failure.
+ */
 const incompleteNotes = (name: string, pages: readonly JsonObject[]): readonly string[] => {
   const failed = pages
     .map(({ StatusCode = 'Complete' }) => cellOf(StatusCode))
@@ -155,7 +164,7 @@ const incompleteNotes = (name: string, pages: readonly JsonObject[]): readonly s
   ];
 };
 
-/** CloudWatch API Reference, `MessageData`. */
+/** Returns a note for CloudWatch's messages about a result (CloudWatch API Reference, `MessageData`). */
 const messageNotes = (name: string, [first, ...others]: readonly Json[]): readonly string[] => {
   if (first === undefined) return [];
   const { Code, Value } = objectOf(first);
@@ -168,7 +177,7 @@ const messageNotes = (name: string, [first, ...others]: readonly Json[]): readon
   return [`${name} has a message from CloudWatch (${text}${more}), so it may hold only a part of the points`];
 };
 
-/** Prometheus, "HTTP API", range vectors: pairs of Unix seconds and a number as text. */
+/** Reads the series of a Prometheus range query: pairs of Unix seconds and a number as text (Prometheus, "HTTP API", range vectors). */
 const fromPrometheus = (results: readonly JsonObject[]): readonly Series[] =>
   results.map(({ metric, values }) => {
     const { __name__: name, ...labels } = objectOf(metric);

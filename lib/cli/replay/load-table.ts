@@ -9,7 +9,7 @@ import { requireOneSeries, skippedColumnNotes } from './other-columns.js';
 
 /** A column or series that is read as a load. */
 export interface LoadColumn {
-  /** Such as `column 2 "requests"`. */
+  /** The name in messages, such as `column 2 "requests"`. */
   readonly name: string;
   /** The kind of value, according to the file: a sum over each period, another statistic of CloudWatch, or the result of a PromQL query. */
   readonly kind?: 'sum' | 'statistic' | 'promql';
@@ -23,7 +23,7 @@ export interface LoadTable {
   readonly hasDates: boolean;
   readonly columns: readonly LoadColumn[];
   readonly rows: readonly {
-    /** Absent for JSON. */
+    /** The row's line in the file; absent for JSON. */
     readonly line?: number;
     readonly time: string;
     readonly loads: readonly string[];
@@ -107,7 +107,10 @@ export function parseCsvLoadTable(text: string, count: number, chosen: readonly 
 const nameOf = (column: number, heading: readonly string[]): string =>
   `${column + 1}${heading[column] ? ` ${quotedValue(heading[column])}` : ''}`;
 
-/** Where spaces separate the cells, `1.2 K` is two of them. Other words are labels, unless they are a rate or bytes. */
+/**
+ * Joins a number with the multiplier in the next cell, because `1.2 K` is two cells where spaces separate them. Other words are
+ * labels, unless they are a rate or bytes.
+ */
 const withMultiplier = ({ cells }: CsvRow, column: number): string => {
   const [cell = '', next = ''] = cells.slice(column);
   const { factor = 1, unit = '' } = parseCellQuantity(`${cell} ${next}`) ?? {};
@@ -172,7 +175,7 @@ const separatorOf = (text: string): string => {
   );
 };
 
-/** A decimal comma or a thousands separator in a file of commas splits a number into two cells. */
+/** Refuses a comma-separated file in which a decimal comma or a thousands separator has split a number into two cells. */
 const requireNoSplitNumbers = (body: readonly CsvRow[], heading: readonly string[]): void => {
   const wide = body.find(
     ({ cells }) => cells.length > heading.length && isNumericCell(cells[heading.length] ?? ''),
@@ -186,7 +189,7 @@ const requireNoSplitNumbers = (body: readonly CsvRow[], heading: readonly string
 
 interface Columns {
   readonly numeric: readonly number[];
-  /** Latencies, and constants with a unit. They are a load only if there is no other. */
+  /** The columns of latencies, and of constants with a unit. They count as a load only if there is no other. */
   readonly unlikely: readonly number[];
   readonly time: number;
   readonly heading: readonly string[];

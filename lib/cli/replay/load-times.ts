@@ -16,7 +16,7 @@ export interface RowTimes {
 const DAY_MS = 86_400_000;
 /** Day 0 of spreadsheets, which write a time as a fraction of a day. */
 const SERIAL_EPOCH = Date.UTC(1899, 11, 30);
-/** Unix time has at least ten digits since 2001. Milliseconds for each unit, by the number of digits. */
+/** The units of Unix time: the smallest value of each, and its length in milliseconds. Unix time has at least ten digits since 2001. */
 const UNIX_UNITS = [
   [1e17, 1e-6],
   [1e14, 1e-3],

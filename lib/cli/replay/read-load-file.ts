@@ -70,7 +70,7 @@ export function readLoadFile(file: string, bytes: Uint8Array, options: LoadOptio
   }
 }
 
-/** An object below a comment or a code fence counts too, so that the error names the cause. */
+/** Whether a file looks like JSON. An object below a comment or a code fence counts too, so that the error names the cause. */
 const looksLikeJson = (text: string): boolean => /^[[{]|\n\{\s{0,40}"/.test(text.trimStart().slice(0, 400));
 
 const textOf = (bytes: Uint8Array): string => {
@@ -99,7 +99,10 @@ const unitOf = ({ rows }: LoadTable, index: number): string => {
   return unit;
 };
 
-/** A counter rises most of the time, and falls only at a rare reset. A steady ramp looks the same, so this is no reason to refuse. */
+/**
+ * Whether a series looks like a cumulative counter, which rises most of the time and falls only at a rare reset. A steady ramp
+ * looks the same, so the file is not refused.
+ */
 const isCounter = (values: readonly number[]): boolean => {
   const count = (test: (value: number, before: number) => boolean): number =>
     values.filter((value, index) => test(value, values[index - 1] ?? value)).length;
@@ -146,7 +149,7 @@ const valuesOf = (
   });
 };
 
-/** The shortest time between rows that a tenth of them have, so that gaps do not count. */
+/** Returns the usual time between two rows. It is the tenth percentile, so that gaps do not count. */
 const stepOf = (samples: readonly LoadFileSample[]): number => {
   const steps = samples.slice(1).map(({ at }, index) => at - (samples[index]?.at ?? 0));
   return steps.sort((a, b) => a - b)[Math.floor(steps.length / 10)] ?? MINUTE_MS;

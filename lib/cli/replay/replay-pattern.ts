@@ -8,7 +8,7 @@ const BARS = '▁▂▃▄▅▆▇█';
 
 /** The pattern that a replay has learned, and its plan for the time after the load ends. */
 type ReplayedPattern = {
-  /** The scored minutes in which a pattern decided. */
+  /** The number of scored minutes in which a pattern set the size. */
   readonly minutesUsed: number;
   /** Absent if no pattern is in use at the end. The peak load in instances, for each interval of the next 24 hours. */
   readonly expected?: { readonly everySeconds: number; readonly instances: readonly (number | null)[] };
@@ -16,7 +16,7 @@ type ReplayedPattern = {
   readonly nextGrowth?: { readonly minute: number; readonly instances: number };
 };
 
-/** `undefined` if no pattern was used. */
+/** Summarizes the load pattern that a replay has learned, or returns `undefined` if no pattern was used. */
 export const replayedPatternOf = (
   { spec, startsAt }: LoadReplay,
   played: LoadReplayResult,
@@ -37,7 +37,7 @@ export const replayedPatternOf = (
   };
 };
 
-/** `label` names a minute of the replay. */
+/** Renders the learned pattern for the report. `label` names a minute of the replay. */
 export const replayedPatternLines = (
   pattern: ReplayedPattern | undefined,
   scored: number,

@@ -66,7 +66,7 @@ export interface CloudApi {
   'Cloud.Reconnect': { params: { ID: string }; result: unknown };
   'Cloud.Zones': { params: Record<string, never>; result: { Zones: readonly string[] } };
   'Cloud.Clock': { params: Record<string, never>; result: CloudClock };
-  /** 0 stops the clock, 1 is real time, more runs it faster. */
+  /** Sets the speed of the clock: 0 stops it, 1 is real time, and more runs it faster. */
   'Cloud.SetSpeed': { params: { Speed: number }; result: CloudClock };
   /** Writes an object of the config bucket, as an upload to S3 would. */
   'Cloud.Put': {
@@ -102,7 +102,7 @@ export interface CloudApi {
       Value?: number;
     };
   };
-  /** A rule as `parseFaultRule` of the local cloud reads it. */
+  /** Adds a fault. The rule is in the form that `parseFaultRule` of the local cloud reads. */
   'Cloud.Fault': { params: { Rule: Json }; result: { ID: number } };
   'Cloud.Faults': { params: Record<string, never>; result: { Faults: readonly CloudFault[] } };
   'Cloud.RemoveFault': { params: { ID: number }; result: { ID: number } };

@@ -2,7 +2,7 @@ import { CommandFailure, usageError } from '../failure.js';
 import { NoAnswerError } from './target.js';
 import { untrustedCertificateAdvice } from './untrusted-certificate.js';
 
-/** Reports an AWS error under its own name, and a missing response as unanswered. */
+/** Runs calls to AWS. An AWS error becomes a failure under its own name, and a missing response becomes a `NoAnswerError`. */
 export async function withAwsErrorsAsFailures<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   try {
     return await ask();

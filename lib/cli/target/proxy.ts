@@ -26,7 +26,7 @@ class ProxyAgent extends Agent {
     this.#url = url.includes('://') ? url : `http://${url}`;
   }
 
-  /** Messages omit the URL, which may hold a password. */
+  /** Connects directly or through the proxy. Error messages omit the proxy's URL, which may hold a password. */
   async connect(request: ClientRequest, options: AgentConnectOpts) {
     const { host = '', port } = options;
     if (bypassesProxy(host, port)) return this.#direct;

@@ -32,7 +32,7 @@ export function combineTargets(members: readonly LabelledTarget[]): ControlPlane
       }),
     );
 
-  /** A name without a stack is enough where only one has such a group. */
+  /** Finds the control plane that has a group. The ID needs no stack if only one stack has such a group. */
   const memberOf = async (id: string): Promise<{ readonly member: LabelledTarget; readonly own: string }> => {
     const named = members.find(({ label }) => id.startsWith(`${label}/`));
     if (named !== undefined) return { member: named, own: id.slice(named.label.length + 1) };

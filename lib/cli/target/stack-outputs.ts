@@ -5,7 +5,10 @@ interface StackOutput {
   readonly OutputValue?: string;
 }
 
-/** CloudFormation ids of outputs inside a construct end with eight hexadecimal digits of the CDK. */
+/**
+ * Matches the output that names the group API's function. Inside a construct, the CDK ends an output's ID with eight hexadecimal
+ * digits.
+ */
 const FUNCTION_OUTPUT = /^(.*?)GroupApiFunction(?:Name|Arn)?(?:[0-9A-F]{8})?$/;
 const TEAMS_OUTPUT = /^(.*?)GroupApiTeams$/;
 

@@ -3,7 +3,7 @@ import type { Json } from '../../core/base/json.js';
 import { plural } from '../../core/text/plural.js';
 import { asObjectOrEmpty } from './template.js';
 
-/** A deployment cannot ask for confirmation, so the group's properties give it. */
+/** Whether a group's properties have `Allow: ["shrink"]`. A deployment cannot ask for confirmation, so the properties must give it. */
 export const allowsShrinkInAdvance = (properties: Json): boolean =>
   [asObjectOrEmpty(properties).Allow].flat().includes('shrink');
 

@@ -23,7 +23,7 @@ import {
 
 type Clients = Pick<AccountClients, 'region' | 'cloudFormation' | 'ssm'>;
 
-/** A stack in one of these states has no resources, and the CDK creates it anew. */
+/** The states in which a stack has no resources, so that the CDK creates it anew. */
 const EMPTY = ['REVIEW_IN_PROGRESS', 'ROLLBACK_COMPLETE'];
 
 /** Reads the stack that a template would update. `readers`: the stacks that led to this one, by reading its outputs. */
@@ -150,8 +150,9 @@ async function describeStack({ cloudFormation }: Clients, StackName: string): Pr
 }
 
 /**
- * `cdk deploy` keeps a parameter's previous value, and uses the default for a new one. CloudFormation reads Parameter Store again in
- * each deployment, so a new image needs no change of the template.
+ * Returns the values that a template's parameters will have in the next deployment. `cdk deploy` keeps a parameter's previous
+ * value, and uses the default for a new one. CloudFormation reads Parameter Store again in each deployment, so a new image needs no
+ * change of the template.
  */
 function nextParameters(
   { ssm }: Clients,

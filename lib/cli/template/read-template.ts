@@ -20,7 +20,7 @@ export interface SynthesizedStack {
   sibling(name: string, region: string): Promise<SynthesizedStack | undefined>;
 }
 
-/** @returns `undefined` if the words name config documents. */
+/** Reads the CDK template that the arguments name, or returns `undefined` if they name config documents. */
 export async function readSynthesizedStack(
   context: CommandContext,
   words: readonly string[],
@@ -36,7 +36,7 @@ export async function readSynthesizedStack(
   return undefined;
 }
 
-/** References are resolved recursively. */
+/** The most levels of nesting in a template. The limit exists because references are resolved recursively. */
 const MAX_TEMPLATE_DEPTH = 200;
 
 function checkDepth(file: string, template: CfnTemplate): void {

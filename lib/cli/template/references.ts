@@ -7,7 +7,10 @@ import { asObjectOrEmpty, type CfnTemplate, type DeployedStack, templateSectionO
 const UNKNOWN = /\uE000([^\uE000\uE001]*)\uE001/g;
 const DYNAMIC = /\{\{resolve:[^{}]*\}\}/g;
 
-/** Two placeholders are equal only if the deployment leaves the value as it is. `basis` is all that decides the value. */
+/**
+ * Returns a placeholder for an unknown value. Two placeholders are equal only if the deployment leaves the value as it is. `basis`
+ * is everything that determines the value.
+ */
 const unknown = (reference: string, basis: Json): string =>
   `\uE000${reference.replace(/["\\{}\p{Cc}\p{Co}]/gu, '')} ${contentHash(basis).slice(0, 16)}\uE001`;
 
@@ -54,7 +57,7 @@ export class ReferenceResolver {
   properties(id: string): JsonObject {
     const known = this.#properties.get(id);
     if (known !== undefined) return known;
-    // CloudFormation refuses a cycle, and this ends one.
+    // The empty entry ends a cycle of references, which CloudFormation would refuse.
     this.#properties.set(id, {});
     const resolved = asObjectOrEmpty(this.#resolve(this.#resources.get(id)?.Properties ?? {}));
     this.#properties.set(id, resolved);
@@ -90,14 +93,15 @@ export class ReferenceResolver {
     );
   }
 
-  /** A value that a deployment can change at any time. */
+  /** Returns a placeholder for a value that any deployment can change. */
   #undecided(reference: string): string {
     return unknown(reference, this.#deployed === undefined ? 'before' : 'after');
   }
 
   /**
-   * CloudFormation reads a secret again only when it updates the resource for another reason (CloudFormation User Guide, "Get a secret
-   * or secret value from Secrets Manager"). So a database's password does not make its endpoint change in every deployment.
+   * Returns a placeholder for a dynamic reference. CloudFormation reads a secret again only when it updates the resource for
+   * another reason (CloudFormation User Guide, "Get a secret or secret value from Secrets Manager"). So a database's password does
+   * not make its endpoint change in every deployment.
    */
   #dynamic(reference: string): string {
     return reference.startsWith('{{resolve:secretsmanager:')
@@ -203,7 +207,7 @@ export class ReferenceResolver {
       : value;
   }
 
-  /** Any change may replace a resource of a type that `RESOURCE_TYPES` lacks. */
+  /** Whether the deployment may replace a resource. For a type that `CFN_RESOURCE_TYPES` lacks, any change may. */
   #mayReplace(id: string): boolean {
     const deployed = this.#deployed;
     return (

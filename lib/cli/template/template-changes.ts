@@ -124,7 +124,10 @@ function groupsOf(template: CfnTemplate, references: ReferenceResolver): Readonl
   return groups;
 }
 
-/** `isBehind`: an output may have changed since the last deployment, so only a plan shows whether a group that reads one changes. */
+/**
+ * Returns the effect of the deployment on one group, if any. `isBehind`: an output may have changed since the last deployment, so
+ * only a plan shows whether a group that reads one changes.
+ */
 function changeOf(
   id: string,
   before: Declared | undefined,
@@ -157,7 +160,7 @@ function changeOf(
   };
 }
 
-/** The text is no JSON if a number or a list is unknown. */
+/** Parses a group's Properties, or returns `undefined`. The text is not valid JSON if a number or a list in it is unknown. */
 function propertiesOf({ request }: Declared): Json | undefined {
   try {
     return JSON.parse(String(request.Properties));

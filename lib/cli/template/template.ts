@@ -10,19 +10,19 @@ export interface DeployedStack {
   readonly resources: ReadonlyMap<string, string>;
   /** The values of parameters and pseudo parameters in the last deployment. */
   readonly parameters: ReadonlyMap<string, string>;
-  /** Their values in the next deployment, unless its command line sets others. */
+  /** The values of the parameters in the next deployment, unless its command line sets others. */
   readonly nextParameters: ReadonlyMap<string, string>;
   readonly exports: ReadonlyMap<string, string>;
   /** The stacks of this region whose outputs it reads with `Fn::GetStackOutput`, by name. */
   readonly producers: ReadonlyMap<string, ProducerStack>;
 }
 
-/** Unlike an export, an output can change while another stack uses it. */
+/** A stack whose outputs another stack reads. Unlike an export, an output can change while it is in use. */
 export interface ProducerStack {
   readonly outputs: ReadonlyMap<string, string>;
   /** The outputs that deploying the app may change. */
   readonly changing: ReadonlySet<string>;
-  /** It was deployed after the stack that reads it, which may still have earlier values. */
+  /** Whether this stack was deployed after the stack that reads it, which may still have earlier values. */
   readonly isNewer: boolean;
 }
 

@@ -7,7 +7,7 @@ import { builtInInstancePlugin } from './ec2-instance.js';
 /** A reason why instances that converge on the local cloud would not work on AWS. */
 export interface BootObstacle {
   readonly kind: 'role' | 'image';
-  /** As `path: what to change`. */
+  /** The message, in the form `path: what to change`. */
   readonly message: string;
 }
 
@@ -20,7 +20,10 @@ interface StockImage {
   readonly isDebian13?: true;
 }
 
-/** The first match applies. docs/reference/flavors.md#image-requirements lists what each has. */
+/**
+ * The public images that Holdfast recognizes; the first match applies. docs/reference/flavors.md#image-requirements lists the
+ * software of each.
+ */
 const STOCK_IMAGES: readonly StockImage[] = [
   { name: 'Amazon Linux Minimal', marks: ['/al2023-ami-minimal-'], hasAgent: false, packages: 'rpm' },
   {

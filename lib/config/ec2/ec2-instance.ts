@@ -28,7 +28,10 @@ const instanceType = z
   .string()
   .regex(/^[a-z][a-z0-9-]*\.[a-z0-9-]+$/, { error: 'must be an instance type such as "t3.small"' });
 
-/** Source: ELB API Reference, "Amazon resource names": `arn:<partition>:elasticloadbalancing:<region>:<account>:targetgroup/<name>/<id>`. */
+/**
+ * The schema of a target group's ARN. Source: ELB API Reference, "Amazon resource names":
+ * `arn:<partition>:elasticloadbalancing:<region>:<account>:targetgroup/<name>/<id>`.
+ */
 export const targetGroupArnSchema = z
   .string()
   .regex(
@@ -267,8 +270,8 @@ const placeRules = (properties: JsonObject, input: JsonObject, inside: Report): 
 };
 
 /**
- * EC2 allows 50 tags, including Holdfast's own, with keys of 128 and values of 256 characters (EC2 User Guide, "Tag
- * restrictions").
+ * The most tags that a user may set. EC2 allows 50 tags, including Holdfast's own, with keys of 128 and values of 256 characters
+ * (EC2 User Guide, "Tag restrictions").
  */
 export const MAX_USER_TAGS = 50 - RESERVED_TAGS.length;
 

@@ -171,7 +171,10 @@ const EXCLUSIVE = [
   ['MaxSpotPriceAsPercentageOfOptimalOnDemandPrice', 'SpotMaxPricePercentageOverLowestPrice'],
 ] as const;
 
-/** Rules between `InstanceRequirements`, `ImageIds` and their neighbours, with paths from the instance's properties on. */
+/**
+ * Checks the rules between `InstanceRequirements`, `ImageIds` and the keys beside them. Paths are relative to the instance's
+ * properties.
+ */
 export const instanceTypeMistakes = (properties: JsonObject): readonly DocumentMistake[] => {
   const {
     InstanceRequirements: requirements,

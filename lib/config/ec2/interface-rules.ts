@@ -32,7 +32,7 @@ export const pinnedInterfacesOf = (
   return Object.fromEntries(known);
 };
 
-/** An existing interface determines these fields, so a launch may not set them (EC2 API Reference, RunInstances). */
+/** The fields that a launch may not set, because an existing network interface determines them (EC2 API Reference, RunInstances). */
 const BROUGHT = ['Ipv6AddressCount', 'NetworkInterfaces', 'SecurityGroupIds', 'SecurityGroups', 'SubnetId'];
 
 /** Rules between `NetworkInterfaceIds` and the rest of a group. `allocation` is `undefined` if it is invalid. */

@@ -16,7 +16,10 @@ import {
   secondaryInterfaceSchema,
 } from './run-instances-parts.js';
 
-/** `resolve:ssm:/aws/service/…` is looked up when the group is committed and pinned in the revision. */
+/**
+ * The schema of an AMI ID or alias. An alias such as `resolve:ssm:/aws/service/…` is resolved when the group is committed, and
+ * pinned in the revision.
+ */
 export const imageIdSchema = nonEmptyStringSchema()
   .regex(/^(?:ami-[0-9a-zA-Z-]+|resolve:ssm:[A-Za-z0-9_.:/-]+)$/, {
     error: 'must be an image id such as "ami-0abc", or an alias such as "resolve:ssm:/my/image"',

@@ -8,17 +8,17 @@ import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues
 import { KEY_DEFAULTS } from '../default-values.js';
 import type { KeyRules } from './key-rules.js';
 
-/** A larger size is assumed to be a typo. */
+/** The largest `Size` of a group. A larger one is assumed to be a typo. */
 export const MAX_GROUP_SIZE = 10_000;
 
 const SIZE = `must be a whole number from 0 to ${MAX_GROUP_SIZE}`;
 
 export const sizeSchema = z.int({ error: SIZE }).min(0, { error: SIZE }).max(MAX_GROUP_SIZE, { error: SIZE });
 
-/** A longer list of pets is assumed to be a mistake. */
+/** The most logical IDs of a group. A longer list is assumed to be a mistake. */
 export const MAX_PETS = 1_000;
 
-/** A logical ID must be readable, and valid as an EC2 tag value. */
+/** The pattern of a logical ID, which must be readable, and valid as an EC2 tag value. */
 export const LOGICAL_ID_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/;
 
 export const allocationSchema = z.strictObject({
@@ -48,7 +48,10 @@ export const allocationSchema = z.strictObject({
 
 export type AllocationProperties = z.infer<typeof allocationSchema>;
 
-/** A group has cattle unless it lists LogicalIDs. InfraKit prints the unused key as `Size: 0` or `LogicalIDs: null`. */
+/**
+ * Converts `Allocation` to the core type. A group has cattle unless it lists LogicalIDs. InfraKit prints the unused key as `Size:
+ * 0` or `LogicalIDs: null`.
+ */
 export const toAllocation = ({ Size, LogicalIDs }: AllocationProperties): Allocation =>
   LogicalIDs && LogicalIDs.length > 0
     ? { kind: 'logicalIds', logicalIds: LogicalIDs.map(logicalId) }

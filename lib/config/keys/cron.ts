@@ -5,11 +5,11 @@ interface Field {
   readonly min: number;
   readonly max: number;
   readonly names: string;
-  /** A larger step is a mistake, because it matches at most one value. */
+  /** The largest step of this field. A larger one is a mistake, because it matches at most one value. */
   readonly maxStep: number;
 }
 
-/** The five fields with the values they may hold; names stand for their position. */
+/** The five cron fields and their ranges. A name such as `JAN` stands for its position in `names`. */
 const FIELDS: readonly Field[] = [
   { name: 'minute', min: 0, max: 59, names: '', maxStep: 60 },
   { name: 'hour', min: 0, max: 23, names: '', maxStep: 24 },
@@ -82,6 +82,6 @@ const positionIn = (text: string, field: Field): number | undefined => {
   return at < 0 ? undefined : at + field.min;
 };
 
-/** At the end of a range, Sunday ends the week: `SAT-SUN`. */
+/** Returns the number for the end of a range. Sunday ends the week there, as in `SAT-SUN`. */
 const lastPositionIn = (text: string, field: Field): number | undefined =>
   text.toUpperCase() === 'SUN' && field.max === 7 ? 7 : positionIn(text, field);

@@ -3,7 +3,7 @@ import { declaredEncryption } from '../../core/spec/encryption.js';
 import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { KeyRules } from './key-rules.js';
 
-/** `encrypts`: the group's flavor supports `Encryption`. */
+/** Reports `Encryption` in a group whose flavor does not support it (`encrypts` is false). */
 const encryptionMistakes = (properties: JsonObject, encrypts: boolean): readonly DocumentMistake[] =>
   declaredEncryption(properties) === undefined || encrypts
     ? []

@@ -5,7 +5,7 @@ import { KEY_DEFAULTS } from '../default-values.js';
 import { durationSeconds, nonZeroDurationSchema } from '../values.js';
 import type { KeyRuleContext, KeyRules } from './key-rules.js';
 
-/** The maximum of EC2 Auto Scaling (API Reference, "PutLifecycleHook"). */
+/** The longest timeout of a hook, which is the same as in EC2 Auto Scaling (API Reference, "PutLifecycleHook"). */
 const MAX_HOOK_TIMEOUT_HOURS = 48;
 
 const timeoutSchema = nonZeroDurationSchema.refine(

@@ -34,6 +34,6 @@ export interface ValidatedFlavorConfig {
   readonly properties: Json;
   readonly allocation: Allocation;
   readonly flavors: FlavorRegistry;
-  /** Why a boot script is too long; see `sizeRule`. */
+  /** Returns why a boot script is too long, or `undefined` if it fits; see `scriptSizeRule`. */
   readonly sizeIssue: (script: string) => string | undefined;
 }

@@ -2,7 +2,10 @@ import { isJsonObject } from '../../core/base/json.js';
 import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { KeyRules } from './key-rules.js';
 
-/** A leader has to hand over before its termination, and shards have to move, so nothing may leave out the command that does it. */
+/**
+ * The rules for clusters with a leader or with shards. A leader has to hand over before its termination, and shards have to move,
+ * so no setting may skip the command that does it.
+ */
 export const leaderRules: KeyRules = {
   flavorMistakes: ({ Instance, Updating }, { flavor, properties, allocation }) => {
     const { leader, sharded } = flavor.quorum(properties, allocation) ?? {};

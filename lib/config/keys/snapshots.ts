@@ -6,7 +6,7 @@ import { daysOrDurationSchema, daysOrDurationSeconds } from '../values.js';
 import type { ValidatedFlavorConfig } from './key-rules.js';
 
 const DEFAULT_SNAPSHOTS = { Every: '6h', Keep: 28 } as const;
-/** A snapshot is pending for minutes, and a volume may have only a few pending at once. */
+/** The shortest interval between snapshots. A snapshot is pending for minutes, and a volume may have only a few pending at once. */
 const SHORTEST_SECONDS = 600;
 
 const scheduleSchema = z.strictObject({
@@ -72,7 +72,10 @@ export const snapshotMistakes = (
   return message ? [{ path: ['Backup', 'Snapshots'], message }] : [];
 };
 
-/** The default is never written into a document, so it survives the rollback of an upgrade. `facts` is absent for an instance plugin. */
+/**
+ * Converts `Backup.Snapshots` to a schedule, and applies the default. The default is never written into a document, so it survives
+ * the rollback of an upgrade. `facts` is absent for an instance plugin.
+ */
 export const toSnapshotSchedule = (
   written: z.infer<typeof snapshotsSchema> | undefined,
   facts: SnapshotFacts | undefined,

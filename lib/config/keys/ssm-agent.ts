@@ -16,7 +16,7 @@ const wrong = (message: string): readonly DocumentMistake[] => [
   { path: ['Instance', 'Properties', 'InstallSsmAgent'], message },
 ];
 
-/** The boot script must be able to follow the installer. */
+/** Checks that the boot script can run after the SSM agent's installer. */
 const installerMistakes = (
   { Instance }: JsonObject,
   { flavor, properties, allocation, flavors, sizeIssue }: ValidatedFlavorConfig,

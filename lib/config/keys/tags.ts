@@ -43,7 +43,10 @@ const keyMistakes = (properties: JsonObject): readonly DocumentMistake[] => {
   ];
 };
 
-/** IAM ignores the case of the key in `aws:ResourceTag/<key>` (IAM User Guide, "AWS global condition context keys"). */
+/**
+ * Returns why a tag key is not allowed, or `undefined`. Reserved prefixes match in any case, because IAM ignores the case of the
+ * key in `aws:ResourceTag/<key>` (IAM User Guide, "AWS global condition context keys").
+ */
 const whyNot = (key: string, isMetadata: boolean): string | undefined => {
   const prefix = RESERVED_TAG_PREFIXES.find((it) => key.toLowerCase().startsWith(it));
   if (prefix !== undefined)
@@ -61,7 +64,7 @@ const countMistakes = (
 ): readonly DocumentMistake[] => {
   const own = tagsInProperties(group);
   const declared = Object.keys(own).length;
-  // More than that is reported already.
+  // Too many tags under `Tags` alone are reported by another rule.
   if (declared === 0 || declared > maxDeclaredTags(false)) return [];
   const instance = instanceProperties(group);
   const hasVolumes = isJsonObject(instance) && Object.keys(instance.Volumes ?? {}).length > 0;

@@ -59,7 +59,10 @@ export const timeZoneRuleText = (name: string): string => {
   return `must be an IANA time zone such as ${quotedValue(meant ?? 'Europe/Berlin')}`;
 };
 
-/** A new commit must use an IANA name, even if the runtime accepts others. */
+/**
+ * Returns the error for a time zone that IANA does not list. A new commit must use an IANA name, even if the runtime accepts
+ * others.
+ */
 export const timeZoneMistake = (name: string): string | undefined =>
   ianaTimeZoneName(name) === undefined ? `${timeZoneRuleText(name)}, not ${quotedValue(name)}` : undefined;
 

@@ -89,7 +89,10 @@ const warmMistakes = (
   return mistakes;
 };
 
-/** The tag is reserved, because an instance that has it is kept out of service. */
+/**
+ * Reports a user's tag that has the key of the warm pool's tag. The key is reserved, because an instance that has it is kept out of
+ * service.
+ */
 const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly DocumentMistake[] =>
   Object.entries({ Instance, Flavor }).flatMap(([key, plugin]) => {
     const { Tags } = propertiesOf(plugin);

@@ -67,7 +67,7 @@ const mistakes = (properties: JsonObject): readonly DocumentMistake[] =>
       : [];
   });
 
-/** Rules for new commits only, because stored specs may have these zones. */
+/** Reports time zones that IANA does not list. It applies only to new commits, because stored specs may have such zones. */
 const newMistakes = (properties: JsonObject): readonly DocumentMistake[] =>
   windowsOf(properties).flatMap(({ window: { TimeZone: zone }, path }) => {
     const message = typeof zone === 'string' && isKnownTimeZone(zone) ? timeZoneMistake(zone) : undefined;

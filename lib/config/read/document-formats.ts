@@ -99,7 +99,7 @@ const single = (document: Json, path: DocumentPath): ExtractedGroups => {
   return keys.length === 0 ? wrong(path, FORMS) : { groups: [], mistakes: strays };
 };
 
-/** `{"ID": …, "Properties": …}`. */
+/** Reads a group in the format `{"ID": …, "Properties": …}`. */
 const plain = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   const id = keyOf(document, 'ID');
   return {
@@ -129,7 +129,7 @@ const V1_REFUSED: Readonly<Record<string, string>> = {
 
 const V1_KEYS = ['kind', 'version', 'metadata', 'properties', '$schema', ...Object.keys(V1_REFUSED)];
 
-/** `{kind: group, metadata: {name, tags}, properties}`. A null is a key that is not set. */
+/** Reads a group in the format `{kind: group, metadata: {name, tags}, properties}`. A null counts as a key that is not set. */
 const v1 = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   const at = (name: string) => ({
     path: [...path, keyOf(document, name)],
@@ -172,7 +172,7 @@ const v1 = (document: JsonObject, path: DocumentPath): ExtractedGroups => {
   };
 };
 
-/** InfraKit ignores these tags too. */
+/** The warning for `metadata.tags`, which InfraKit ignores too. */
 const TAGS =
   'metadata.tags: no instance gets them, as with InfraKit; tags of the instances are Instance.Properties.Tags';
 

@@ -8,7 +8,7 @@ export interface YamlSyntaxError {
   readonly pos: readonly [number, number];
 }
 
-/** The most syntax errors that `formMistakes` reports. */
+/** The most syntax errors that `syntaxMistakes` reports. */
 const MAX_SYNTAX_MISTAKES = 10;
 /** This many parser errors are enough to find `MAX_SYNTAX_MISTAKES` distinct lines. */
 const MAX_EXAMINED_ERRORS = 200;

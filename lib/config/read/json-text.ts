@@ -153,7 +153,7 @@ class JsonScanner {
 /** The literals that need no quotes. */
 const BY_ITSELF = /^(?:true|false|null|~|<<|[-+]?(?:0x[\da-f]+|0o[0-7]+|\.?\d+(?:\.\d*)?(?:e[-+]?\d+)?))$/i;
 
-/** Typographic quotes at either end of a string were meant as delimiters. Inside it they may be content. */
+/** Matches a typographic quote at either end of a string, where it was meant as a delimiter. Inside a string it may be content. */
 const TYPOGRAPHIC = /^[“”„‟«»‘’]|[“”„‟«»]$/;
 
 const LINE_END = /[\r\n]/g;

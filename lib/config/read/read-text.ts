@@ -122,7 +122,7 @@ export const parseJsonOrYaml = (text: string, file = ''): ParsedText => {
   };
 };
 
-/** Classic Mac OS ends lines with CR alone, which YAML allows but the parser does not support. */
+/** Converts line ends of CR alone, as in classic Mac OS, to LF. YAML allows them, but the parser does not support them. */
 const withLineFeeds = (text: string): string => (text.includes('\n') ? text : text.replaceAll('\r', '\n'));
 
 /** Blanks out a Markdown code fence around a pasted document, and preserves all offsets. */

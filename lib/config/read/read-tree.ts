@@ -105,7 +105,10 @@ export class YamlTreeReader {
     return tree;
   }
 
-  /** In `Name: #1` or `- #!/bin/sh`, the comment was almost certainly meant as the value. */
+  /**
+   * Whether a comment stands where the value is missing. In `Name: #1` or `- #!/bin/sh`, it was almost certainly meant as the
+   * value.
+   */
   #isCutByComment(node: Scalar, start: number): boolean {
     return !node.source && /^[ \t]*#[^\s#]/.test(this.#source.slice(start, start + 200));
   }

@@ -33,7 +33,7 @@ const ROWS: readonly (readonly [what: string, most: number, unit: string])[] = [
   ['Revisions that `group history` lists and `group rollback` can restore', RECENT_REVISIONS_LISTED, ''],
 ];
 
-/** Every limit to documents and commits, from the constants and the schema that hold them. */
+/** Returns the Markdown table of all limits on documents and commits, from the constants and the schema that define them. */
 export const limitsMarkdownTable = (leaves: readonly SchemaLeaf[]): string => {
   const lists = new Map(
     leaves.flatMap(({ path, schema }) =>

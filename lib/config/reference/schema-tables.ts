@@ -43,7 +43,7 @@ const cellsOf = (leaf: SchemaLeaf): string =>
     .map((cell) => cell.replaceAll('|', '\\|'))
     .join(' | ');
 
-/** Keys with the same default, type and description share a row. */
+/** Renders a Markdown table of keys. Keys with the same default, type and description share a row. */
 const table = (leaves: readonly SchemaLeaf[], prefix = ''): string => {
   const names = new Map<string, readonly string[]>();
   for (const leaf of leaves.filter((it) => it === leaves.find(({ path }) => path === it.path)))
@@ -69,7 +69,7 @@ const differsFromEc2 = ({ path, schema }: SchemaLeaf): boolean =>
   OWN_MEANING.test(path) ||
   (path.startsWith(REQUEST) && (schema.default ?? schema.absent ?? schema.const) !== undefined);
 
-/** EC2 documents its own structures, so a field gets a row only where Holdfast differs. */
+/** Renders the table of EC2's fields. EC2 documents its own structures, so a field gets a row only where Holdfast differs. */
 const ofEc2 = (leaves: readonly SchemaLeaf[], prefix: string): string => {
   const others = leaves
     .filter((leaf) => !differsFromEc2(leaf))

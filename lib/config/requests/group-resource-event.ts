@@ -13,7 +13,7 @@ export const customResourceSchema = z.object({
 /** The properties of a group's custom resource. CloudFormation converts all values to strings. */
 export const groupResourceSchema = z.object({
   GroupId: z.string().min(1),
-  /** These are JSON text, because numbers that were converted to strings would change the config hash. */
+  /** The group's Properties as JSON text, because numbers that were converted to strings would change the config hash. */
   Properties: z.string().transform((text, context) => {
     try {
       return z.json().parse(JSON.parse(text));

@@ -47,7 +47,7 @@ const ofExecution = {
   execution: z.int().min(1),
 };
 
-/** The version is checked, because unknown fields from another release's execution would be dropped silently. */
+/** The schema of a task's version. It is checked, because unknown fields from another release's execution would be dropped silently. */
 const version = z.literal(TASK_VERSION, {
   error: ({ input }) =>
     `version ${JSON.stringify(input)} is not known to this release, which knows ${TASK_VERSION}: deploy the release that the execution was started by`,

@@ -28,7 +28,10 @@ interface Type extends SshKeyAlgorithm {
   readonly isHardware?: true;
 }
 
-/** RFC 8709 and 5656; hardware keys as OpenSSH's PROTOCOL.u2f says. RSA is left out: its keys do not fit into a function's environment. */
+/**
+ * The supported key types: RFC 8709 and 5656, and hardware keys from OpenSSH's PROTOCOL.u2f. RSA is left out, because its keys do
+ * not fit into a function's environment.
+ */
 const TYPES: Readonly<Record<string, Type>> = {
   'ssh-ed25519': { curve: 'Ed25519' },
   'ecdsa-sha2-nistp256': { curve: 'P-256', hash: 'sha256', bytes: 32 },
@@ -68,7 +71,10 @@ export const parseSshKey = (line: string): SshKey => {
   }
 };
 
-/** @throws for a truncated blob, or a point that is not on the curve. */
+/**
+ * Reads the public key from a key's blob, and the application of a hardware key.
+ * @throws for a truncated blob, or a point that is not on the curve.
+ */
 const partsOf = (blob: Buffer, type: string, { curve, isHardware, bytes = 0 }: Type) => {
   const wire = new SshWireReader(blob);
   if (wire.string().toString() !== type) throw new Error('is of another type');

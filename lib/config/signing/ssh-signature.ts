@@ -64,7 +64,7 @@ const holds = (wire: SshWireReader, key: SshKey, message: Buffer): boolean => {
   return numbers.isAtEnd && verify(hash, signed, { key: publicKey, dsaEncoding: 'ieee-p1363' }, both);
 };
 
-/** SSH omits a number's leading zeros, and adds a zero byte if the top bit is set. */
+/** Pads a number to `bytes` bytes. SSH omits a number's leading zeros, and adds a zero byte if the top bit is set. */
 const ofLength = (number: Buffer, bytes: number): Buffer => {
   const digits = number.subarray(number.findIndex((byte) => byte !== 0));
   if (digits.length > bytes) throw new RangeError('is too large');

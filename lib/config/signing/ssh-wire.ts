@@ -11,7 +11,10 @@ export class SshWireReader {
     return this.#at === this.#bytes.length;
   }
 
-  /** @throws {RangeError} when fewer bytes remain. */
+  /**
+   * Reads the next `length` bytes.
+   * @throws {RangeError} when fewer bytes remain.
+   */
   take(length: number): Buffer {
     const end = this.#at + length;
     if (end > this.#bytes.length) throw new RangeError('ends too early');

@@ -1,6 +1,9 @@
 /** The requester of a change, as far as known. It is informational, and authorizes nothing. */
 export interface Actor {
-  /** `caller`: verified by AWS. `stated`: the client's unverified claim. `upload`: identified by its file. */
+  /**
+   * How the requester is known. `caller`: verified by AWS. `stated`: the client's unverified claim. `upload`: identified by its
+   * file.
+   */
   readonly kind: 'caller' | 'stated' | 'upload';
   /** An ARN, a name, or the key of an object. */
   readonly name: string;

@@ -6,16 +6,19 @@ export interface Signature {
   readonly key: string;
   /** The name of the key's owner in the control plane. */
   readonly name: string;
-  /** When, as the signature itself says. */
+  /** The time of signing, as the signature states it. */
   readonly at: Instant;
 }
 
-/** How a revision was admitted where signatures are required. Empty for a revision from before they were. */
+/**
+ * How a revision was admitted where signatures are required. It is empty for a revision that was committed before they were
+ * required.
+ */
 export interface SignatureAdmission {
   readonly signatures?: readonly Signature[];
-  /** No signatures were asked for: a template declares it, or it was an emergency. */
+  /** Why no signatures were required: a template declares the group, or the commit was an emergency. */
   readonly unsigned?: 'template' | 'emergency';
-  /** A rollback kept tags or target groups of later revisions: the keys that had signed each of those. */
+  /** For a rollback that has kept tags or target groups of later revisions: the keys that had signed each of those revisions. */
   readonly keptFrom?: readonly (readonly string[])[];
 }
 
@@ -68,7 +71,7 @@ export const newestSignaturePerKey = (signatures: readonly Signature[]): readonl
   return [...newest.values()];
 };
 
-/** For people: `ada and bob`. */
+/** Lists the signers' names for display, such as `ada and bob`. */
 export const signerNamesText = (signatures: readonly Signature[]): string => {
   const names = [...new Set(signatures.map(({ name }) => name))];
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

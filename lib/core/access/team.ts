@@ -11,6 +11,6 @@ export interface Team {
   readonly snapshots?: readonly string[];
   /** Names of the instance plugins that its groups may use beside EC2. Absent: none. */
   readonly instancePlugins?: readonly string[];
-  /** Below `groups/` and `proposed/`. */
+  /** The team's folder below `groups/` and `proposed/` in the config bucket. */
   readonly folder?: string;
 }

@@ -1,6 +1,6 @@
 export interface BoundedCache<Value> {
   get(key: string): Value | undefined;
-  /** Keeps the value only if there is room, or if idle entries can make room. */
+  /** Caches the value only if it fits, or if evicting idle entries makes it fit. */
   offer(key: string, value: Value, bytes: number): void;
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isJsonObject, type Json } from './json.js';
 
-/** SHA-256, in 64 hex digits, of a document whatever the order of its keys: the key of what is stored by content. */
+/** Returns the SHA-256 of a document in 64 hex digits, whatever the order of its keys. It is the key of content-addressed items. */
 export const contentHash = (value: Json): string =>
   createHash('sha256').update(canonicalJson(value)).digest('hex');
 

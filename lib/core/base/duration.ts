@@ -8,10 +8,10 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,
 };
 
-/** Go's form, bounded: `0`, `90s`, `1h30m`, `1.5h`; never negative, never a bare number. */
+/** Matches a duration in Go's format, of bounded length: `0`, `90s`, `1h30m`, `1.5h`. It is never negative, and never a bare number. */
 export const DURATION_PATTERN = /^(?:0|(?:\d{1,9}(?:\.\d{1,9})?(?:h|ms|m|s|us|µs|ns)){1,6})$/;
 
-/** Milliseconds of a duration in Go's form; `undefined` when the text is none. */
+/** Parses a duration in Go's format into milliseconds; `undefined` if the text is not one. */
 export const parseDuration = (text: string): number | undefined => {
   if (!DURATION_PATTERN.test(text)) return undefined;
   let milliseconds = 0;

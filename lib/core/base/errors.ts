@@ -1,6 +1,6 @@
 import type { InputIssue } from './issue.js';
 
-/** An error with a name that machines know: API codes, ASL `ErrorEquals` and tests match on `name`. */
+/** An error with a machine-readable `name`. API codes, ASL `ErrorEquals` and tests match on it. */
 export class HoldfastError extends Error {
   constructor(name: string, message: string, options?: ErrorOptions) {
     super(message, options);
@@ -17,7 +17,7 @@ export class InvalidInputError extends HoldfastError {
   }
 }
 
-/** Nothing of that name. InfraKit's words for a group: `Group '<id>' is not being watched`. */
+/** The named resource does not exist. For a group the message is InfraKit's: `Group '<id>' is not being watched`. */
 export class NotFoundError extends HoldfastError {
   constructor(message: string) {
     super('NotFound', message);
@@ -34,14 +34,14 @@ export class DamagedItemError extends NotFoundError {
   }
 }
 
-/** Understood, and refused for a reason that the message gives. Nothing was changed. */
+/** The request was understood, and refused for the reason in the message. Nothing was changed. */
 export class RefusedError extends HoldfastError {
   constructor(message: string, options?: ErrorOptions) {
     super('Refused', message, options);
   }
 }
 
-/** Documents have to be signed here, and this one is not, or not well enough. Nothing was changed. */
+/** This control plane requires signed documents, and this one lacks enough valid signatures. Nothing was changed. */
 export class NotSignedError extends HoldfastError {
   constructor(message: string) {
     super('NotSigned', message);
@@ -86,21 +86,21 @@ export class InsufficientCapacityError extends HoldfastError {
   }
 }
 
-/** The account's request limit; nothing happened, try later. */
+/** The account's request limit was exceeded. The call had no effect, and can be retried later. */
 export class ThrottledError extends HoldfastError {
   constructor(message: string, options?: ErrorOptions) {
     super('Throttled', message, options);
   }
 }
 
-/** The private address is still held by the pet's predecessor; wait. */
+/** The private address is still in use by the pet's predecessor, so the launch has to wait. */
 export class AddressInUseError extends HoldfastError {
   constructor(message: string, options?: ErrorOptions) {
     super('AddressInUse', message, options);
   }
 }
 
-/** The classes of errors that have steps of their own. Each is also the kind of its `Cause`. */
+/** The classes of launch errors that have their own advice. Each is also the kind of its `Cause`. */
 export type LaunchRefusalClass =
   /** An IAM policy, a permissions boundary or a service control policy denies the launch. */
   | 'launch-denied'
@@ -147,7 +147,10 @@ export class LaunchRefusedError extends HoldfastError {
 /** A quota of the region is used up: another subnet does not help, but a smaller type, another family or another market may. */
 export class QuotaUsedUpError extends LaunchRefusedError {}
 
-/** The token was used before with other parameters, or (`ended`) its instances have ended; find them by token. */
+/**
+ * The client token was used before with other parameters, or (`ended`) its instances have terminated. The caller should find them
+ * by the token.
+ */
 export class TokenMismatchError extends HoldfastError {
   readonly ended: boolean;
   constructor(message: string, options?: ErrorOptions & { readonly ended?: boolean }) {
@@ -156,17 +159,17 @@ export class TokenMismatchError extends HoldfastError {
   }
 }
 
-/** No answer, or one that proves nothing: what was asked may have happened. */
+/** A call got no answer, or an inconclusive one, so it may have taken effect. */
 export class UnansweredError extends HoldfastError {
   constructor(message: string, options?: ErrorOptions) {
     super('Unanswered', message, options);
   }
 }
 
-/** An instance plugin gave no list that can be trusted. That is never an empty list. */
+/** An instance plugin gave no list of instances that can be trusted. This must never be treated as an empty list. */
 export class NotObservedError extends UnansweredError {}
 
-/** An instance plugin answered with an error. Without a `kind` (see `ERROR_KINDS`), the call may have taken effect. */
+/** An instance plugin answered with an error. Without a `kind` (see `PLUGIN_ERROR_KINDS`), the call may have taken effect. */
 export class PluginError extends RefusedError {
   readonly kind: string | undefined;
   constructor(message: string, kind?: string) {
@@ -182,6 +185,6 @@ export class NewerSchemaError extends HoldfastError {
   }
 }
 
-/** The service was busy or did not answer: the same request may succeed later. */
+/** Whether the service was busy or did not answer: the same request may succeed later. */
 export const isTransientError = (error: unknown): error is ThrottledError | UnansweredError =>
   error instanceof ThrottledError || error instanceof UnansweredError;

@@ -20,7 +20,7 @@ export async function forEachConcurrently<Item>(
   if (failures.length > 0) throw failures[0];
 }
 
-/** Maps the items through `work`, keeping their order, with at most `limit` calls at once; rejects as `inFlight` does. */
+/** Maps the items through `work`, keeping their order, with at most `limit` calls at once; rejects as `forEachConcurrently` does. */
 export async function mapConcurrently<Item, Result>(
   limit: number,
   items: readonly Item[],

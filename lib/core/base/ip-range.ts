@@ -22,7 +22,7 @@ const rangeOf = (cidr: string): Range | undefined => {
   return { first, last: first + size - 1 };
 };
 
-/** Whether the address lies in the range; false for what is not an address or not a range. */
+/** Whether the address lies in the CIDR range; false if either is malformed. */
 export const isIpInCidr = (ip: string, cidr: string): boolean => {
   const range = rangeOf(cidr);
   if (range === undefined || !isIpv4(ip)) return false;

@@ -1,6 +1,9 @@
-/** One mistake in what the user gave: where it is and what to change. Lower case, no full stop, quotes the wrong value. */
+/**
+ * One mistake in the user's input: where it is and what to change. The message is in lower case, has no full stop, and quotes the
+ * wrong value.
+ */
 export interface InputIssue {
-  /** Dotted path from the document's root, such as `groups.web.Properties.Allocation.Size`; empty for the whole. */
+  /** The dotted path from the document's root, such as `groups.web.Properties.Allocation.Size`; empty for the document itself. */
   readonly path: string;
   readonly message: string;
   /** Where the path stands in the text, when the text is known. Lines and columns count from 1. */

@@ -4,7 +4,7 @@ import { isJsonObject, type Json } from './json.js';
 /** The keys that lead to a value in nested objects. */
 export type KeyPath = readonly string[];
 
-/** `null` counts as unset. */
+/** Returns the value at the path. `null` counts as unset. */
 export const getAtPath = (value: Json | undefined, [key, ...rest]: KeyPath): Json | undefined => {
   if (key === undefined) return value ?? undefined;
   return isJsonObject(value) && Object.hasOwn(value, key) ? getAtPath(value[key], rest) : undefined;

@@ -1,21 +1,22 @@
 import type { Instant } from './ids.js';
 
 /**
- * The present, as one plan sees it. Every comparison with it sets the plan's timer, so a rule that depends on time cannot lack one.
- * Compare only where the answer matters: each future time costs a pass (docs/internals/protocol/replacement.md#waits-and-timers).
+ * The current time, as one plan sees it. Every comparison with it sets the plan's timer, so a rule that depends on time cannot lack
+ * one. Compare only where the answer matters: each future time costs a pass
+ * (docs/internals/protocol/replacement.md#waits-and-timers).
  */
 export interface PlanClock {
-  /** For timestamps, ages in texts and the length of polls. Never compare it. */
+  /** The current time, for timestamps, ages in texts and the length of polls. Never compare it, because that would set no timer. */
   readonly instant: Instant;
   /** Whether `time` has come. If not, the plan is due again at that time. */
   readonly reached: (time: Instant) => boolean;
   /** Asks for a new observation after this long. */
   readonly poll: (milliseconds: number) => void;
-  /** The earliest future time that was asked about; infinite without one. */
+  /** Returns the earliest future time that was passed to `reached`; infinite without one. */
   readonly next: () => Instant;
 }
 
-/** The present for a rule that the planner shares with code that sets no timers. */
+/** The current time, for a rule that the planner shares with code that sets no timers. */
 export type ClockOrInstant = PlanClock | Instant;
 
 export const planClock = (instant: Instant): PlanClock => {
@@ -33,7 +34,10 @@ export const hasReached = (now: ClockOrInstant, time: Instant): boolean =>
 
 export const instantOf = (now: ClockOrInstant): Instant => (typeof now === 'number' ? now : now.instant);
 
-/** The present without a timer, for a comparison whose outcome can neither start work nor change a problem. Say why at each use. */
+/**
+ * Returns the current time without setting a timer, for a comparison whose outcome can neither start work nor change a problem. Say
+ * why at each use.
+ */
 export const nowWithoutTimer = instantOf;
 
 /** A state that went out of date between its computation and the plan is computed again after this long. */

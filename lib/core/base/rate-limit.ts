@@ -6,7 +6,7 @@ export interface RateLimit {
   readonly everyMs: number;
   /** The burst: how many may proceed together after an idle period. */
   readonly together: number;
-  /** A caller that would wait longer than this does not join. */
+  /** The longest wait. A caller that would wait longer does not join the queue. */
   readonly patienceMs: number;
 }
 

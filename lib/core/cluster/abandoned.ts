@@ -16,7 +16,10 @@ interface Facts {
   readonly identity?: ClusterIdentity | undefined;
 }
 
-/** The members from before a finished recovery that take no part in the new cluster. It ends when the group converges. */
+/**
+ * Returns the members from before a finished recovery that take no part in the new cluster. They are reported until the group
+ * converges.
+ */
 export const abandonedMembers = ({ group, records, cluster, identity }: Facts): StatusReport['abandoned'] => {
   const { refounding, status } = group;
   if (refounding?.survivor === undefined || cluster?.kind !== 'read') return undefined;

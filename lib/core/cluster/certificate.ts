@@ -4,7 +4,7 @@ import type { Cause } from '../problem/cause.js';
 /** A certificate on a member that was not renewed in time. */
 export interface ExpiringCertificate {
   readonly instance: InstanceId;
-  /** Its file, such as `own.crt`. */
+  /** The certificate's file, such as `own.crt`. */
   readonly name: string;
   readonly endsAt: Instant;
 }
@@ -27,7 +27,7 @@ export const firstExpiringCertificate = (
   return all.sort((one, other) => one.endsAt - other.endsAt)[0];
 };
 
-/** The certificates of kubeadm and of Patroni need their own steps, so their cause names the file. */
+/** Returns the cause for an expiring certificate of kubeadm or Patroni. These need their own steps, so the cause names the file. */
 export const certificateExpiryCause = ({ name }: ExpiringCertificate): Cause | undefined =>
   /^(?:kubernetes|patroni)\//.test(name)
     ? { kind: 'certificate-expiring', resource: `/etc/${name}` }

@@ -1,7 +1,10 @@
 import type { Problem } from '../problem/problem.js';
 import type { ClusterView } from './cluster.js';
 
-/** The problem of a cluster in which a member claims another's instance. The groups with its quorum report it. */
+/**
+ * Returns the problem of a cluster in which a member claims another member's instance. The groups that hold the cluster's quorum
+ * report it.
+ */
 export const falseClaimProblem = ({
   falseClaims: [claim] = [],
 }: Extract<ClusterView, { kind: 'read' }>): Problem | undefined =>

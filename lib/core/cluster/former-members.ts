@@ -19,7 +19,7 @@ export const formerMemberCause = (problem: Problem | undefined): Cause<'member-n
 export const problemNamesMember = (problem: Problem | undefined, { name }: ListedClusterMember): boolean =>
   formerMemberCause(problem)?.resource.split(' ').includes(name) === true;
 
-/** A voter that does not answer, and is none of these instances. */
+/** Whether the member is a voter that does not answer, and runs on none of these instances. */
 export const isUnknownDeadVoter = (
   member: ListedClusterMember,
   instances: readonly { readonly id: InstanceId; readonly privateIp?: string }[],

@@ -11,13 +11,16 @@ export interface ClusterIdentity {
   readonly id?: string | undefined;
   /** The members that have this cluster's data. The identity ends with the last of them. */
   readonly members: readonly InstanceId[];
-  /** `rival`: the parameter is right, but some members have formed another cluster. */
+  /**
+   * How the cluster's ID parameter conflicts with the members' data. `rival`: the parameter is right, but some members have formed
+   * another cluster.
+   */
   readonly conflict?: 'missing' | 'different' | 'rival' | undefined;
   /** A member may have founded a second cluster during a conflict, and has not been replaced yet. */
   readonly mayHaveRival?: true | undefined;
   /** A user may have recovered the cluster by hand while the group was unwatched. */
   readonly wasUnwatched?: true | undefined;
-  /** The time of the last `Refounding` that was applied. */
+  /** The time of the last `ClusterRefounding` that was applied. */
   readonly refoundedAt?: Instant | undefined;
 }
 
@@ -28,7 +31,7 @@ export interface ClusterRefounding {
   readonly isEmpty?: true;
   /** With a recovery: the member whose data the new cluster has. */
   readonly survivor?: InstanceId;
-  /** The ID afterwards. */
+  /** The cluster's ID after the recovery or restore. */
   readonly id?: string | undefined;
   /** The ID of a second cluster that was in the parameter before, and is no result of the command. */
   readonly except?: string | undefined;
@@ -42,7 +45,7 @@ export interface RunningRefounding {
   /** The group of the instance, which may be another group of the cluster. */
   readonly group: GroupId;
   readonly instance: InstanceId;
-  /** The reason of its event if it succeeds. */
+  /** The reason for the event that is published if the command succeeds. */
   readonly does: string;
   /** The ID of the node's command, once that has outlasted its call. */
   readonly command?: string;
@@ -74,7 +77,7 @@ export const liveClusterIdentity = (
   return members.length === 0 ? undefined : { ...stored, members };
 };
 
-/** The identity after a health check. `known` is the `liveIdentity`. */
+/** The identity after a health check. `known` is the `liveClusterIdentity`. */
 export const clusterIdentityAfterCheck = (
   known: ClusterIdentity | undefined,
   facts: IdentityFacts,
@@ -133,7 +136,7 @@ const membersProvingFounding = (present: readonly InstanceRecord[], { view, conf
       (it.adoptedUnder === undefined || view?.kind === 'read'),
   );
 
-/** A user's command explains the ID in the parameter. Each command does so once. */
+/** Whether a user's recovery or restore explains the ID in the parameter. Each command explains one change. */
 const isRefounded = (known: ClusterIdentity, { refounding, named, now }: IdentityFacts): boolean => {
   if (refounding === undefined || refounding.isEmpty || refounding.at === known.refoundedAt) return false;
   if (refounding.id !== undefined) return named === refounding.id && named !== known.id;

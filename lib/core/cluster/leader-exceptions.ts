@@ -6,7 +6,7 @@ import { petsReturningWithData } from '../volumes/returning.js';
 import type { VolumeDescription } from '../volumes/volume.js';
 import { LEADER_FAILOVER_MS } from './quorum-history.js';
 
-/** The member is all that its group declares, and `AllowQuorumLoss` permits its termination without a handover. */
+/** Whether the member is the only one that its group declares, and `AllowQuorumLoss` permits its termination without a handover. */
 export const mayTerminateOnlyLeader = (
   { spec: { allocation, updating } }: Pick<Revision, 'spec'>,
   { logicalId }: InstanceRecord,
@@ -16,8 +16,8 @@ export const mayTerminateOnlyLeader = (
   allocation.logicalIds.every((id) => id === logicalId);
 
 /**
- * A user has named this member of a cluster with a leader, and its successor gets its data. That needs no confirmed leader, once the
- * member has not been healthy for longer than a handover or a lost answer explains.
+ * Whether a member that a user asked to terminate needs no confirmed leader for that. Its successor must get its data, and it must
+ * have been out of health for longer than a handover or a lost answer explains.
  */
 export const mayTerminateWithoutLeader = (
   group: GroupRecord,

@@ -15,13 +15,13 @@ export const loneMemberReplacement = ({ quorum, spec }: Revision): LoneMemberRep
   return spec.allocation.kind === 'size' ? 'surge' : 'three-and-back';
 };
 
-/** The document lets a successor join before the only member leaves. */
+/** Whether the document lets a successor join before the only member leaves. */
 export const successorJoinsFirst = (revision: Revision): boolean =>
   loneMemberReplacement(revision) === 'surge' && disruptionBudgetOf(revision.spec, 1).ceiling > 1;
 
 /**
- * A rollout has launched the member, which was never healthy, and a later commit has outdated it. The outage that `AllowQuorumLoss` has
- * accepted goes on until it is replaced, but a rollback removes that key together with the release.
+ * Whether a rollout has launched this only member, which was never healthy, and a later commit has outdated it. The outage that
+ * `AllowQuorumLoss` has accepted goes on until it is replaced, but a rollback removes that key together with the release.
  */
 export const isFailedSuccessor = ({ quorum, spec }: Revision, member: InstanceRecord): boolean =>
   quorum?.majorityOf === 1 &&

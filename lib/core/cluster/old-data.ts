@@ -2,7 +2,7 @@
 export interface SetAsideData {
   /** Absolute paths, separated by spaces. They are safe in a shell without quotes. */
   readonly paths: string;
-  /** Absent if the node could not count it in time. */
+  /** The size of the data; absent if the node could not measure it in time. */
   readonly kib?: number | undefined;
 }
 

@@ -29,6 +29,9 @@ const CLUSTER_PARAMETER_NAMES = [
   /^ids\/stalled$/,
 ];
 
-/** @param name relative to the cluster's path, such as `ids/ca.key`. */
+/**
+ * Whether a flavor writes the SSM parameter of this name.
+ * @param name relative to the cluster's path, such as `ids/ca.key`.
+ */
 export const isClusterParameter = (name: string): boolean =>
   CLUSTER_PARAMETER_NAMES.some((pattern) => pattern.test(name));

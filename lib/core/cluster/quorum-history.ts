@@ -49,7 +49,7 @@ export const nextQuorumHistory = (
   };
 };
 
-/** Members have reported no quorum, confirmed or not. A stored status may have only `quorumLost`. */
+/** Whether members have reported no quorum, confirmed or not. A stored status may have only `quorumLost`. */
 export const lacksQuorum = ({ noQuorumSince, quorumLost }: QuorumHistory): boolean =>
   noQuorumSince !== undefined || quorumLost !== undefined;
 

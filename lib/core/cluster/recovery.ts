@@ -22,7 +22,7 @@ export interface ClusterTraits {
   readonly silentRestorer?: InstanceId;
 }
 
-/** The cluster is down while a restore or recovery runs on this member, until this time at the latest. */
+/** The member on which a restore or recovery runs. The cluster is down meanwhile, at the latest until `until`. */
 export interface RestoringMember {
   readonly instance: InstanceId;
   readonly until: Instant;
@@ -31,7 +31,10 @@ export interface RestoringMember {
 /** A member that misses its health checks counts as restoring for this long, so that one lost check offers no termination. */
 const RESTORE_SILENCE_MS = 3 * 60_000;
 
-/** `secondsLeft` has each member that has answered its health check, with 0 if it restores nothing. */
+/**
+ * Returns the member on which a restore or recovery runs. `secondsLeft` has each member that has answered its health check, with 0
+ * if it restores nothing.
+ */
 export const findRestoringMember = (
   {
     records,

@@ -9,7 +9,7 @@ import { petsReturningWithData } from '../volumes/returning.js';
 import { type ClusterView, isWaitingToJoin, memberRunsOnInstance } from './cluster.js';
 import type { ClusterFacts } from './without-list.js';
 
-/** The member may have shards, and no successor would get them with its volumes. */
+/** Whether the member may have shards, and no successor would get them with its volumes. */
 export const mayLoseShardsWith = (facts: ClusterFacts, member: InstanceRecord): boolean => {
   const { group, revision, volumes, cluster } = facts;
   if (!revision.quorum?.sharded || isWaitingToJoin(cluster, member)) return false;
@@ -19,16 +19,19 @@ export const mayLoseShardsWith = (facts: ClusterFacts, member: InstanceRecord): 
   );
 };
 
-/** A store gives shards to a new member as soon as it joins, which may be a minute before a health check sees it. */
+/**
+ * Whether the member's turn to join has come. A store gives shards to a new member as soon as it joins, which may be a minute
+ * before a health check sees it.
+ */
 const wasAdmitted = ({ copy }: InstanceRecord): boolean =>
   copy !== undefined && (!copy.queued || copy.endedAt !== undefined);
 
-/** The list shows the member as healthy or copying, so `Complete` may rely on its shards. */
+/** Whether the list shows the member as healthy or copying, so `Complete` may rely on its shards. */
 export const takesPartInCluster = (view: ClusterView | undefined, member: InstanceRecord): boolean =>
   view?.kind === 'read' &&
   view.members.some((it) => memberRunsOnInstance(member, it) && (it.reachable || it.copying));
 
-/** The member is `Copying` on its way out: it is no longer declared, or is replaced without volumes. */
+/** Whether the member is `Copying` its shards away, because it is no longer declared, or is replaced without volumes. */
 export const isMovingShardsAway = ({ quorum, spec, volumes }: Revision, member: InstanceRecord): boolean => {
   const copy = quorum?.sharded && isLiveMember(member) ? unfinishedDataCopy(member) : undefined;
   if (copy === undefined || copy.queued) return false;
@@ -38,7 +41,10 @@ export const isMovingShardsAway = ({ quorum, spec, volumes }: Revision, member: 
 export const isDeclaredPet = ({ allocation }: Revision['spec'], { logicalId }: InstanceRecord): boolean =>
   allocation.kind === 'logicalIds' && allocation.logicalIds.some((id) => id === logicalId);
 
-/** For the cause of a move: the key of the group's network interfaces, if it no longer names one for the member. */
+/**
+ * Returns the key of the group's network interfaces if it no longer names one for the member. It becomes part of the cause of the
+ * member's move.
+ */
 export const removedInterfaceKey = (
   { spec, interfaces }: Revision,
   { logicalId }: InstanceRecord,

@@ -7,7 +7,7 @@ import type { Revision } from '../spec/group-spec.js';
 export interface VoterGroup {
   readonly group: GroupRecord;
   readonly revision: Revision;
-  /** An unwatched group has no records. */
+  /** The records of the group's members; empty for an unwatched group. */
   readonly records: readonly InstanceRecord[];
 }
 

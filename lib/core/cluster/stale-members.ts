@@ -4,17 +4,23 @@ import type { VolumeRecord } from '../volumes/volume.js';
 import type { ClusterView } from './cluster.js';
 import type { QuorumHistory } from './quorum-history.js';
 
-/** A held member starts as `stale` beside a member with newer data, and as `last` if no declared member has any. */
+/**
+ * How a member that waits with stale data starts: as `stale` beside a member with newer data, and as `last` if no declared member
+ * has any.
+ */
 export type StaleStartMode = 'stale' | 'last';
 
 /** Current members have this long to elect among themselves. Some software needs the votes of stale members too. */
 const ELECTION_ALONE_MS = 300_000;
 
-/** When held members start without a leader; `undefined` until a current member reports none. */
+/** Returns when members with stale data start without a leader; `undefined` until a current member reports that there is none. */
 export const staleMembersStartAt = ({ elector }: QuorumHistory = {}): Instant | undefined =>
   elector && elector.since + ELECTION_ALONE_MS;
 
-/** Whether held members may start now, and why. `newest`: the declared volumes with the newest data. */
+/**
+ * Returns how and why members with stale data may start now; `undefined` if they must wait. `newest` has the declared volumes with
+ * the newest data.
+ */
 export const staleMembersStart = (
   view: ClusterView | undefined,
   history: QuorumHistory | undefined,

@@ -1,6 +1,6 @@
 import type { InstanceId } from '../base/ids.js';
 
-/** The evidence that `lib/flavors/postgres/stuck.sh` finds. */
+/** The reasons why a replica can never catch up, as `lib/flavors/postgres/stuck.sh` reports them. */
 export const STUCK_REPLICA_REASONS = ['wal-removed', 'rewind-failed'] as const;
 export type StuckReplicaReason = (typeof STUCK_REPLICA_REASONS)[number];
 

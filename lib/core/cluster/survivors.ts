@@ -3,13 +3,19 @@ import type { InstanceRecord } from '../member/instance.js';
 import { dataRecencyOfPet } from '../volumes/newest-data.js';
 import type { VolumeRecord } from '../volumes/volume.js';
 
-/** `learner`: the member was still copying the data, and never voted. `stale`: it waits with old data. `none`: it has no usable data of this cluster. */
+/**
+ * The roles that a member can report for its data. `learner`: the member was still copying the data, and never voted. `stale`: it
+ * waits with old data. `none`: it has no usable data of this cluster.
+ */
 export const MEMBER_DATA_ROLES = ['voter', 'learner', 'stale', 'none'] as const;
 
 /** A member's report on its copy of the data, given while it has no quorum. */
 export interface MemberDataReport {
   readonly role: (typeof MEMBER_DATA_ROLES)[number];
-  /** Higher is newer. `text` is in the software's terms, such as `seqno=31`. Absent where the software gives no position. */
+  /**
+   * The position of the member's data; higher is newer. `text` is in the software's terms, such as `seqno=31`. Absent where the
+   * software gives no position.
+   */
   readonly position?: { readonly value: number; readonly text: string };
 }
 

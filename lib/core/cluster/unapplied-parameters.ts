@@ -7,7 +7,10 @@ import type { ClusterView, UnappliedParameters } from './cluster.js';
 
 const MAX_NAMED = 10;
 
-/** Members may run different revisions, and a changed `max_connections` is pending on each until it is replaced. */
+/**
+ * The statuses of an unfinished rollout. Members may then run different revisions, and a changed `max_connections` is pending on
+ * each until it is replaced.
+ */
 const UNFINISHED: readonly (RolloutStatus | undefined)[] = [
   'running',
   'rolling-back',

@@ -21,7 +21,7 @@ export interface ClusterFacts {
 export const membersWithData = (records: readonly InstanceRecord[]): readonly InstanceRecord[] =>
   records.filter((member) => isLiveMember(member) && wasEverHealthy(member));
 
-/** A termination would delete the member's copy of its cluster's data. Volumes that EC2 does not show count as missing. */
+/** Whether a termination would delete the member's copy of its cluster's data. Volumes that EC2 does not show count as missing. */
 export const terminationLosesData = (
   { group, revision, volumes }: ClusterFacts,
   member: InstanceRecord,
@@ -30,8 +30,8 @@ export const terminationLosesData = (
   (member.logicalId === undefined || !petsReturningWithData(group, revision, volumes).has(member.logicalId));
 
 /**
- * A user has named this member while it was stopped, and no member list can be read. It is terminated without a drain. That does not
- * apply while running members report a lost quorum, which its start could end.
+ * Whether a stopped member that a user asked to terminate may be terminated without a drain, because no member list can be read.
+ * That does not apply while running members report a lost quorum, which its start could end.
  */
 export const mayTerminateWithoutList = (
   { group, revision, records, cluster }: ClusterFacts,

@@ -3,13 +3,13 @@ import { failedCallField } from '../base/failed-call.js';
 import type { GroupId, InstanceId, Instant } from '../base/ids.js';
 import { truncateText } from '../text/issue-path.js';
 
-/** What one sweep leaves for the next, in one item for the whole fleet. */
+/** The state of health checks that one sweep stores for the next, in one item for the whole fleet. */
 export interface SweepCheckLog {
   /** The groups that have node checks, or whose health was not read when it was due. */
   readonly groups: readonly GroupCheckState[];
   /** The longest recent time between two reads of a group, while a source's rate is too low for the fleet. */
   readonly slowed?: ByHealthSource<{ readonly everyMs: number; readonly at: Instant }>;
-  /** Absent if there are none. */
+  /** The instances of groups that the table lacks; absent if there are none. */
   readonly orphans?: readonly OrphanedInstances[];
 }
 
@@ -45,7 +45,7 @@ export interface HealthReadFailure {
 export interface HealthReadLag extends HealthReadFailure {
   /** When the source was last read for the group. */
   readonly since: Instant;
-  /** That is too long ago. */
+  /** Set if that read is too long ago. */
   readonly stale?: true;
   /** The group's instances could not be listed, which `status` reports instead. */
   readonly unlisted?: true;
@@ -65,7 +65,7 @@ export interface NodeCheckState {
 
 export interface SentCommand {
   readonly command: string;
-  /** Only for an instance plugin, which cannot list the nodes of a command. */
+  /** The nodes that the command was sent to. Set only for an instance plugin, which cannot list them. */
   readonly targets?: readonly InstanceId[];
 }
 
@@ -78,7 +78,7 @@ export interface LateCheckCommand {
   readonly key: string;
 }
 
-/** A denial names a role and a resource before it says which policy denies. */
+/** The maximum length of a stored error. An IAM denial names a role and a resource before it says which policy denies. */
 const MAX_READ_ERROR_LENGTH = 500;
 
 export const healthReadFailureOf = (error: unknown): HealthReadFailure => ({

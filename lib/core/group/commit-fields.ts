@@ -113,7 +113,10 @@ const historyWithNewSignatures = (
     : [withAdmission(current, admission), ...before];
 };
 
-/** A config change cancels an unfinished restart: it already outdates every member that the restart would replace. */
+/**
+ * Returns the group's `restartBefore` after a commit. A config change cancels an unfinished restart: it already outdates every
+ * member that the restart would replace.
+ */
 const restartTimeOf = (
   record: GroupRecord | undefined,
   { entry, restart, before, revision: { spec } }: ValidatedCommit,
@@ -135,7 +138,7 @@ const lookedUpAfterCommit = (
   return { at: entry.at, found: isBack ? (record?.lookedUp?.found ?? resolvedAliasesOf(before)) : names };
 };
 
-/** EC2 reports launch times in whole seconds. */
+/** Rounds a time down to the second. EC2 reports launch times in whole seconds. */
 const floorToSecond = (time: Instant): Instant => Math.floor(time / 1000) * 1000;
 
 /**

@@ -6,7 +6,7 @@ import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 export interface Evacuation {
   /** The zone's name, such as `eu-west-1a`. */
   readonly zone: string;
-  /** The user's text, of at most `LONGEST_ASIDE_REASON` characters. */
+  /** The user's text, of at most `MAX_ASIDE_REASON_LENGTH` characters. */
   readonly reason: string;
   readonly at: Instant;
   readonly until: Instant;
@@ -29,6 +29,6 @@ export const areSameEvacuations = (a: readonly Evacuation[], b: readonly Evacuat
     b.some((other) => other.zone === zone && other.at === at && other.until === until),
   );
 
-/** `eu-west-1a is evacuated until 2026-06-01T12:00:00.000Z (half of it is down)`. */
+/** Describes an evacuation, such as `eu-west-1a is evacuated until 2026-06-01T12:00:00.000Z (half of it is down)`. */
 export const evacuationText = ({ zone, until, reason }: Evacuation): string =>
   `${zone} is evacuated until ${new Date(until).toISOString()} (${reason})`;

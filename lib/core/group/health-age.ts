@@ -16,7 +16,10 @@ export interface HealthReadAttempt {
   readonly dueAt?: Instant | undefined;
 }
 
-/** A watched group with running members. A source that was not due has no attempt, and one that it does not use an empty one. */
+/**
+ * A watched group with running members. A health source that was not due has no attempt, and a source that the group does not use
+ * has an empty one.
+ */
 export interface CheckedGroup {
   readonly id: GroupId;
   readonly check?: NodeCheckState | undefined;

@@ -13,7 +13,7 @@ export const closedWindowBlocker = (
     ? deferredBlocker('window', 'its maintenance window is closed', { until: window?.changesAt })
     : undefined;
 
-/** Why a plan may not act at all; `undefined` when it may. An instance that awaits adoption may hold any place. */
+/** Returns why a plan may not act at all: a freeze, or an adoption. An instance that awaits adoption may hold any place. */
 export const wholePlanBlocker = (group: GroupRecord, now: ClockOrInstant): WorkBlocker | undefined => {
   const freeze = freezeInForce(group, now);
   if (freeze !== undefined)

@@ -15,7 +15,7 @@ export interface LaunchCheckRefusal {
 
 /** The answer to "could this group replace its instances?" (docs/internals/protocol/orders.md#launch-checks). */
 export interface LaunchCheckVerdict {
-  /** The `checkedKey` of the revision. */
+  /** The `launchCheckKey` of the revision. */
   readonly key: string;
   readonly result: 'accepted' | 'inconclusive' | LaunchCheckRefusal;
 }
@@ -23,7 +23,7 @@ export interface LaunchCheckVerdict {
 /** The stored result of the launch checks; absent while they pass. */
 export interface LaunchCheck {
   readonly key: string;
-  /** `confirmed`: a second check has found it too. */
+  /** The refusal that the checks have found. It is `confirmed` once a second check has found it too. */
   readonly refusal?: LaunchCheckRefusal & { readonly since: Instant; readonly confirmed: boolean };
   readonly inconclusiveSince?: Instant;
 }
@@ -32,7 +32,7 @@ export interface LaunchCheck {
 const CONFIRM_MS = 2 * 60_000;
 const INCONCLUSIVE_MS = 60 * 60_000;
 
-/** After an hour without a conclusive answer, the checks neither warn nor delay a replacement. */
+/** Whether the launch checks have been inconclusive for an hour. They then neither warn nor delay a replacement. */
 export const hasLaunchCheckExpired = (check: LaunchCheck | undefined, now: ClockOrInstant): boolean =>
   hasReached(now, launchCheckExpiresAt(check));
 
@@ -65,7 +65,10 @@ export const launchCheckAfterVerdict = (
   return isSame ? before : { key, refusal };
 };
 
-/** EC2's message is left out, because that of a denied permission differs in each answer. */
+/**
+ * Returns a text by which two refusals are compared. EC2's message is left out, because that of a denied permission differs in each
+ * answer.
+ */
 const identityOf = ({
   cause,
   extent,

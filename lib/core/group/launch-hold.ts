@@ -4,8 +4,8 @@ import type { Cause } from '../problem/cause.js';
 import type { PurchaseMarket } from '../spec/group-spec.js';
 
 /**
- * Evidence against some of a group's launch candidates (docs/internals/protocol/orders.md#failed-launches). Without `quota`, `evacuated` or
- * `failure`, one pool had insufficient capacity.
+ * A reason to avoid some of a group's launch candidates for a time (docs/internals/protocol/orders.md#failed-launches). Without
+ * `quota`, `evacuated` or `failure`, one pool had insufficient capacity.
  */
 export interface LaunchHold {
   readonly market?: PurchaseMarket;
@@ -18,7 +18,7 @@ export interface LaunchHold {
   readonly reason: string;
   /** The account's quota for `instanceType` is used up. Without a type, that applies to the whole market. */
   readonly quota?: true;
-  /** The class of a shortage that is not simply EC2's. */
+  /** The class of the refusal; absent if EC2 simply has insufficient capacity. */
   readonly class?: LaunchRefusalClass;
   /** When the quota was full or an early stand-in found no capacity, and how many of the group's instances were running in its market. */
   readonly usage?: { readonly at: Instant; readonly running: number };
@@ -30,7 +30,7 @@ export interface LaunchHold {
 }
 
 export interface LaunchFailure {
-  /** The `failureKey` of the revision. */
+  /** The `launchFailureKey` of the revision. */
   readonly of: string;
   /** `launch`: the provider refused the call. `boot`: the instance never became healthy. */
   readonly stage: 'launch' | 'boot';

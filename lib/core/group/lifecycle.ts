@@ -24,7 +24,7 @@ interface RolledBack {
   /** The restored spec and its size. They differ from those of `good` if later changes are kept. */
   readonly hash: SpecHash;
   readonly allocation: Allocation;
-  /** By default, that of `good`. */
+  /** The signatures of the restored spec; by default, those of `good`. */
   readonly admission?: SignatureAdmission;
   readonly rolledBackTo?: RollbackExemption;
   readonly keepsMax?: true;
@@ -79,7 +79,10 @@ const dropRequests = (record: GroupRecord, now: Instant): GroupChange => ({
   ...stillRetained(record),
 });
 
-/** A retention is no request: the instance must not return to service when its group is watched again, nor wait for its hook in a destroy. */
+/**
+ * Returns the entries of retained instances, which outlast the reset of users' requests. Such an instance must not return to
+ * service when its group is watched again, nor wait for its hook in a destroy.
+ */
 const stillRetained = (record: GroupRecord): GroupChange => {
   const aside = retainedMembersOf(record);
   return aside.length === 0 ? {} : { aside };
@@ -96,7 +99,10 @@ const changeAfterCommit = (
   watch: 'watched',
 });
 
-/** The load was not read while the group was unwatched, so the wait before scaling in starts over. */
+/**
+ * Resets the fields of a group that is watched again. The load was not read while the group was unwatched, so the wait before
+ * scaling in starts over.
+ */
 const watchedAgain = (record: GroupRecord, now: Instant): GroupChange => ({
   ...resetGroupFields(record, ({ unwatch }) => unwatch !== 'kept', now),
   ...stillRetained(record),

@@ -1,7 +1,7 @@
 import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from './group-record.js';
 
-/** By then, the group of `ImagesFrom` has had two monthly refreshes of its own. */
+/** The longest wait of a refresh. By then, the group of `ImagesFrom` has had two monthly refreshes of its own. */
 const MAX_REFRESH_WAIT_MS = 60 * 86_400_000;
 
 /** Whether a refresh has waited so long for the group of `ImagesFrom` that it counts as failed. */

@@ -8,7 +8,10 @@ type Named = Pick<GroupRecord, 'destroying' | 'shrunkFor'>;
 export const instancesThatLoweredSize = ({ destroying, shrunkFor = [] }: Named): ReadonlySet<InstanceId> =>
   new Set([...shrunkFor, ...destroying.filter(({ shrunk }) => shrunk).map(({ instance }) => instance)]);
 
-/** Drops the named instances that are gone or have an order. One that has lowered the size is remembered until it is gone. */
+/**
+ * Drops the destroy requests of instances that are gone or have an order. An instance that has lowered the size is remembered until
+ * it is gone.
+ */
 export const destroyRequestsAfterOrders = (
   group: Named,
   present: ReadonlySet<InstanceId>,

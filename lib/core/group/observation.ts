@@ -18,7 +18,7 @@ import type { CapacityShortage } from './shortage.js';
 
 /** The input of a plan: the ledger and EC2, read under the lease. */
 export interface Observation {
-  /** Every member on record, gone ones too while they matter. */
+  /** Every member on record, including terminated ones while they still matter. */
   readonly members: readonly InstanceRecord[];
   /** Instances that carry our tags without being members: reported, not counted, never touched. */
   readonly foreign: readonly InstanceId[];
@@ -87,6 +87,6 @@ export interface SizeLimitsInForce extends SizeLimits {
 
 export interface MaintenanceWindowState {
   readonly open: boolean;
-  /** When it opens or closes next; absent when it never does within a year. */
+  /** When the window opens or closes next; absent if it does neither within a year. */
   readonly changesAt?: Instant;
 }

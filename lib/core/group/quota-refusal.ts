@@ -19,13 +19,13 @@ export interface QuotaRefusal extends VcpuQuota {
 
 /** A group that still lacks the quota tries again after three minutes. */
 const QUOTA_RETRY_MS = 4 * 60_000;
-/** A size that can never fit must not switch the healing of other groups off. */
+/** The longest time for which other groups yield a quota. A size that can never fit must not switch their repairs off. */
 const MAX_QUOTA_YIELD_MS = 15 * 60_000;
 const REMEMBERED_MS = 60 * 60_000;
-/** Every pass reads the list. */
+/** The maximum number of stored refusals. It is small, because every pass reads the list. */
 const MAX_REFUSALS = 40;
 
-/** Spares and probes yield the quota until then. */
+/** Returns the time until which spares and probes leave the quota to the refused group. */
 export const quotaYieldedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
   Math.min(lastAt + QUOTA_RETRY_MS, firstAt + MAX_QUOTA_YIELD_MS);
 

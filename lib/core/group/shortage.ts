@@ -9,12 +9,12 @@ export interface CapacityOffering {
   readonly market: PurchaseMarket;
 }
 
-/** EC2 has told some group that it lacks capacity. All groups prefer other pools until the entry expires. */
+/** An offering in which some group got a capacity error. All groups prefer other pools until the entry expires. */
 export interface CapacityShortage extends CapacityOffering {
   readonly until: Instant;
 }
 
-/** Every pass reads the list, and this many entries fit into one read unit of DynamoDB. */
+/** The maximum number of stored shortages. Every pass reads the list, and this many entries fit into one read unit of DynamoDB. */
 const MAX_SHORTAGES = 40;
 
 /**

@@ -5,7 +5,7 @@ import { type GroupEvent, groupEvent } from './group-event.js';
 
 /** This many members of a group can be unknown with an event of their own. */
 const MAX_UNKNOWN_EVENTS = 10;
-/** The members whose IDs are stored with one shared event. */
+/** The maximum number of member IDs that are stored with one shared event. */
 const MAX_IDS_IN_EVENT = 500;
 
 /**

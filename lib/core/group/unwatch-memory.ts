@@ -4,7 +4,7 @@ import { wasRestartedBetweenReads } from '../member/stale-reads.js';
 import { runningSince } from '../member/standing.js';
 import { applyMemberEvent } from '../member/transition.js';
 
-/** The youngest members are the ones that a read misses. */
+/** The maximum number of new members that an unwatch remembers. It keeps the youngest, because a read is likeliest to miss them. */
 export const MAX_YOUNG_MEMBERS = 1_000;
 
 type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
@@ -59,7 +59,10 @@ export const unlistedFormerMembers = (
 export const wasLaunchedForVolumes = ({ freedDisks = [] }: UnwatchMemory, instance: InstanceId): boolean =>
   freedDisks.some(({ id }) => id === instance);
 
-/** A member that has been healthy without the volumes of its place was launched by a config without them. */
+/**
+ * Whether the member uses the volumes of its logical ID. A member that has been healthy without the volumes of its place was
+ * launched by a config without them.
+ */
 const usesVolumes = ({ disks, everHealthy }: InstanceRecord): boolean =>
   disks?.volumes?.length !== 0 && (!everHealthy || disks?.since !== undefined || disks?.why === 'lost');
 

@@ -3,7 +3,7 @@ import type { InstanceRecord } from './instance.js';
 
 const MAX_QUOTED_ANSWERS = 3;
 
-/** The members' own words. Members that give the same answer share one quotation. */
+/** Quotes the reasons that the members' health checks gave. Members that give the same answer share one quotation. */
 export const healthAnswersText = (members: readonly InstanceRecord[]): string => {
   const reasons = [...new Set(members.map(({ healthReason }) => healthReason))];
   const quotes = reasons.slice(0, MAX_QUOTED_ANSWERS).map((reason) => {

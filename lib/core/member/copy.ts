@@ -1,7 +1,7 @@
 import type { Instant } from '../base/ids.js';
 import type { DataCopy, DataCopyState, InstanceRecord } from './instance.js';
 
-/** The record of the copy after a member list has shown this state. */
+/** Returns the record of a member's data copy after a member list has shown this state. */
 export const dataCopyAfterCheck = (
   { copy, health }: InstanceRecord,
   state: DataCopyState | undefined,
@@ -12,7 +12,7 @@ export const dataCopyAfterCheck = (
   return copy === undefined || health === 'healthy' ? undefined : { ...copy, endedAt: copy.endedAt ?? now };
 };
 
-/** The copy that runs or is queued. A user's report of bad health overrules it. */
+/** Returns the member's data copy if it runs or is queued. A user's report of bad health overrules it. */
 export const unfinishedDataCopy = ({
   copy,
   reported,

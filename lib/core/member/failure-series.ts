@@ -4,7 +4,10 @@ import type { Instant } from '../base/ids.js';
 import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { FailureSeries, InstanceRecord } from './instance.js';
 
-/** Longer than a spare stays, so that an overload which returns when the spares have gone is one series. */
+/**
+ * The longest gap between two failures of one series. It is longer than a spare stays, so that an overload which returns when the
+ * spares are terminated is one series.
+ */
 export const FAILURE_SERIES_GAP_MINUTES = 20;
 const MIN_FLAPPING_FAILURES = 3;
 const MIN_FLAPPING_DOWN_MS = 600_000;
@@ -36,7 +39,7 @@ export const seriesWithCurrentFailure = (
   };
 };
 
-/** The member's series is long enough to report, and has not ended. */
+/** Whether the member's series of failures is long enough to report, and has not ended. */
 export const isFlapping = (member: InstanceRecord, timeoutMs: number, now: ClockOrInstant): boolean => {
   const { failures } = member;
   return (

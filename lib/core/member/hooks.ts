@@ -43,7 +43,10 @@ export const MAX_HOOK_REASON_LENGTH = 200;
 /** A wait lasts at most this many timeouts, however often it is extended. */
 const MAX_TIMEOUTS = 3;
 
-/** An answer that arrived before any wait began counts; an answer to an earlier wait does not. */
+/**
+ * Returns the answer if it belongs to this wait. An answer that arrived before any wait began counts; an answer to an earlier wait
+ * does not.
+ */
 export const answerToHookWait = (
   { token }: Pick<HookWait, 'token'>,
   answer: HookAnswer | undefined,

@@ -14,7 +14,7 @@ export interface TakenSnapshotSet {
 export interface MemberSnapshots {
   /** When its first set became due. */
   readonly since?: Instant;
-  /** Its termination deletes a disk of its sets. */
+  /** The member's termination deletes a disk that its snapshot sets include. */
   readonly losesData?: true;
   /** When the last set was requested. It is written before the call. */
   readonly triedAt?: Instant;
@@ -35,6 +35,6 @@ export interface MemberSnapshots {
   readonly expiryAt?: Instant;
   /** The newest request of a user that was served, and why EC2 refused it. */
   readonly manual?: { readonly at: Instant; readonly failure?: string };
-  /** When the set before its termination was tried. */
+  /** When the snapshot set before the member's termination was attempted. */
   readonly lastAt?: Instant;
 }

@@ -9,15 +9,15 @@ import type { InstanceDescription, InstanceRecord } from './instance.js';
 import { GROUP_TAG, STACK_TAG } from './tags.js';
 import { applyMemberEvent, newMemberRecord } from './transition.js';
 
-/** EC2's answers of one pass. */
+/** The instances that EC2 has described in one pass. */
 export interface Ec2Reads {
-  /** Live, with both our tags. */
+  /** The live instances that have both the stack tag and the group tag. */
   readonly listed: readonly InstanceDescription[];
-  /** Known members that were not listed, asked for by id. */
+  /** The known members that the listing lacked, and that were then described by ID. */
   readonly describedById: readonly InstanceDescription[];
   /** Known members that were not queried, so nothing is known about them. */
   readonly unasked?: ReadonlySet<InstanceId>;
-  /** Members of a plugin whose absence counts; see `corroboratedAbsences`. */
+  /** Members of a plugin whose absence counts; see `confirmedAbsentMembers`. */
   readonly corroborated?: ReadonlySet<InstanceId> | undefined;
 }
 
@@ -74,7 +74,10 @@ export const mergeObservation = (
   return { records: [...merged, ...added], changed: [...changed, ...added], foreign: foreign.sort() };
 };
 
-/** An instance with one of these client tokens is a member, however late it appears, and belongs to the rollout that launched it. */
+/**
+ * Returns the orders by their client tokens. An instance with one of these client tokens is a member, however late it appears, and
+ * belongs to the rollout that launched it.
+ */
 const tokensOf = ({
   orders,
   closedTokens,

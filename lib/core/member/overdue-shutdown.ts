@@ -1,4 +1,7 @@
-/** Which shutdowns Holdfast ends, so that a pet's successor gets its address and volumes (docs/internals/protocol/members.md#forced-terminations). */
+/**
+ * Decides which shutdowns Holdfast forces, so that a pet's successor gets its address and volumes
+ * (docs/internals/protocol/members.md#forced-terminations).
+ */
 
 import type { Instant } from '../base/ids.js';
 import type { ClusterView } from '../cluster/cluster.js';
@@ -9,7 +12,10 @@ import { hangsInShutdown } from './standing.js';
 /** `force` ends a shutdown that hangs. `power-off` also skips the shutdown of the operating system, which Xen types refuse. */
 export type ForcedShutdownMode = 'force' | 'power-off';
 
-/** A living machine usually shuts down in seconds. EC2 waits about four minutes for a dead one. */
+/**
+ * How long a shutdown may take before a power-off. A live machine usually shuts down in seconds, and EC2 waits about four minutes
+ * for a dead one.
+ */
 const POWER_OFF_AFTER_MS = 60_000;
 
 interface ShutdownFacts {
@@ -17,7 +23,7 @@ interface ShutdownFacts {
   readonly cluster?: ClusterView | undefined;
 }
 
-/** The instance is shutting down, and its logical ID gets no new instance until then. */
+/** Whether the instance is shutting down, and its logical ID gets no new instance until then. */
 export const blocksSuccessor = (
   { state, goneAt, logicalId }: InstanceRecord,
   { spec: { allocation } }: Pick<Revision, 'spec'>,
@@ -27,7 +33,7 @@ export const blocksSuccessor = (
   allocation.kind === 'logicalIds' &&
   allocation.logicalIds.some((it) => it === logicalId);
 
-/** Holdfast has terminated this EC2 instance while it was unhealthy. A user terminates a retained one, which is in standby. */
+/** Whether Holdfast has terminated this EC2 instance while it was unhealthy. A user terminates a retained one, which is in standby. */
 const isTerminatedAsFailed = ({
   destroyedByUs,
   standby,
@@ -38,8 +44,8 @@ const isTerminatedAsFailed = ({
   destroyedByUs && !standby && health === 'unhealthy' && !excused && provider === undefined;
 
 /**
- * A stop command shows that a pet needs a clean shutdown. A quorum's member needs none, because its peers have the data. In a sharded
- * store, the member list must confirm that.
+ * Whether the member can do without a clean shutdown. A stop command shows that a pet needs a clean shutdown. A quorum's member
+ * needs none, because its peers have the data. In a sharded store, the member list must confirm that.
  */
 const canSkipShutdown = (
   { revision: { quorum }, cluster }: ShutdownFacts,
@@ -50,8 +56,8 @@ const canSkipShutdown = (
 };
 
 /**
- * Silence is weak evidence for a member that has never been healthy, or that only a user's report calls unhealthy: its agent may be at
- * fault.
+ * Whether a lifeless member may be powered off. Silence is weak evidence for a member that has never been healthy, or that only a
+ * user's report calls unhealthy: its agent may be at fault.
  */
 const mayLosePower = (
   { lifeless, everHealthy, reported }: InstanceRecord,

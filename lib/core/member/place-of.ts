@@ -2,7 +2,10 @@ import { type LogicalId, logicalId } from '../base/ids.js';
 import type { InstanceDescription } from './instance.js';
 import { LOGICAL_ID_TAG } from './tags.js';
 
-/** The logical ID of an instance among pets. InfraKit knows one by its tag, and without a tag by its private address. */
+/**
+ * Returns the logical ID of an instance in a group of pets. InfraKit identifies a pet by its tag, or without one by its private
+ * address.
+ */
 export const logicalIdOfInstance = (
   { tags, privateIp }: Pick<InstanceDescription, 'tags' | 'privateIp'>,
   declared: readonly LogicalId[],

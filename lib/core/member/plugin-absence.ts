@@ -25,7 +25,7 @@ export const confirmedAbsentMembers = (
 
 /** Listed instances that share the identity of a member, without being one. */
 export interface DuplicateInstances {
-  /** Holdfast has destroyed them, and the plugin lists them again. */
+  /** The instances that Holdfast has terminated, and that the plugin lists again. */
   readonly returned: readonly InstanceDescription[];
   /** A second instance of one launch order, or one that the plugin had reported gone. Draining it could remove the real member. */
   readonly twins: readonly InstanceDescription[];

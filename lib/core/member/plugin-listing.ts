@@ -14,7 +14,7 @@ import { ORDER_TAG, ORDERED_AT_TAG, STACK_TAG } from './tags.js';
 
 /** A well-formed answer to `Instance.DescribeInstances`. */
 export interface ParsedPluginListing {
-  /** Sorted by ID. */
+  /** The plugin's descriptions of its instances, sorted by ID. */
   readonly descriptions: readonly PluginDescription[];
   readonly gone: ReadonlySet<string>;
   readonly scope: string | undefined;
@@ -74,7 +74,7 @@ export const memberIdOfOrderToken = (token: string): InstanceId =>
 const unmanagedIdOf = (pluginId: string): InstanceId =>
   instanceId(`i-y${contentHash(pluginId).slice(0, 16)}`);
 
-/** The instance is the only one that stands for its launch order. */
+/** Whether the instance is the only one that stands for its launch order. */
 export const isInstanceOfItsOrder = ({ id, token }: InstanceDescription): boolean =>
   token !== undefined && id === memberIdOfOrderToken(token);
 
@@ -91,7 +91,7 @@ const REASON_CODES: Readonly<Partial<Record<PluginState, string>>> = {
   failed: PLUGIN_FAILED_CODE,
 };
 
-/** An instance in Holdfast's terms, with what its plugin said of it. */
+/** An instance in Holdfast's terms, together with its plugin's own description. */
 export interface PluginInstance extends InstanceDescription {
   readonly provider: NonNullable<InstanceDescription['provider']>;
   readonly said: PluginDescription;

@@ -6,11 +6,11 @@ import { applyMemberEvent } from './transition.js';
 /** A user's report that a member is unhealthy. It overrides the flavor until it is withdrawn. */
 export interface UnhealthyReport {
   readonly instance: InstanceId;
-  /** The user's text, of at most `LONGEST_REPORT` characters. */
+  /** The user's text, of at most `MAX_REPORT_REASON_LENGTH` characters. */
   readonly reason: string;
   readonly at: Instant;
   readonly by?: Actor;
-  /** It is replaced without waiting for the grace. */
+  /** The member is replaced without waiting for the grace. */
   readonly skipsGrace?: true;
 }
 

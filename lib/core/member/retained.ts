@@ -2,7 +2,7 @@ import type { InstanceId } from '../base/ids.js';
 import type { DrainOrder, LedgerOrder } from '../order.js';
 import type { SetAsideEntry } from './set-aside.js';
 
-/** Retained instances are billed until a user terminates them, and a broken handler fails every hook. */
+/** The most instances that a group retains. They are billed until a user terminates them, and a broken handler fails every hook. */
 export const MAX_RETAINED_INSTANCES = 10;
 
 interface Retaining {

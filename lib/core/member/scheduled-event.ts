@@ -5,18 +5,18 @@ import type { InstanceId, Instant } from '../base/ids.js';
 export interface ScheduledEvent {
   /** EC2's event code. */
   readonly code: string;
-  /** Its earliest start. */
+  /** The earliest start of the maintenance. */
   readonly at: Instant;
 }
 
-/** The instance does not run again by itself after this event. Any other is a reboot or a short maintenance. */
+/** Whether the instance does not run again by itself after this event. Any other event is a reboot or a short maintenance. */
 export const isRetirementEvent = ({ code }: ScheduledEvent): boolean =>
   code === 'instance-retirement' || code === 'instance-stop';
 
 export const scheduledEventText = ({ code, at }: ScheduledEvent): string =>
   `${code} at ${new Date(at).toISOString()}`;
 
-/** A pass stores this, and the sweep compares it. It is `undefined` without any event. */
+/** Returns a hash of the members' scheduled events, or `undefined` without any. A pass stores it, and the sweep compares it. */
 export const scheduledEventsDigest = (
   members: readonly { readonly id: InstanceId; readonly scheduled?: readonly ScheduledEvent[] | undefined }[],
 ): string | undefined => {

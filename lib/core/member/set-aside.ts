@@ -17,7 +17,7 @@ export type SetAsideKind = (typeof SET_ASIDE_KINDS)[number];
 export interface SetAsideEntry {
   readonly instance: InstanceId;
   readonly as: SetAsideKind;
-  /** The user's text, of at most `LONGEST_ASIDE_REASON` characters. */
+  /** The user's text, of at most `MAX_ASIDE_REASON_LENGTH` characters. */
   readonly reason: string;
   readonly at: Instant;
   readonly until: Instant;
@@ -35,7 +35,7 @@ export interface SetAsideEntry {
 /** The maximum characters of a reason. It is repeated in status and events, and the group's item holds 400 KB. */
 export const MAX_ASIDE_REASON_LENGTH = 200;
 
-/** The maximum number of such entries in a group's item. */
+/** The maximum number of set-aside entries in a group's item. */
 export const MAX_SET_ASIDE_ENTRIES = 50;
 
 const HOUR_MS = 3_600_000;
@@ -107,7 +107,7 @@ const WORDS: Readonly<Record<SetAsideKind, string>> = {
 };
 export const setAsideKindText = (as: SetAsideKind): string => WORDS[as];
 
-/** `protected until 2026-06-01T12:00:00.000Z (a long job)`. */
+/** Describes an entry, such as `protected until 2026-06-01T12:00:00.000Z (a long job)`. */
 export const setAsideText = ({ as, until, reason, retained }: SetAsideEntry): string =>
   retained
     ? `retained (${reason})`

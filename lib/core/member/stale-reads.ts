@@ -10,19 +10,19 @@ import {
 } from './instance.js';
 import { bootingSince, runningSince } from './standing.js';
 
-/** Clocks differ, and EC2 reports whole seconds. */
+/** The tolerance for comparing launch times, because clocks differ and EC2 reports whole seconds. */
 const SKEW_MS = 10_000;
 
 /** A member is gone when two reads this far apart do not show it (docs/internals/protocol/health.md#why-gone-is-proved). */
 export const ABSENT_TO_GONE_MS = 60_000;
 
-/** From this time on, a read that does not show the member proves that it is gone. */
+/** Returns the time from which a read that does not show the member proves that it is gone. */
 export const absenceProvesGoneAt = (
   { launchedAt }: Pick<InstanceRecord, 'launchedAt'>,
   absentSince: Instant,
 ): Instant => Math.max(absentSince + ABSENT_TO_GONE_MS, launchedAt + MAX_READ_LAG_MS);
 
-/** The member was stopped and started between two reads: LaunchTime is that of the last start (EC2 API Reference, Instance). */
+/** Whether the member was stopped and started between two reads: LaunchTime is that of the last start (EC2 API Reference, Instance). */
 export const wasRestartedBetweenReads = (
   member: Pick<InstanceRecord, 'launchedAt'>,
   launchTime: Instant,
@@ -30,7 +30,7 @@ export const wasRestartedBetweenReads = (
 
 const rank = (state: InstanceState): number => (isLiveState(state) ? 0 : state === 'shutting-down' ? 1 : 2);
 
-/** The read is from before a start that is on record, so nothing in it is current. */
+/** Whether the read is from before a start that is on record, so nothing in it is current. */
 export const isReadBeforeLastStart = (
   record: InstanceRecord,
   { state, launchedAt }: InstanceDescription,
@@ -58,7 +58,10 @@ export const isStaleRead = (
   return isStoppingOrStopped(record.state) && now < stop.at + MAX_READ_LAG_MS;
 };
 
-/** Whether an EC2 event reports a state that a pass has to act on. The termination of a pet frees its place; that of cattle is no news. */
+/**
+ * Whether an EC2 event reports a state that a pass has to act on. The termination of a pet frees its logical ID; that of cattle
+ * needs no pass.
+ */
 export const isActionableStateChange = (
   record: InstanceRecord,
   state: InstanceState | undefined,

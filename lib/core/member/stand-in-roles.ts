@@ -4,12 +4,15 @@ import { type InstanceRecord, isLiveMember } from './instance.js';
 
 export type StandInRole = 'stand-in' | 'spare';
 
-/** The healthy instances of each role. */
+/** The number of healthy instances in each role. */
 export type StandInCounts = Readonly<Partial<Record<StandInRole, number>>>;
 
 const isHealthy = ({ health }: InstanceRecord): boolean => health === 'healthy';
 
-/** The marks that views show. No link ties a stand-in to its member, so the healthy and oldest ones count as needed. */
+/**
+ * Returns which extra instances the views show as stand-ins, and which as spares. No link ties a stand-in to its member, so the
+ * healthy and oldest ones count as needed.
+ */
 export const standInRoles = (
   records: readonly InstanceRecord[],
   orders: readonly LedgerOrder[],

@@ -3,8 +3,8 @@
 import type { InstanceId } from '../base/ids.js';
 
 /**
- * `early`: the stand-in of a failed member whose repair does not wait for it. `probe`: an early one that tests whether new instances
- * work while the breaker is open. `usual`: any other stand-in of a kept member.
+ * The kinds of stand-ins. `early`: the stand-in of a failed member whose repair does not wait for it. `probe`: an early one that
+ * tests whether new instances work while the breaker is open. `usual`: any other stand-in of a member that is not terminated yet.
  */
 export type StandInKind = 'early' | 'probe' | 'usual';
 
@@ -20,10 +20,13 @@ export interface StandInMarks {
   readonly movedTo?: InstanceId;
 }
 
-/** The failures of such a launch have their own back-off, so that they delay no refill. */
+/**
+ * Whether the instance is an early stand-in or a probe. The failures of such launches have their own back-off, so that they delay
+ * no refill.
+ */
 export const isEarlyStandIn = ({ standIn }: Pick<StandInMarks, 'standIn'>): boolean =>
   standIn === 'early' || standIn === 'probe';
 
-/** The instance has taken no work, so nothing on it is worth retaining. */
+/** Whether the instance is an early stand-in that was never healthy. It has taken no work, so nothing on it is worth retaining. */
 export const isUnusedStandIn = (member: StandInMarks & { readonly everHealthy: boolean }): boolean =>
   isEarlyStandIn(member) && !member.everHealthy;

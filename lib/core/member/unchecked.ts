@@ -6,8 +6,9 @@ import { UNKNOWN_GRACE_MS } from './standing.js';
 export type UncheckedMembers = ReadonlyMap<InstanceId, string>;
 
 /**
- * A throttled check changes no verdict, and ends no silence. It is recorded only for a member without either, so that the end of its
- * grace is no failed launch.
+ * Returns the members whose last result stays on record, because their check is still running or was throttled. A throttled check
+ * changes no verdict, and ends no silence. It is recorded only for a member without either, so that the end of its grace is not a
+ * failed launch.
  */
 export const findUncheckedMembers = (
   records: readonly InstanceRecord[],

@@ -3,7 +3,7 @@
 import type { ClassifiedMember } from './classify.js';
 import type { InstanceRecord } from './instance.js';
 
-/** The member's boot is overdue, and its checks have got no answer or could not run. */
+/** Whether the member's boot is overdue, and its checks have got no answer or could not run. */
 export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: ClassifiedMember): boolean => {
   if (member.everHealthy) return false;
   if (proving) return noVerdict === true;
@@ -12,17 +12,17 @@ export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classif
   return bucket === 'booting' && member.checks?.unreached === true && member.unanswered === true;
 };
 
-/** The last check ran, and the node gave no answer. A denied or throttled check is no such evidence. */
+/** Whether the last check ran, and the node gave no answer. A denied or throttled check is no such evidence. */
 const lastCheckMissed = ({ member, proving }: ClassifiedMember): boolean =>
   (proving ? member.checks?.unreached : member.unreached) === true;
 
 export const isUnreachedSinceBoot = (entry: ClassifiedMember): boolean =>
   hasNeverAnswered(entry) && (entry.pastGrace || entry.proving) && lastCheckMissed(entry);
 
-/** The node's agent was not Online, or returned no result. A rollout keeps the checks of its new instances apart. */
+/** Whether the node's agent was not Online, or returned no result. For a rollout's new instance, the rollout's own checks decide. */
 export const gaveNoAnswer = ({ proving, checks, unreached }: InstanceRecord): boolean =>
   (unreached ?? (proving !== undefined && checks?.unreached)) === true;
 
-/** The node has run its last health check, so its agent, its role and its network work. */
+/** Whether the node has run its last health check, so its agent, its role and its network work. */
 export const hasAnsweredLastCheck = (member: InstanceRecord): boolean =>
   member.state === 'running' && !gaveNoAnswer(member) && (member.unasked ?? member.unstarted) === undefined;

@@ -39,7 +39,7 @@ const wantsLaunch = (
   actions.some(({ kind }) => kind === 'launch' || kind === 'start') ||
   waits.some(awaitsLaunch);
 
-/** A replacement that a window, a protection or a paused rollout delays needs no launch yet. */
+/** Whether the wait is for a launch. A replacement that a window, a protection or a paused rollout delays needs no launch yet. */
 const awaitsLaunch = ({ work, reason }: WaitingWork): boolean =>
   work.kind === 'launch' ||
   (work.kind !== 'terminate' && (hasWorkBegun({ reason }) || ['churn', 'capacity', 'pace'].includes(reason)));

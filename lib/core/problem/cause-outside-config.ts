@@ -1,7 +1,7 @@
 import { type InstanceRecord, lackedVolumeQuota, volumeWaitReason } from '../member/instance.js';
 import type { Cause } from './cause.js';
 
-/** A failure of a new member that any revision would have. */
+/** Returns the cause of a new member's failure if any revision would have failed in that way. */
 export const causeOutsideConfig = (
   member: InstanceRecord | undefined,
 ): Cause<'volume-stuck' | 'resource-quota-full'> | undefined => {

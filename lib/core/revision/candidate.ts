@@ -28,14 +28,14 @@ export const imageForPool = (revision: Revision, { instanceType }: LaunchPool): 
 export const instanceTypeForPool = (revision: Revision, { instanceType }: LaunchPool): string | undefined =>
   instanceType ?? jsonStringOrUndefined(runInstancesInputOf(revision).InstanceType);
 
-/** Without `Spot`, the request says which market a launch uses. */
+/** Returns the market of a launch into a pool. Without `Spot`, the RunInstances request decides. */
 export const marketForPool = (revision: Revision, { market }: LaunchPool): PurchaseMarket =>
   market ??
   (jsonObjectOrEmpty(runInstancesInputOf(revision).InstanceMarketOptions).MarketType === 'spot'
     ? 'spot'
     : 'on-demand');
 
-/** These pools of a revision, in each market that it may use. */
+/** Returns the launch candidates of a revision: these pools, in each market that it may use. */
 export const launchCandidatesOf = (revision: Revision, pools = revision.pools): readonly LaunchPool[] => {
   const { spot } = revision.spec;
   if (spot === undefined) return pools;

@@ -8,7 +8,7 @@ import { revisionKey } from './untried.js';
 export const launchCheckKey = (revision: Revision): string =>
   contentHash([revisionKey(revision), revision.pools.map((pool) => ({ ...pool }))]);
 
-/** The rollout's phase allows no further instance of its revision. */
+/** Whether the rollout's phase allows no further instance of its revision. */
 const isAtLimit = (rollout: Rollout | undefined): boolean =>
   isRolloutRunning(rollout) && (rollout.phase === 'canary-bake' || rollout.phase === 'checkpoint');
 

@@ -42,8 +42,9 @@ export const withImagesWithdrawn = (
 };
 
 /**
- * Drops the entries beyond `HISTORY_KEPT`, except the steady revision and those without which a rollback would have another target, now
- * or after the `current` revision has converged. Five can remain: these two targets, a restart, a refresh or rollback, and a change of config.
+ * Drops the entries beyond `RECENT_REVISIONS_LISTED`, except the steady revision and those without which a rollback would have
+ * another target, now or after the `current` revision has converged. Five can remain: these two targets, a restart, a refresh or
+ * rollback, and a change of config.
  */
 const prunedHistory = (group: RevisionFacts, current: CommittedRevision): readonly CommittedRevision[] => {
   const now = { ...group, specHash: current.specHash, configHash: current.configHash };
@@ -72,7 +73,10 @@ const displacedEntries = (group: RevisionHistory): readonly CommittedRevision[] 
   return group.history.filter((it) => it === steady || it === target);
 };
 
-/** Entries that stay while there is room: a revert's target, the newest document, a later edit, and the first release after the rollback's target with its predecessor. */
+/**
+ * The history entries that stay while there is space: a revert's target, the newest document, a later edit, and the first release
+ * after the rollback's target with its predecessor.
+ */
 const notableEntries = (group: RevisionHistory): readonly CommittedRevision[] => {
   const { history } = group;
   const target = rollbackTarget(group);
@@ -96,7 +100,7 @@ const notableEntries = (group: RevisionHistory): readonly CommittedRevision[] =>
 export const isFromDocument = (entry: CommittedRevision): boolean =>
   (['api', 'upload'].includes(revisionOriginOf(entry)) || entry.reverts === true) && !entry.edited;
 
-/** The newest revision with this config, if a rollback has left it. */
+/** Returns the newest revision with this config, if a rollback has withdrawn it. */
 export const withdrawnRevisionOfConfig = (
   record: Pick<GroupRecord, 'history' | 'createdAgain'>,
   configHash: CommittedRevision['configHash'],

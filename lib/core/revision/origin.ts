@@ -3,7 +3,7 @@ const COMMANDS = ['api', 'scale', 'shrink', 'restart', 'refresh', 'rollback'] as
 /** The stored origin of a revision: a command, or the key of an upload. */
 export type RevisionOriginName = (typeof COMMANDS)[number] | `s3:${string}`;
 
-/** `other`: an origin that a newer release has stored. */
+/** The kind of a revision's origin. `other` is an origin that a newer release has stored. */
 export type RevisionOriginKind = (typeof COMMANDS)[number] | 'upload' | 'other';
 
 /** Parses the origin of a history entry. */

@@ -35,7 +35,10 @@ export const hasRevisionConverged = (group: RevisionFacts, number: number): bool
 export const isRevisionWithdrawn = (group: RevisionFacts, number: number): boolean =>
   revisionStanding(group, number).rolledBackFrom;
 
-/** A rollout continues under commits that keep its config, such as a scale, so it covers those revisions too. */
+/**
+ * Whether a rollout covers this revision. A rollout continues under commits that keep its config, such as a scale, so it covers
+ * those revisions too.
+ */
 const covers = (history: GroupRecord['history'], rollout: Rollout, number: number): boolean => {
   const last = rollout.failedRevision ?? rollout.to;
   const span = history.filter((entry) => number <= entry.number && entry.number <= last);

@@ -14,9 +14,10 @@ export interface ClusterRunningRevision {
 }
 
 /**
- * Software may refuse its older version once the last old member has left, as etcd does. The revision that the members run is then the
- * only one that can join. It is absent unless the rollout is suspended, and for other groups, where a shared outage would spread a
- * release (docs/internals/protocol/clusters.md#one-way-upgrades).
+ * Returns the revision that all healthy members of a cluster run. Software may refuse its older version once the last old member
+ * has left, as etcd does. The revision that the members run is then the only one that can join. It is absent unless the rollout is
+ * suspended, and for other groups, where a shared outage would spread a release
+ * (docs/internals/protocol/clusters.md#one-way-upgrades).
  */
 export const revisionOfHealthyMembers = (
   group: GroupRecord,
@@ -39,7 +40,10 @@ export const revisionOfHealthyMembers = (
   return { entry, isDeclared, isRunBy };
 };
 
-/** The advice after a successor has failed. Members that still run the revision from before a rollout need none: its rollback keeps them. */
+/**
+ * Returns the revision to advise after a successor has failed. Members that still run the revision from before a rollout need no
+ * advice: its rollback keeps them.
+ */
 export const revisionToKeep = (
   group: GroupRecord,
   revision: Revision,

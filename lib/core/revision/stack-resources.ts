@@ -6,7 +6,10 @@ export interface StackResource {
   readonly document?: string;
   /** A hash of the ID of its last request, by which a repeated Create finds the resource. */
   readonly request?: string;
-  /** It no longer declares the group. It stays on record, so that a repeated Delete is not taken for the unknown resource's. */
+  /**
+   * The resource no longer declares the group. It stays on record, so that a repeated Delete is not taken for the unknown
+   * resource's.
+   */
   readonly deleted?: true;
   /** The unknown resource has no request on record: a user committed the group, or a stack that named no resource. */
   readonly presumed?: true;
@@ -24,10 +27,13 @@ export const MAX_STACK_RESOURCES = 8;
 
 const UNKNOWN = 'unknown';
 
-/** The list of a restored group. */
+/** The stack resources of a restored group: one unknown resource. */
 export const UNKNOWN_STACK_RESOURCES: Resources = [{ id: UNKNOWN }];
 
-/** A stored group without a list counts as declared by one unknown resource. */
+/**
+ * Returns the CloudFormation resources on record for a group. A stored group without a list counts as declared by one unknown
+ * resource.
+ */
 export const stackResourcesOf = (group: {
   readonly stackResources?: Resources;
   readonly stackUpdates?: unknown;
@@ -45,7 +51,7 @@ export const isDeclaredByStack = (group: Parameters<typeof stackResourcesOf>[0])
     ({ id, presumed }) => id !== UNKNOWN || (!presumed && group.stackUpdates !== undefined),
   );
 
-/** A resource that is neither new nor on record is the unknown one. */
+/** Records a resource's request. A resource that is neither new nor on record is the unknown one. */
 export const withStackResource = (all: Resources, { resource, isNew }: StackDeclaration): Resources => {
   if (resource.request !== undefined && all.some(({ request }) => request === resource.request)) return all;
   const replaced = isNew || all.some(({ id }) => id === resource.id) ? resource.id : UNKNOWN;

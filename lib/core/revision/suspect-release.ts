@@ -3,7 +3,10 @@ import type { GroupRecord } from '../group/group-record.js';
 import { revisionChangesImages } from './origin.js';
 import { rollbackTarget } from './rollback-target.js';
 
-/** A release whose instances fail some time after their boot has converged, and is suspect nevertheless. */
+/**
+ * How long a release is suspect after its rollout. A release whose instances fail some time after their boot has converged all the
+ * same.
+ */
 export const RELEASE_SUSPECT_MS = 6 * 3_600_000;
 
 /** Whether failures began soon after a new config or image that can be rolled back. A plain restart is no release. */

@@ -6,7 +6,7 @@ import { areSameResolutions, resolvedAliasesOf } from '../spec/resolved.js';
 import { revisionOriginOf } from './origin.js';
 import { hasRevisionConverged, revisionStanding } from './revision-standing.js';
 
-/** Identifies what a revision launches: its config hash, and the images that its aliases resolved to. */
+/** Returns a key for the instances that a revision launches: a hash of its config hash, and the images that its aliases resolved to. */
 export const revisionKey = (revision: Revision): string =>
   contentHash([revision.spec.configHash, resolvedAliasesOf(revision)]);
 
@@ -50,7 +50,7 @@ export const isRevisionUntried = (
 const isEvidence = ({ bucket, finished, outdated, adoptedAsIs }: ClassifiedMember): boolean =>
   (bucket === 'healthy' || finished) && !outdated && !adoptedAsIs;
 
-/** The group converged under the same spec before. A rollback may have changed that spec's size. */
+/** Whether the group converged under the same spec before. A rollback may have changed that spec's size. */
 const repeatsConverged = (group: GroupRecord): boolean => {
   const { history, specHash, configHash } = group;
   const restored = history[0]?.restores;

@@ -14,7 +14,7 @@ import type { RolloutFacts } from './rollout-facts.js';
 import { withNewRolloutFailures, withRefusedLaunchCheck } from './rollout-failures.js';
 import { failRollout, rolloutTroubleOf } from './rollout-trouble.js';
 
-/** The updated rollout, and how far it may go. */
+/** The updated rollout, and how many up-to-date instances it allows. */
 export interface AdvancedRollout {
   readonly rollout: Rollout;
   readonly rollBack?: { readonly reason: string };
@@ -51,7 +51,10 @@ export const advanceRollout = (before: Rollout, input: AdvanceRolloutInput): Adv
   return isRolloutRunning(ended.rollout) ? advance(before, input) : ended;
 };
 
-/** Repairs launch a rollback's target, so they can complete one that has failed. A resume would then replace nothing. */
+/**
+ * Completes a failed rollback whose members have all been replaced. Repairs launch a rollback's target, so they can complete one
+ * that has failed. A resume would then replace nothing.
+ */
 const completedByRepair = (rollout: Rollout, input: AdvanceRolloutInput): Rollout | undefined => {
   const { status, isRollback, configHash, failedRevision, failure } = rollout;
   const hasFailed = isRollback && (status === 'failed' || status === 'paused');
@@ -97,7 +100,10 @@ const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout =
   return { rollout, cap: upToDateLimitOf(rollout, input), ...(closed && { hold: closed.why }) };
 };
 
-/** A canary that has waited for its quorum gets a whole `HealthTimeout` from the user's consent, like the members that it has waited for. */
+/**
+ * Returns the members whose failures count now. A canary that has waited for its quorum gets a full `HealthTimeout` from the user's
+ * consent, like the members that it has waited for.
+ */
 const membersJudgedNow = (rollout: Rollout, input: AdvanceRolloutInput): readonly ClassifiedMember[] =>
   isFixOnTrial(rollout, input.spec, input.now)
     ? input.members.filter(({ member }) => member.everHealthy || member.launchedAt >= rollout.resumedAt)
@@ -115,8 +121,8 @@ const withLaunchCheck = (
     : rollout;
 
 /**
- * With `OnFailure: continue` an alarm holds the rollout for as long as it lasts. It also only holds a fix on trial, because the outage
- * raises the alarm too, and a failure would end the consent before any launch.
+ * Whether an alarm only delays the rollout instead of failing it. With `OnFailure: continue` it does so for as long as it lasts. It
+ * also only delays a fix on trial, because the outage raises the alarm too, and a failure would end the consent before any launch.
  */
 const toleratesAlarm = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const { spec, observed, now } = input;
@@ -153,7 +159,7 @@ const enterPhase = (
   return { ...rest, phase, progressedAt: instantOf(now), ...waitUntil };
 };
 
-/** Returns the same object when the rollout stays in its phase. */
+/** Moves the rollout to its next phase, or returns the same object when it stays in its phase. */
 const passPhase = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
   const { now, spec } = input;
   if (!isRolloutRunning(rollout)) return rollout;
@@ -190,7 +196,10 @@ const passPhase = (rollout: Rollout, input: AdvanceRolloutInput): Rollout => {
 const passOpportunistic = (rollout: Rollout, input: AdvanceRolloutInput): Rollout =>
   input.untried && (input.tries || input.facts.fresh > 0) ? rollout : succeeded(rollout, input);
 
-/** A member that was adopted with another config keeps its place, but is no canary. */
+/**
+ * Leaves adopted members out of the canary's count. A member that was adopted with another config keeps its place, but is no
+ * canary.
+ */
 const withoutAdopted = (input: AdvanceRolloutInput): AdvanceRolloutInput => {
   const { members, facts, size } = input;
   const adopted = members.filter((entry) => entry.adoptedAsIs && holdsPlaceInGroup(entry));
@@ -203,7 +212,10 @@ const withoutAdopted = (input: AdvanceRolloutInput): AdvanceRolloutInput => {
   };
 };
 
-/** The successor of a lost canary gets a whole bake. An ephemeral canary that has finished its work is not lost. */
+/**
+ * Whether a canary was lost during its bake. Its successor then gets a full bake. An ephemeral canary that has finished its work is
+ * not lost.
+ */
 const hasLostCanary = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const left = input.members.filter(
     (entry) =>
@@ -268,7 +280,7 @@ const successText = (rollout: Rollout, { now, facts, untried }: AdvanceRolloutIn
     : `${facts.proved} up to date and healthy ${after}`;
 };
 
-/** The canary is one instance by default. An automatic rollback has none, since its target is known to work. */
+/** Returns the number of canaries, which is one by default. An automatic rollback has none, since its target is known to work. */
 export const canarySize = (
   rollout: Rollout,
   { spec, size }: { readonly spec: Pick<GroupSpec, 'updating'>; readonly size: number },

@@ -39,7 +39,7 @@ export const beginRollout = (
   const outdated = facts.outdated + facts.outdatedUnderWay;
   const replaces = rolls && outdated > 0;
   if (freshId === undefined || !(replaces || tries)) {
-    // A failed rollout holds every `Refresh`, so a rollback or revert ends it even if no member is left to replace.
+    // A failed rollout blocks every `Refresh`, so a rollback or revert ends it even if no member is left to replace.
     const isUndone =
       rollout?.status === 'failed' && (outdated === 0 || (currentRollback(group)?.number ?? 0) > rollout.to);
     const last = isUndone ? supersededBy(rollout, group, revision, now) : (superseded ?? rollout);

@@ -31,7 +31,10 @@ export const bootSucceededInTime = (
   { healthTimeoutSeconds }: UpdatePolicy,
 ): boolean => script === 'succeeded' && seconds <= healthTimeoutSeconds;
 
-/** Whether the next rollout takes over the watch. Its outdated members may all have the broken script, so it must not ask them. */
+/**
+ * Whether the next rollout takes over the wait for boot scripts. Its outdated members may all have the broken script, so it must
+ * not check them.
+ */
 export const nextRolloutWatchesBoot = ({ rollout, steady }: Watching): boolean =>
   rollout?.watchesBoot === true &&
   steady !== undefined &&

@@ -64,7 +64,10 @@ export const expectedBootTime = (
   return { atLeast: atMost * PREVIOUS_CHECK, atMost, isGuess: true };
 };
 
-/** The wait counts from the last check, so an overdue instance is checked at once. Another check comes at `HealthTimeout`. */
+/**
+ * Returns the wait until the next check of a booting instance. The wait counts from the last check, so an overdue instance is
+ * checked at once. Another check comes at `HealthTimeout`.
+ */
 const bootWait = (
   { launchedAt, checks }: UnprovedInstance,
   { healthTimeoutSeconds }: UpdatePolicy,
@@ -78,8 +81,9 @@ const bootWait = (
 };
 
 /**
- * The check that finds the status checks passed also registers the instance, so the next ones back off from that time. Otherwise
- * every instance is found healthy at the upper bound, which then never falls.
+ * Returns when to check an instance that waits for its target group. The check that finds the status checks passed also registers
+ * the instance, so the next ones back off from that time. Otherwise every instance is found healthy at the upper bound, which then
+ * never falls.
  */
 const targetCheckAt = (checks: RolloutHealthChecks | undefined): Instant =>
   checks?.initializing?.endedAt === undefined || checks.failedCall !== undefined

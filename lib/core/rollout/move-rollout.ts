@@ -12,14 +12,14 @@ import { effectiveAllocation, type RolloutFacts, rolloutFacts } from './rollout-
 
 /** The state of a group's rollout, and the classified members, whose buckets depend on it. */
 export interface RolloutStep {
-  /** Oldest first. */
+  /** The classified members, oldest first. */
   readonly members: readonly ClassifiedMember[];
   readonly facts: RolloutFacts;
   /** No instance of the declared revision has been healthy yet. */
   readonly untried: boolean;
   /** The steady revision, if it launches other instances than the declared one. */
   readonly fallback: Revision | undefined;
-  /** Absent when nothing has ever been rolled out. */
+  /** The updated rollout; absent if the group has never had one. */
   readonly advanced?: AdvancedRollout;
   /** The rollout that a new one has superseded. */
   readonly superseded?: Rollout;

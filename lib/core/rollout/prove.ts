@@ -68,7 +68,7 @@ export const checksAfterReport = (
   };
 };
 
-/** The instance has been healthy for as many consecutive checks, and for as long, as the spec requires; by default once. */
+/** Whether the instance has been healthy for as many consecutive checks, and for as long, as the spec requires; by default once. */
 export const hasEnoughHealthyChecks = (
   checks: RolloutHealthChecks,
   { count = 1, durationSeconds = 0 }: Pick<UpdatePolicy, 'count' | 'durationSeconds'>,
@@ -120,7 +120,10 @@ export const markProvedMembers = (
   return { records: next, changed, times, ...(boot === undefined ? {} : { boot }) };
 };
 
-/** Passes, which check the member while its rollout is held, have found it healthy for as long as its checks would have taken. */
+/**
+ * Whether passes, which check the member while its rollout is suspended, have found it healthy for as long as its checks would have
+ * taken.
+ */
 const hasServed = (
   { everHealthy, health, healthSince }: InstanceRecord,
   { count = 1, durationSeconds = 0 }: UpdatePolicy,

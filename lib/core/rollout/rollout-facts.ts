@@ -12,9 +12,9 @@ export interface RolloutFacts {
   readonly outdated: number;
   /** Outdated instances that are leaving or on order. */
   readonly outdatedUnderWay: number;
-  /** Up to date and holding a place or on order, healthy or not. */
+  /** The number of up-to-date instances that hold a place or are on order, healthy or not. */
   readonly fresh: number;
-  /** Up to date, healthy and proved. */
+  /** The number of members that are up to date, healthy and proved. */
   readonly proved: number;
 }
 
@@ -55,7 +55,10 @@ export const countHiddenFailures = (members: readonly ClassifiedMember[]): numbe
   return Math.min(serving, failed.length);
 };
 
-/** Runners with short jobs end before health checks prove them, so each one that has done its job proves one that is booting. */
+/**
+ * Counts the booting runners that count as proved. Runners with short jobs terminate before health checks prove them, so each one
+ * that has done its job proves one that is booting.
+ */
 const provedByJobs = (members: readonly ClassifiedMember[]): number => {
   const done = members.filter((entry) => hasDoneJob(entry) && !entry.outdated).length;
   if (done === 0) return 0;
@@ -114,7 +117,10 @@ const beforeGrowth = (
   return growsLater && scaling === undefined && basis?.kind === allocation.kind ? basis : undefined;
 };
 
-/** The members that a cluster counts its majority by when one leaves. Those that a rollout adds at its end do not count yet. */
+/**
+ * Returns the allocation by which a cluster counts its majority when a member leaves. Members that a rollout adds at its end do not
+ * count yet.
+ */
 export const allocationForMajority = (
   spec: Pick<GroupSpec, 'allocation' | 'scaling'>,
   group: Pick<GroupRecord, 'basis' | 'rollout'>,

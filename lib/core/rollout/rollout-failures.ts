@@ -89,7 +89,7 @@ export const withFailedDrains = (
   lastFailure: { ...last, drain: true },
 });
 
-/** As many drains as can be on order at once. */
+/** The most undrained members that a rollout records: as many as drains can be on order at once. */
 export const MAX_UNDRAINED_MEMBERS = 200;
 
 /** Records the members that stay after a failed drain, and forgets those that are no longer `present`. */
@@ -114,18 +114,21 @@ export const withFailedInstances = (rollout: Rollout, ids: readonly InstanceId[]
   };
 };
 
-/** No volume is attached during a freeze or an outage, so a pet that booted without its volumes says nothing about its config. */
+/**
+ * Whether the pet has waited for its volumes while its rollout was blocked. No volume is attached during a freeze or an outage, so
+ * a pet that booted without its volumes says nothing about its config.
+ */
 const waitedForVolumes = ({ disks, everHealthy, launchedAt }: InstanceRecord, heldUntil: Instant): boolean =>
   !everHealthy &&
   (disks?.volumes?.length ?? 0) > 0 &&
   launchedAt < heldUntil &&
   (disks?.since ?? heldUntil) >= heldUntil;
 
-/** A user terminated the instance, or EC2 reclaimed it. Neither says anything about its config. */
+/** Whether a user terminated the instance, or EC2 reclaimed it. Neither says anything about its config. */
 const isEndedByOthers = (member: InstanceRecord): boolean =>
   stopCause(member) === 'spot' || stopCause(member) === 'user';
 
-/** The member was not proved in time, ended before it was proved, or was later unhealthy for longer than the grace. */
+/** Whether the member was not proved in time, ended before it was proved, or was later unhealthy for longer than the grace. */
 const isFailed = (entry: ClassifiedMember, rollout: Rollout): boolean => {
   const { member, bucket, outdated, pastGrace } = entry;
   // Failures of the config that a rollback is leaving do not count.

@@ -75,7 +75,7 @@ interface History extends RevisionHistory {
   readonly downRevision?: OutageRevision | undefined;
 }
 
-/** A user has confirmed the declared config as the fix of an outage that a rollback would bring back. */
+/** Whether a user has confirmed the declared config as the fix of an outage that a rollback would bring back. */
 const returnsToOutage = (group: History): boolean => {
   const { downRevision: down, history, configHash } = group;
   if (!down?.isConfirmed || down.configHash !== configHash) return false;

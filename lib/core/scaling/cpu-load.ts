@@ -6,7 +6,7 @@ import type { MetricPoints } from './read-points.js';
 
 export const EMPTY_CPU_SAMPLE: CpuSample = { instances: [], of: 0 };
 
-/** Each sampled instance is a billed metric, and a larger sample barely improves the mean. */
+/** The most members whose CPU use is read. Each is a billed metric, and a larger sample barely improves the mean. */
 export const MAX_CPU_SAMPLE_SIZE = 20;
 /** How long a member is in service before its CPU counts: a boot is not load, and basic monitoring reports every five minutes. */
 const WARM_UP_MS = 300_000;

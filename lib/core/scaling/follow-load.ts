@@ -22,14 +22,14 @@ import { roundUpInstances } from './whole-instances.js';
 export interface LoadScalingInput {
   readonly track: readonly TrackedLoad[];
   readonly scaleInAfterSeconds: number;
-  /** In the order of `track`. */
+  /** The load of each source, in the order of `track`. */
   readonly totals: readonly RecentLoad[];
   readonly limits: SizeLimits;
   /** The size to begin with. */
   readonly declared: number;
   /** Why the group must not scale in now. A low load is then only reported. */
   readonly held?: string;
-  /** The minimum size once a load has been unknown for `BLIND_MS`. */
+  /** The minimum size once a load has been unknown for `LOAD_UNKNOWN_MS`. */
   readonly fallback?: number;
   /** Sources other than queues are sized by the forecasts in `totals`. */
   readonly short?: ForecastPolicy;
@@ -39,7 +39,7 @@ export interface LoadScalingInput {
 const LOAD_UNKNOWN_MS = 600_000;
 /** The headroom kept when scaling in, so that a smaller fluctuation changes nothing. */
 const SPARE = 0.1;
-/** A saving below this share of the instances must last `SOON` times `After` before the group scales in. */
+/** A saving below this share of the instances must last `OSCILLATION_AFTER_MULTIPLE` times `After` before the group scales in. */
 const WORTH_IT = 0.2;
 /** An oscillating load counts as lower only below this share of its peak. A swing of a fifth up and down stays above it. */
 const CLEARLY_LESS = 0.65;

@@ -9,7 +9,7 @@ import { clampToSizeLimits, limitsWithLookAhead } from './size-limits.js';
 /** CloudWatch's words for the state of an alarm. */
 export type AlarmState = 'OK' | 'ALARM' | 'INSUFFICIENT_DATA';
 
-/** States by name; an alarm that does not exist is missing. */
+/** The states of CloudWatch alarms by name. An alarm that does not exist has no entry. */
 export type AlarmStates = ReadonlyMap<string, AlarmState> | 'unreadable';
 
 export interface ScalingInput extends LoadScalingInput {
@@ -130,7 +130,7 @@ const raisedNow = (before: ScalingState | undefined, input: ScalingInput): reado
 const isOver = ({ overAt }: RaisedAlarm, { scaleInAfterSeconds, now }: ScalingInput): boolean =>
   overAt !== undefined && now >= overAt + scaleInAfterSeconds * 1000;
 
-/** In ALARM, and not within its cool-down. */
+/** Whether the rule's alarm is in ALARM, and the rule is not within its cool-down. */
 const isDue = (
   { alarm, cooldownSeconds }: ScalingRule,
   raised: readonly RaisedAlarm[],
@@ -184,7 +184,10 @@ const sizeWhileAlarmRaised = (
   return raising.length > 0 ? { size, since: before.since, because: before.because } : before.lifted?.to;
 };
 
-/** The larger of the alarm's size and the load's size applies. Both are kept in `lifted`. `by` is what keeps it after the alarm. */
+/**
+ * Returns the larger of the alarm's size and the load's size, and stores both in `lifted`. `by` says why the size stays after the
+ * alarm.
+ */
 const largerOf = (
   to: SizeDecision,
   load: ScalingState,

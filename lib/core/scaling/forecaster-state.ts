@@ -5,7 +5,7 @@ export const AVERAGE_SPAN_MINUTES = [3, 10, 40, 180, 720];
 /** The size covers the highest forecast of this many minutes. */
 export const RECENT_FORECASTS = 3;
 
-/** A forecast that waits for its minute. */
+/** The offsets within a slot, which stores a forecast until its minute has come. */
 export const FORECAST_SLOT = { root: 0, guess: 1, peak: 2, unit: 3, floor: 4, size: 5, features: 6 } as const;
 export const FORECAST_SLOT_LENGTH = FORECAST_SLOT.features + AVERAGE_SPAN_MINUTES.length;
 
@@ -26,7 +26,7 @@ export interface ForecasterState {
   /** The mean absolute error of the forecast root, over a day and over a quarter of an hour. */
   usualError: number;
   recentError: number;
-  /** Positive when the group was short more often than allowed. */
+  /** The feedback on the reserve. It is positive when the group lacked capacity more often than allowed. */
   debt: number;
   size: number;
   /** The last load, if it was a jump that the next one has to confirm; otherwise 0. */
@@ -116,8 +116,8 @@ export const unpackForecasterState = (packed: string | undefined, ahead: number)
 };
 
 /**
- * The state as base64. A change of this layout needs a new `FORMAT` in `learned.ts`. An unconfirmed jump is appended, which earlier
- * releases read as another horizon.
+ * Returns the state as base64. A change of this layout needs a new `FORMAT` in `learned.ts`. An unconfirmed jump is appended as one
+ * more number.
  */
 export const packForecasterState = (state: ForecasterState): string => {
   const { all, bytes, seen, gap, idle, usualError, recentError, debt, size, unconfirmed } = state;

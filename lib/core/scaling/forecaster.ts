@@ -58,7 +58,10 @@ const DROP = 4;
 /** A saving of less than this many typical errors is not worth a change of size. */
 const BAND = 0.75;
 const IDLE_MINUTES = 30;
-/** Above the largest size of a group, and within the range of `ROOTS`. */
+/**
+ * The largest load that a forecaster accepts, in instances. It is above the largest size of a group, and within the range of
+ * `ROOTS`.
+ */
 export const MAX_FORECAST_LOAD = 12_000;
 const MIN_FORECAST_ERROR = 1e-3;
 /** Near a planned step, a change of more than this many typical errors is that step. */
@@ -68,7 +71,7 @@ const MARGINS: HistogramScale = { zeroAt: 32, fineness: 14 };
 const ROOTS: HistogramScale = { zeroAt: 0, fineness: 20 };
 
 export interface ForecastGoal {
-  /** The share of minutes that may be short. */
+  /** The share of minutes in which the load may need more instances than are in service. */
   readonly share: number;
   /** The minutes from the newest point until an instance that is launched for it is in service. */
   readonly ahead: number;
@@ -77,15 +80,15 @@ export interface ForecastGoal {
 export interface TrainingInput {
   /** The minute of the first load, counted from 1970. */
   readonly from: number;
-  /** In instances. */
+  /** The load of each minute, in instances. */
   readonly loads: MetricPoints;
   /** The number of loads that are final. The others may still change, so they count for the forecast and are not stored. */
   readonly settled: number;
   /** Whether no instance was in service in that minute. */
   readonly isDown: (minute: number) => boolean;
-  /** One for each load. */
+  /** The pattern's prediction for each load. */
   readonly hints?: readonly PatternHint[];
-  /** The minutes are added to it. */
+  /** The tally to which the minutes are added. */
   readonly tally?: ForecastTally | undefined;
 }
 
@@ -129,7 +132,10 @@ export const trainForecaster = (
   return { packed: stored ?? packForecasterState(state), forecast: forecastOf(state) };
 };
 
-/** CloudWatch returns a sum before all its samples have arrived. As an error of the forecast, it would raise the reserve. */
+/**
+ * Whether the newest point may be incomplete. CloudWatch returns a sum before all its samples have arrived. As an error of the
+ * forecast, it would raise the reserve.
+ */
 const looksIncomplete = ({ seen, latest, usualError }: ForecasterState, load: number): boolean =>
   seen > 1 && Math.sqrt(latest[0] ?? 0) - Math.sqrt(load) > DROP * usualError;
 

@@ -1,7 +1,10 @@
 /** The weights of values, in bins that are narrow near zero and wide far from it. Old values fade. */
 export type Histogram = Float32Array;
 
-/** A multiple of four: the loops below take four bins a turn, since a replay spends much of its time in them. */
+/**
+ * The number of bins. It is a multiple of four: the loops below take four bins a turn, since a replay spends much of its time in
+ * them.
+ */
 export const HISTOGRAM_BINS = 96;
 
 /** The layout of a histogram's bins. Values beyond its range count in the first or the last bin. */

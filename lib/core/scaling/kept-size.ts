@@ -22,7 +22,10 @@ export const sizeToCarryOver = (
   return [size, kept].includes(declaredSize(next.allocation)) ? undefined : kept;
 };
 
-/** A schedule can allow sizes beyond the group's `Min` and `Max`, so the result must not depend on the time of the commit. */
+/**
+ * Clamps a size to the widest limits of any schedule. A schedule can allow sizes beyond the group's `Min` and `Max`, so the result
+ * must not depend on the time of the commit.
+ */
 const withinAnyLimits = (size: number, scaling: ScalingSpec | undefined): number => {
   if (scaling === undefined) return size;
   const all = [scaling, ...scaling.schedules.map((schedule) => scheduledSizeLimits(scaling, [schedule]))];

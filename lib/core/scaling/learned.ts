@@ -25,9 +25,9 @@ import { roundUpInstances } from './whole-instances.js';
  * newer points of CloudWatch, so a minute that changes no size needs no write. Minutes count from 1970.
  */
 export interface LearnedLoadState {
-  /** One for each source that is not a queue, in the order of `Track`. */
+  /** One forecast model for each source that is not a queue, in the order of `Track`. */
   readonly models: readonly Model[];
-  /** One for each model whose source has been read. Without them, `models` alone sizes the group. */
+  /** One outlook for each model whose source has been read. Without them, `models` alone sizes the group. */
   readonly outlooks?: readonly PatternOutlook[];
   /** The measured time from launch to service. */
   readonly bootSeconds?: number;
@@ -50,7 +50,7 @@ interface Model {
   readonly ahead: number;
   /** The source reports every five minutes. */
   readonly isSparse?: true;
-  /** Absent until the source has been read. */
+  /** The packed forecaster; absent until the source has been read. */
   readonly state?: string;
 }
 
@@ -58,7 +58,7 @@ export type ForecastSettings = Pick<ScalingSpec, 'track' | 'everySeconds'> & {
   readonly short: { readonly share: number };
 };
 
-/** A pass stores what the sweeps have learned at least this often, which limits the points that a sweep reads. */
+/** A pass stores the state that the sweeps have learned at least this often, which limits the points that a sweep reads. */
 export const FORECAST_STORE_INTERVAL_MS = 3_600_000;
 export const ASSUMED_BOOT_SECONDS = 120;
 /** The period of EC2's basic monitoring. */
@@ -82,8 +82,8 @@ const aheadOf = (
   1;
 
 /**
- * Fits what was stored to the current sources and boot time. A model that does not fit begins again with three days of history.
- * A CPU model survives a change of the boot time, since the members that its history came from may be gone.
+ * Fits the stored state to the current sources and boot time. A model that does not fit begins again with three days of history. A
+ * CPU model survives a change of the boot time, since the members that its history came from may be gone.
  */
 export const resumeLearning = (
   stored: LearnedLoadState | undefined,
@@ -112,7 +112,10 @@ export const resumeLearning = (
   };
 };
 
-/** The group is short when any source is, so the sources divide the allowed share. */
+/**
+ * Returns each source's share of the minutes that may lack capacity. The group is short when any source is, so the sources divide
+ * the allowed share.
+ */
 const shareOf = ({ models }: LearnedLoadState, { short }: ForecastSettings): number =>
   short.share / models.length;
 

@@ -11,7 +11,7 @@ import type { ScalingState } from './scaled.js';
 /** The state that the sweep needs for a group that tracks its load. */
 export interface LoadTrackingState extends ScalingPolicy, Pick<ScalingInput, 'limits' | 'held'> {
   readonly scaled: ScalingState;
-  /** How often it is read; absent: in each sweep. */
+  /** How often the load is read; absent: in each sweep. */
   readonly everySeconds?: number;
 }
 
@@ -32,7 +32,7 @@ export const hasLoadChanged = (
     sizeByLoadsAndRules(scaled, { ...followed, ...seen, declared: scaled.size, now }),
   );
 
-/** Compares by value, whatever the order of the stored keys. */
+/** Whether two autoscaling states are equal by value, whatever the order of the stored keys. */
 export const isSameScalingState = (one: ScalingState | undefined, other: ScalingState | undefined): boolean =>
   JSON.stringify(partsOf(one)) === JSON.stringify(partsOf(other));
 

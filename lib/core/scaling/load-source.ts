@@ -40,7 +40,7 @@ export const isForecastableSource = (source: LoadSource): boolean => !('queue' i
 /** The last part of a queue's URL. */
 export const queueName = (url: string): string => url.split('/').at(-1) ?? url;
 
-/** Which load it is, in a few words: `messages in jobs`. */
+/** Names a load in a few words, such as `messages in jobs`. */
 export const loadSourceText = (source: LoadSource): string => {
   if ('queue' in source) return `messages in ${queueName(source.queue)}`;
   if ('targetGroup' in source) return `requests a minute to ${targetGroupName(source.targetGroup)}`;
@@ -65,7 +65,10 @@ export type RecentLoad = number | LoadBounds | undefined;
 export const isLoadComplete = (total: RecentLoad): boolean =>
   typeof total === 'object' && total.most !== undefined;
 
-/** The one definition of an unknown load, for the size, `Fallback` and the status: it has no upper bound, and is not merely settling. */
+/**
+ * Whether a load is unknown: it has no upper bound, and is not merely settling. The size, `Fallback` and the status all use this
+ * definition.
+ */
 export const isLoadUnknown = (total: RecentLoad): boolean =>
   total === undefined || (typeof total === 'object' && total.most === undefined && !total.isSettling);
 
@@ -73,7 +76,7 @@ export const isLoadUnknown = (total: RecentLoad): boolean =>
 export interface LoadBounds {
   readonly least: number;
   readonly most?: number;
-  /** Set in a group with `Scaling.Short`. */
+  /** The source's forecast; set only in a group with `Scaling.Short`. */
   readonly forecast?: LoadForecast;
   /** There is no reading, only the forecast of a planned rise. */
   readonly isUnread?: true;

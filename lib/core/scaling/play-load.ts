@@ -1,7 +1,7 @@
 import type { MetricPoints } from './read-points.js';
 import { roundUpInstances } from './whole-instances.js';
 
-/** A load and the model of a group that it is played against. */
+/** A load, and the model of a group that it is replayed against. */
 export interface ReplayScenario {
   /** The load of each minute, in instances. */
   readonly needs: MetricPoints;
@@ -9,13 +9,13 @@ export interface ReplayScenario {
   readonly first: number;
   /** The time from a launch until the instance is in service. It is billed. */
   readonly bootSeconds: number;
-  /** Earlier minutes are played, but not counted. */
+  /** The first minute that is scored. Earlier minutes are replayed, but not counted. */
   readonly scoreFrom: number;
 }
 
 /** An autoscaler. It keeps its own state. */
 export interface Autoscaler {
-  /** It is asked every 15 seconds instead of every minute. */
+  /** `decide` is called every 15 seconds instead of every minute. */
   readonly isFast?: true;
   /** The number of instances to have from now on. `present` includes those that are booting. */
   readonly decide: (minute: number, present: number, serving: number) => number;
@@ -35,7 +35,7 @@ export interface ReplayResult extends ReplayScore {
 
 const FAST_TICKS = 4;
 
-/** Plays a load against an autoscaler. Launches always succeed, and a scale-in removes booting instances first, at no cost. */
+/** Replays a load against an autoscaler. Launches always succeed, and a scale-in removes booting instances first, at no cost. */
 export const replayAgainstAutoscaler = (play: ReplayScenario, scaler: Autoscaler): ReplayResult =>
   runGeneratorToEnd(replayLoadByDay(play, scaler));
 
@@ -47,14 +47,14 @@ export const runGeneratorToEnd = <Result>(steps: Generator<void, Result>): Resul
   }
 };
 
-/** Like `playLoad`, but yields before each day of the load, so that the caller can stop. */
+/** Like `replayAgainstAutoscaler`, but yields before each day of the load, so that the caller can stop. */
 export function* replayLoadByDay(
   { needs, first, bootSeconds, scoreFrom }: ReplayScenario,
   scaler: Autoscaler,
 ): Generator<void, ReplayResult> {
   const ticks = scaler.isFast || bootSeconds % 60 !== 0 ? FAST_TICKS : 1;
   const bootTicks = Math.ceil((bootSeconds * ticks) / 60);
-  /** Oldest first. */
+  /** The launches that are still booting, oldest first. */
   const booting: { readonly readyAt: number; count: number }[] = [];
   const history: number[] = [];
   let [present, serving, billed, short, launches] = [first, first, 0, 0, 0];

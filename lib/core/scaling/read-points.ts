@@ -6,7 +6,7 @@ export type MetricPoints = readonly (number | undefined)[];
 /** This many of the newest points may not have arrived yet. */
 export const LATE_POINTS = 3;
 const POINTS_EVALUATED = 5;
-/** Points to ask for. */
+/** How many points of a metric to fetch from CloudWatch. */
 export const POINTS_TO_FETCH = LATE_POINTS + POINTS_EVALUATED;
 
 /**
@@ -27,7 +27,7 @@ export const recentLoadOf = (points: MetricPoints): RecentLoad => {
 
 /** The longest period of a metric that is followed, in minutes. */
 const MAX_METRIC_PERIOD_MINUTES = 5;
-/** `withHeldPoints` needs this many earlier minutes to recognize a period. */
+/** `withRepeatedPoints` needs this many earlier minutes to recognize a period. */
 export const PERIOD_CONTEXT_MINUTES = 2 * (MAX_METRIC_PERIOD_MINUTES + 1) + 1;
 
 /**

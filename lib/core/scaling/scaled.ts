@@ -4,13 +4,13 @@ import type { Instant } from '../base/ids.js';
 export interface ScalingState {
   readonly size: number;
   readonly since: Instant;
-  /** Why, with numbers. */
+  /** The reason for the size, with numbers. */
   readonly because: string;
   /** Fewer instances would suffice, by enough to scale in after `After`. */
   readonly below?: ScaleInWindow;
   /** Fewer instances would suffice, even if only by one. */
   readonly less?: ScaleInWindow;
-  /** Fewer instances would suffice, and the group must not scale in: how many its load needs now, and what keeps the size. */
+  /** Set if fewer instances would suffice, but the group must not scale in: how many its load needs now, and why the size stays. */
   readonly kept?: { readonly need: number; readonly by: string };
   /** With `Short`: fewer instances would suffice. When the group scales in next, and the peak need since the wait began. */
   readonly shrinks?: { readonly at: Instant; readonly need: number };
@@ -26,7 +26,7 @@ export interface ScalingState {
   readonly alarms?: readonly RaisedAlarm[];
   /** The size that an alarm raised the group to, and the state by the load alone meanwhile. */
   readonly lifted?: { readonly to: SizeDecision; readonly load: ScalingState };
-  /** The size before a user's hold, for a group that scales on alarms alone. */
+  /** The size before a user pinned one, for a group that scales on alarms alone. */
   readonly unheld?: number;
 }
 

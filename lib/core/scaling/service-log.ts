@@ -9,7 +9,7 @@ export const epochMinuteOf = (time: Instant): number => Math.floor(time / 60_000
 
 const MAX_SERVICE_LOG_ENTRIES = 30;
 
-/** `undefined` before the log begins. */
+/** Returns the number of instances in service in a minute; `undefined` before the log begins. */
 export const inServiceCountAt = (log: InServiceLog, minute: number): number | undefined =>
   log.findLast(({ from }) => from <= minute)?.count;
 
@@ -27,11 +27,11 @@ export const appendInServiceCount = (
     : [...recent, { from, count }].slice(-MAX_SERVICE_LOG_ENTRIES);
 };
 
-/** A member whose health is unknown counts: most likely it still takes load. */
+/** Counts the members in service. A member whose health is unknown counts: most likely it still takes load. */
 export const countMembersInService = (members: readonly InstanceRecord[], now: Instant): number =>
   members.filter((member) => inServiceStateOf(member, now) !== 'no').length;
 
-/** A longer time is taken for a recovery, not for a boot. */
+/** The longest time that counts as a boot. A longer one is taken for a recovery. */
 export const MAX_BOOT_SECONDS = 1_800;
 const BOOTS_MEASURED = 9;
 

@@ -4,7 +4,7 @@ import type { ScalingSchedule, ScalingSpec } from '../spec/group-spec.js';
 export interface SizeLimits {
   readonly min: number;
   readonly max: number;
-  /** A higher minimum that a schedule will set within `LOOK_AHEAD_MS`. */
+  /** A higher minimum that a schedule will set within `SCHEDULE_LOOK_AHEAD_MS`. */
   readonly soonMin?: number;
 }
 

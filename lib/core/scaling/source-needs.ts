@@ -4,9 +4,9 @@ import { roundUpInstances } from './whole-instances.js';
 
 /** The capacity that one source needs. */
 export interface LoadSourceNeed {
-  /** Which load it is, in words. */
+  /** The name of the load, in words. */
   readonly source: string;
-  /** How much of it one instance takes. */
+  /** How much of the load one instance takes. */
   readonly perInstance: number;
   /** The recent load, and the instances that it needs; absent when the source was unreadable. */
   readonly load?: number;

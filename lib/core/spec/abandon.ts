@@ -13,7 +13,7 @@ export interface DataLoss {
   readonly line: string;
 }
 
-/** The mount is unknown for a volume that only its attachment shows. */
+/** Returns the `Abandon` entry for a volume. The mount is unknown for a volume that only its attachment shows. */
 export const abandonVolumeEntry = ({
   name,
   mount,
@@ -34,7 +34,7 @@ export const abandonBackupsEntry = ({ keep, baseSeconds, everySeconds }: BackupS
 export const abandonSnapshotsEntry = ({ keep, everySeconds }: SnapshotPolicy): string =>
   `${keep} snapshots every ${everySeconds / 60}m`;
 
-/** A majority quorum has no entry, because every member has all of its data. */
+/** Returns the `Abandon` entry for a cluster's kind of quorum. A majority quorum has none, because every member has all of its data. */
 export const abandonQuorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
   if (quorum?.leader) return 'quorum leader';
   return quorum?.sharded ? 'quorum shards' : undefined;

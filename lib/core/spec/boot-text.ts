@@ -41,7 +41,10 @@ export const runnableScriptText = (text: string, kind: ScriptKind = 'user data')
   return kind === 'file' ? withInterpreter(unix) : unix;
 };
 
-/** A shell script with a blank before its `#!` has always run in bash and may depend on that, so its blank stays. */
+/**
+ * Makes a script begin with a `#!` line. A shell script with a blank before its `#!` has always run in bash and may depend on that,
+ * so its blank stays.
+ */
 const withInterpreter = (text: string): string => {
   if (text.startsWith('#!')) return text;
   return namesOtherInterpreter(text) ? text.trimStart() : `#!/bin/bash\n${text}`;

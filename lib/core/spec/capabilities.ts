@@ -13,7 +13,10 @@ export interface PluginCapabilities {
 }
 
 const MAX_PROVISION_SECONDS = 24 * 3600;
-/** A launch request is one item of the table, which holds 400 KB with the plugin's properties. */
+/**
+ * The longest boot script of any plugin. A launch request is one item of the table, which holds 400 KB with the plugin's
+ * properties.
+ */
 const MAX_INIT_BYTES = 200_000;
 
 /** Parses the result of `Instance.Capabilities`. A value that is missing or malformed promises nothing. */

@@ -51,7 +51,7 @@ interface Difference {
   readonly path: Path;
   readonly before: Json | undefined;
   readonly after: Json | undefined;
-  /** Its text is not shown. */
+  /** The value is a cluster command, whose text is not shown. */
   readonly isCommand: boolean;
 }
 
@@ -106,7 +106,7 @@ const changeText = (old: string, now: string): string => {
 const REDACTED = /init|data|script|secret|token|password|key|args|env|command/i;
 const MAX_SHOWN_VALUE_LENGTH = 60;
 
-/** `undefined` when the value is not shown, empty when it is not set. */
+/** Returns a value for display: `undefined` when it is not shown, and empty when it is not set. */
 const valueText = (path: readonly string[], value: Json | undefined): string | undefined => {
   // A volume is often called "data".
   const keys = isOfVolume(path) ? path.slice(4) : path.slice(1);

@@ -6,6 +6,6 @@ export const CLUSTER_COMMAND_KEYS = ['Members', 'Leave', 'Remove', 'Stop', 'Reco
 /** The properties of the flavor `cluster` that only the control plane reads. */
 export const CLUSTER_RULE_KEYS = ['Quorum', 'Keep'] as const;
 
-/** Returns `CLUSTER_COMMANDS` if the flavor is `cluster`. A flavor plugin may use the same names for anything. */
+/** Returns `CLUSTER_COMMAND_KEYS` if the flavor is `cluster`. A flavor plugin may use the same names for anything. */
 export const clusterCommandsOf = (plugin: Json | undefined): readonly string[] =>
   plugin === 'cluster' ? CLUSTER_COMMAND_KEYS : [];

@@ -48,7 +48,10 @@ export const EC2_ONLY_COMMANDS = {
 export const needsEc2Text = (plugin: string, { lacks }: Ec2OnlyFeature): string =>
   `needs ${EC2_INSTANCE_PLUGIN}; ${plugin} has no ${lacks}`;
 
-/** @throws {RefusedError} for the group of an instance plugin. */
+/**
+ * Refuses a command that needs EC2.
+ * @throws {RefusedError} for the group of an instance plugin.
+ */
 export const requireEc2 = (
   spec: Pick<GroupSpec, 'instance'>,
   command: keyof typeof EC2_ONLY_COMMANDS,

@@ -22,9 +22,7 @@ export const nextEncryptionStep = (from: EncryptionStep, to: EncryptionStep): En
 export const declaredEncryption = (properties: Json): EncryptionStep | undefined =>
   parseEncryptionStep(isJsonObject(properties) ? properties.Encryption : undefined);
 
-/**
- * The Properties as stored. A plaintext cluster has no `Encryption` key.
- */
+/** Returns the Properties with this encryption step, as they are stored. A plaintext cluster has no `Encryption` key. */
 export const withEncryption = (properties: Json, step: EncryptionStep): Json => {
   if (!isJsonObject(properties)) return properties;
   const { Encryption: said, ...others } = properties;

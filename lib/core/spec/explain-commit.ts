@@ -8,9 +8,9 @@ export interface AllocationChange {
   readonly outdated: number;
   /** Members that a rolling update keeps. */
   readonly upToDate: number;
-  /** Instances that a shrink terminates, if some declared ones are missing. */
+  /** The number of instances that a shrink terminates, if some declared ones are missing. */
   readonly ends?: number;
-  /** Instances that a growth launches, if it adopts others. */
+  /** The number of instances that a growth launches, if it adopts others. */
   readonly adds?: number;
   /** New pets are launched while undeclared ones still run, also before a rolling update. */
   readonly addsFirst?: boolean;

@@ -26,7 +26,7 @@ export const healthCheckingFlavor = (flavor: PluginSpec): PluginSpec => {
     : flavor;
 };
 
-/** Reads PostgreSQL's `Version: "17"` as `17`. No release has accepted the text, so no stored config hash changes. */
+/** Reads PostgreSQL's `Version: "17"` as `17`, so that both spellings have the same config hash. */
 export const withNumericVersion = (part: JsonObject): JsonObject => {
   const { Plugin, Properties } = part;
   if (Plugin !== 'postgres' || !isJsonObject(Properties)) return part;

@@ -36,7 +36,7 @@ export const rpcResult = (plugin: string, answer: Json | undefined): JsonObject 
 const invalidAnswer = (plugin: string, what: string): UnansweredError =>
   new UnansweredError(`${plugin} answered with ${what}`);
 
-/** InfraKit's numbers. */
+/** The health that each of InfraKit's numbers stands for. */
 const HEALTH: Readonly<Record<number, HealthReport['health']>> = {
   0: 'unknown',
   1: 'healthy',

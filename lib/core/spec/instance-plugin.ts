@@ -11,7 +11,10 @@ export const LOCAL_INSTANCE_PLUGINS: readonly string[] = ['instance-docker', 'in
 export const missingPluginText = (plugin: string): string =>
   `this control plane has no instance plugin ${quotedValue(plugin)}${LOCAL_INSTANCE_PLUGINS.includes(plugin) ? `; it runs machines on your own computer, so only "holdfast up --instance-plugin ${plugin}" has it` : ''}`;
 
-/** `acme/proxmox`, or `instance-file` as in InfraKit. EC2's names and their neighbours are reserved. */
+/**
+ * Matches an instance plugin's name: `acme/proxmox`, or `instance-file` as in InfraKit. EC2's names and their neighbours are
+ * reserved.
+ */
 export const INSTANCE_PLUGIN_NAME_PATTERN =
   /^(?!(?:aws|holdfast|instance-aws)(?:\/|$))(?:instance-[a-z0-9][a-z0-9-]{0,39}|[a-z0-9][a-z0-9-]{0,39}\/[a-z0-9][a-z0-9-]{0,39})$/;
 
@@ -21,6 +24,6 @@ export const isInstancePluginName = (name: string): boolean => INSTANCE_PLUGIN_N
 export const instancePluginOf = ({ instance }: Pick<GroupSpec, 'instance'>): string | undefined =>
   instance.plugin === EC2_INSTANCE_PLUGIN ? undefined : instance.plugin;
 
-/** The source of a group's instances, for messages. */
+/** Returns the name of a group's provider, for messages: its instance plugin, or EC2. */
 export const instanceProviderName = (spec: Pick<GroupSpec, 'instance'>): string =>
   instancePluginOf(spec) ?? 'EC2';

@@ -60,7 +60,7 @@ export type ProvisionParams = {
   readonly Member?: string;
 };
 
-/** `ID` is the plugin's own, 1 to 256 printable characters. */
+/** The result of `Instance.Provision`. `ID` is the plugin's own ID of the instance, 1 to 256 printable characters. */
 export type ProvisionResult = { readonly ID: string };
 
 export type DestroyParams = {
@@ -79,7 +79,7 @@ export type DescribeParams = {
 
 export const PLUGIN_STATES = ['pending', 'running', 'stopped', 'ending', 'failed'] as const;
 
-/** Holdfast destroys an instance that has `failed`, and counts a failed launch. */
+/** The state of a plugin's instance. Holdfast terminates one that has `failed`, and counts a failed launch. */
 export type PluginState = (typeof PLUGIN_STATES)[number];
 
 export type PluginDescription = {
@@ -132,7 +132,7 @@ export type RunAnswer =
   /** The script did not run to its end. `Undelivered` promises that it never started. */
   | { readonly State: 'failed'; readonly Reason: string; readonly Undelivered?: boolean };
 
-/** By the plugin's IDs. An unknown command has no answers, which is not an error. */
+/** A command's answers, by the plugin's instance IDs. An unknown command has no answers, which is not an error. */
 export type ReadRunResult = { readonly Answers: Readonly<Record<string, RunAnswer>> };
 
 /** The capabilities that a plugin promises. A commit stores them with the revision. */
@@ -179,7 +179,7 @@ export const instanceRpcResult = (plugin: string, answer: Json): JsonObject => {
   }
 };
 
-/** Only `reconcile` may invoke a plugin's function through the `acts` alias. The other functions use `reads`. */
+/** The aliases of a plugin's function. Only `reconcile` may invoke it through `acts`. The other functions use `reads`. */
 export const PLUGIN_ALIASES = ['reads', 'acts'] as const;
 
 /**

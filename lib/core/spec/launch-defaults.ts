@@ -6,13 +6,16 @@ import { imageForInstanceType } from './instance-types.js';
 /** The pins that apply where an instance's properties state no value. */
 export type PinnedLaunchDefaults = Pick<PinnedValues, 'hopLimit' | 'rootDevices'>;
 
-/** Which of these is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
+/** The usual names of a root device. Which one is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
 export const ROOT_DEVICE_NAMES: readonly string[] = ['/dev/xvda', '/dev/sda1'];
 
 const inRequest = (properties: Json, ...path: readonly string[]): Json | undefined =>
   getAtPath(properties, ['RunInstancesInput', ...path]);
 
-/** A launch template gets no default, because a value in the request would override the template's. */
+/**
+ * Whether the properties name a launch template. Such a launch gets no default, because a value in the request would override the
+ * template's.
+ */
 export const hasLaunchTemplate = (properties: Json): boolean =>
   inRequest(properties, 'LaunchTemplate') !== undefined;
 

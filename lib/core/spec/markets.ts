@@ -42,5 +42,5 @@ export const spotPriceOfPool = (
       undefined,
     );
 
-/** EC2 names prices to the hundredth of a cent. */
+/** Formats a price in dollars. EC2 names prices to the hundredth of a cent. */
 export const spotPriceText = (amount: number): string => `$${amount.toFixed(4)}`;

@@ -5,7 +5,7 @@ export interface NetworkInterface {
   readonly id: string;
   readonly subnet: string;
   readonly zone: string;
-  /** Its primary private IPv4 address. */
+  /** The interface's primary private IPv4 address. */
   readonly address: string;
 }
 

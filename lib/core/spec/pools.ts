@@ -2,7 +2,7 @@ import type { LogicalId } from '../base/ids.js';
 import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../base/ip-range.js';
 import type { LaunchPool, Revision } from './group-spec.js';
 
-/** The most wanted pool whose subnet holds the address; `undefined` when none does or it is reserved there. */
+/** Returns the most preferred pool whose subnet contains the address; `undefined` when none does or it is reserved there. */
 export const poolForAddress = (ip: string, pools: readonly LaunchPool[]): LaunchPool | undefined =>
   pools.find(({ cidr }) => cidr !== undefined && isIpInCidr(ip, cidr) && !isAwsReservedIp(ip, cidr));
 

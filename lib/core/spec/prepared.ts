@@ -4,7 +4,7 @@ import type { PluginSpec, PreparedFlavorOutput, PreparedFlavorOutputs } from './
 
 export interface PrepareTarget {
   readonly flavor: PluginSpec;
-  /** Absent for cattle, which are prepared once for all. */
+  /** The pet's logical ID; absent for cattle, which are prepared once for all. */
   readonly slot?: LogicalId | undefined;
 }
 
@@ -20,7 +20,7 @@ export const preparedOutputFor = (
   return pin && { init: pins?.inits[pin.init] ?? '', tags: pin.tags };
 };
 
-/** Pins for exactly these places. */
+/** Builds the stored outputs of flavor plugins for exactly these flavors and logical IDs. */
 export const pinPreparedOutputs = (
   all: readonly (PrepareTarget & { readonly prepared: PreparedFlavorOutput })[],
 ): PreparedFlavorOutputs => {

@@ -27,7 +27,10 @@ const MAX_NAMED_REPAIRS = 5;
 
 const iso = (at: Instant): string => new Date(at).toISOString();
 
-/** A quorum has copies of a running member's data. A stopped member may be in a user's hands. */
+/**
+ * Whether the member's repair would lose data. A quorum has copies of a running member's data. A stopped member may be in a user's
+ * hands.
+ */
 const costsData = (
   { quorum, volumes, spec }: Revision,
   { member, outdated, finished }: ClassifiedMember,
@@ -57,7 +60,10 @@ const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): read
   );
 };
 
-/** No repair is announced during a freeze without an end, or while the cluster has no member list. */
+/**
+ * Announces a repair that will lose data. No repair is announced during a freeze without an end, or while the cluster has no member
+ * list.
+ */
 export const repairPendingProblem = (facts: Facts, now: Instant): Problem | undefined => {
   const { group, revision, cluster } = facts;
   const thawsAt = Math.max(
@@ -125,7 +131,7 @@ export const petReplacedAlarmEndsAt = (
     .flatMap(({ at = now, snapshots }) => (snapshots ? at + ALARMING_MS : []))
     .find((end) => now < end);
 
-/** Time alone ends this notice, so it needs no pass. */
+/** Returns the notice that repair has replaced pets without `Volumes`. Time alone ends it, so it needs no pass. */
 export const petReplacedNotices = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
   const shown = repairedPets.filter(({ at = now }) => now < at + SHOWN_MS);
   const [last, other] = shown;

@@ -1,9 +1,9 @@
-/** What keeps failing in the control plane (docs/internals/protocol/calls.md). */
+/** The repeated failures of the control plane's own calls (docs/internals/protocol/calls.md). */
 
 import type { Instant } from '../base/ids.js';
 import type { FunctionName } from '../deployment.js';
 
-/** `refused`: any other error of a service. `error`: an error of Holdfast's own code or data. */
+/** How a call has failed. `refused`: any other error of a service. `error`: an error of Holdfast's own code or data. */
 export type CallFailureKind = 'denied' | 'throttled' | 'unanswered' | 'refused' | 'error';
 
 /** A failure in one invocation. */
@@ -12,7 +12,7 @@ export interface ControlPlaneFailure {
   readonly action: string;
   readonly kind: CallFailureKind;
   readonly message: string;
-  /** It ended the pass or the invocation. */
+  /** The failure ended the pass or the invocation. */
   readonly isFatal?: boolean;
   readonly groups?: readonly string[];
 }
@@ -30,7 +30,10 @@ export interface ControlPlaneFailureSeries extends Omit<ControlPlaneFailure, 'gr
   readonly groups: readonly { readonly id: string; readonly until: Instant }[];
 }
 
-/** Longer than a pass's back-off, and than the wait for a rollout's next execution. */
+/**
+ * How long a series lasts without a further failure. It is longer than a pass's back-off, and than the wait for a rollout's next
+ * execution.
+ */
 export const FAILURE_SERIES_TTL_MS = 5 * 60_000;
 const LASTING = { ms: 2 * 60_000, times: 3 };
 /** These two limits bound the writes and the item's size, however many groups fail. */

@@ -46,8 +46,8 @@ const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean 
   rollout?.problem !== undefined && alarmOfProblem(rollout.problem) === 'RolloutsStuck';
 
 /**
- * Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. A problem
- * that is stored without one gets no time, so that an upgrade sends no message.
+ * Adds the time since which the rollout has raised its alarm. The sweep uses it to find the group that has raised that alarm first.
+ * A problem that is stored without one gets no time, so that an upgrade sends no message.
  */
 export const withRolloutAlarmClock = <Part extends Pick<GroupStatus, 'rollout'>>(
   before: Pick<GroupStatus, 'rollout'>,

@@ -9,7 +9,7 @@ import { findingByName } from '../problem/lasting-problems.js';
 import { alarmOfProblem, type Problem, type ProblemAlarm } from '../problem/problem.js';
 import { type GroupStateFacts, groupNoticesOf, groupState } from './group-state.js';
 
-/** A watched group, and the result of `alarmsOf` for it. */
+/** A watched group, and the result of `groupAlarmsOf` for it. */
 export interface AlarmingGroup {
   readonly id: GroupId;
   readonly facts: GroupStateFacts;

@@ -19,7 +19,7 @@ interface Facts {
 }
 
 const MAX_NAMED_BLOCKED = 7;
-/** These waits outlast a thaw. Any other can end once the group acts again. */
+/** The wait reasons that outlast a thaw. Any other wait can end once the group acts again. */
 const OUTLAST_THAW: readonly WaitReason[] = ['breaker', 'protection', 'repair-off', 'volume-full', 'tags'];
 
 /** Names the pets and quorum members that are terminated when a user ends the freeze, the breaker or the rollout's pause. */

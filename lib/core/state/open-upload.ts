@@ -8,13 +8,13 @@ export interface OpenUpload {
   /** When the first attempt began. */
   readonly since: Instant;
   readonly attempts: number;
-  /** Absent until an attempt has ended. A function that is killed stores none. */
+  /** The error of the last attempt; absent until an attempt has ended. A function that is killed stores none. */
   readonly error?: { readonly kind: 'refused' | 'failed'; readonly why: string; readonly namesFile?: true };
   /** The groups that the file declares, if it could be parsed. */
   readonly groups?: readonly string[];
 }
 
-/** `config-uploaded` has timed out by then. */
+/** The time after which `config-uploaded` has timed out. */
 const UNFINISHED_MS = FUNCTION_SETTINGS['config-uploaded'].timeoutSeconds * 1000;
 
 /** Returns the error that `status` shows, or `undefined` while the first attempt may still run. */

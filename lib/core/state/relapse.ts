@@ -1,7 +1,7 @@
 import type { Instant } from '../base/ids.js';
 import type { GroupStatus } from '../group/group-status.js';
 
-/** The sweep samples the divergence once a minute, so a group's own alarm can miss a shorter pause. */
+/** The longest pause of a divergence that a group's own alarm can miss, because the sweep samples it once a minute. */
 const UNSEEN_PAUSE_MS = 60_000;
 
 type Times = Pick<GroupStatus, 'divergentSince' | 'divergentUntil' | 'relapsingSince'>;

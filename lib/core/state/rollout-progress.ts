@@ -22,7 +22,7 @@ export interface RolloutProgress {
   /** The most verified members in that stage, and the fewest outdated ones since then. */
   readonly replaced: number;
   readonly outdated: number;
-  /** The patience runs from this time. */
+  /** The time from which a lack of progress is counted. */
   readonly at: Instant;
   readonly stuckSince?: Instant;
   readonly obstacle?: RolloutObstacle;
@@ -38,7 +38,10 @@ export const progressIfUnchanged = (
 ): RolloutProgress | undefined =>
   stored?.stage === stageOf(rollout) && rollout.replaced <= stored.replaced ? stored : undefined;
 
-/** `isMoving`: an outdated member of a sharded store has just refused to leave, as it does until its shards have moved. */
+/**
+ * Returns a rollout's furthest progress, and whether it is stuck. `isMoving`: an outdated member of a sharded store has just
+ * refused to leave, as it does until its shards have moved.
+ */
 export const nextRolloutProgress = (
   group: DeclaredConfig & {
     readonly orders: readonly LedgerOrder[];

@@ -51,7 +51,10 @@ export const rolloutStatusFields = (
   return { rollout: { status, stuck, problem: { ...found, why, ...back, ...cause } } };
 };
 
-/** A user who has rolled a release back does not expect new instances of it. */
+/**
+ * Adds a note if a withdrawn release still fills empty places. A user who has rolled a release back does not expect new instances
+ * of it.
+ */
 const withFallback = (group: GroupRecord, why: string): string => {
   const number = currentRollback(group) ? undefined : withdrawnFallbackNumber(group);
   return number === undefined
@@ -71,7 +74,10 @@ const failureDetails = (rollout: Rollout): Culprit & Pick<Problem, 'why'> => {
   return { why: `${rolloutFaultText(failure)}: ${failure.why}`, ...failedInstanceDetails(rollout, failure) };
 };
 
-/** The release may have caused the size, as with a wrong scaling target, and nothing lowers it again. */
+/**
+ * Adds a note if the rollback has not restored the size. The release may have caused the size, as with a wrong scaling target, and
+ * nothing lowers it again.
+ */
 const withUnrestoredSize = (
   { history, declared }: GroupRecord,
   details: ReturnType<typeof failureDetails>,

@@ -23,7 +23,7 @@ export interface StoredWait extends Pick<PendingWork, 'kind' | 'cause' | 'count'
   readonly listed?: true;
 }
 
-/** Groups a plan's waits by cause and reason. Those that need an operator come first, and quiet ones last. */
+/** Groups a plan's waits by cause and reason. Waits that need an operator come first, and quiet ones last. */
 export const summarizeWaits = (waits: readonly WaitingWork[]): readonly StoredWait[] => {
   const rank = ({ kind, quiet }: WaitingWork) => (kind === 'blocked' ? 0 : quiet ? 2 : 1);
   const groups = new Map<string, [WaitingWork, ...WaitingWork[]]>();

@@ -3,7 +3,7 @@ import { EC2_MAX_TAGS, isAwsTagKey, type ResourceTags } from './tag-limits.js';
 /** An instance or a volume. */
 export interface TaggedResource {
   readonly id: string;
-  /** Its tags in the last read, which may be stale. */
+  /** The resource's tags in the last read, which may be stale. */
   readonly shown: ResourceTags;
   /** This pass has created it, so `shown` is not stale. */
   readonly isCreated?: boolean;
@@ -30,7 +30,10 @@ export interface TagBatch {
 }
 
 export interface PlannedTagChanges {
-  /** Removals come first: they make room under EC2's limit, and a refused addition must not keep an access tag in place. */
+  /**
+   * The calls to make. Removals come first: they free tags under EC2's limit, and a refused addition must not keep an access tag in
+   * place.
+   */
   readonly batches: readonly TagBatch[];
   /** The resources whose read shows other tags than they should have. */
   readonly differing: ReadonlySet<string>;
@@ -72,7 +75,10 @@ export const planTagChanges = (
   return { batches: [...ofKind('remove'), ...ofKind('set')], differing, full };
 };
 
-/** Except at the change itself, a key counts only with the value that Holdfast wrote: with another, it is somebody else's tag by now. */
+/**
+ * Returns the keys that are no longer declared. Except at the change itself, a key counts only with the value that Holdfast wrote:
+ * with another, it is somebody else's tag by now.
+ */
 const keysThatLeft = (shown: ResourceTags, { declared, earlier, isNew }: WantedTags): readonly string[] => {
   const keys = earlier.flatMap(({ tags, wasAccepted }) =>
     Object.keys(tags).filter((key) => (isNew && wasAccepted) || shown[key] === tags[key]),

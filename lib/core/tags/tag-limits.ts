@@ -3,7 +3,7 @@ import { RESERVED_TAGS } from '../member/tags.js';
 
 export type ResourceTags = Readonly<Record<string, string>>;
 
-/** EC2 User Guide, "Tag restrictions". AWS's own tags do not count. */
+/** The most tags of one resource. AWS's own tags do not count (EC2 User Guide, "Tag restrictions"). */
 export const EC2_MAX_TAGS = 50;
 
 export const isAwsTagKey = (key: string): boolean => key.toLowerCase().startsWith('aws:');
@@ -12,7 +12,10 @@ export const isAwsTagKey = (key: string): boolean => key.toLowerCase().startsWit
 export const maxDeclaredTags = (hasWarmOrVolumes: boolean): number =>
   EC2_MAX_TAGS - RESERVED_TAGS.length - Number(hasWarmOrVolumes);
 
-/** EC2 User Guide, "View tags for your EC2 instances using instance metadata". */
+/**
+ * Whether a tag's key is allowed where instances read their tags as metadata (EC2 User Guide, "View tags for your EC2 instances
+ * using instance metadata").
+ */
 export const isMetadataSafeTagKey = (key: string): boolean =>
   /^[\w+=.,:@-]+$/.test(key) && !['.', '..', '_index'].includes(key);
 

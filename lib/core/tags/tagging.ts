@@ -5,9 +5,9 @@ import type { ResourceTags } from './tag-limits.js';
 
 /** One value of the key `Tags`. A set can have 17 KB, so the group's item only names a spec that holds it. */
 export interface TagSet {
-  /** See `tagSetId`. */
+  /** The hash of the set's tags; see `tagSetId`. */
   readonly id: string;
-  /** Absent for the empty set. */
+  /** The revision whose spec holds the tags; absent for the empty set. */
   readonly source?: { readonly revision: number; readonly specHash: SpecHash };
   /** EC2 has accepted the set in place, or even in a launch. */
   readonly accepted?: 'in-place' | 'launch';
@@ -54,7 +54,7 @@ interface Tagged {
   readonly createdAgain?: { readonly revision: number };
 }
 
-/** The set of a destroyed group with the same ID may remain on volumes, but is never launched. */
+/** Whether the set comes from a destroyed group with the same ID. It may remain on volumes, but is never launched. */
 const isInheritedTag = ({ createdAgain }: Tagged, { source }: TagSet): boolean =>
   source !== undefined && source.revision < (createdAgain?.revision ?? 0);
 
@@ -109,7 +109,7 @@ const withSets = (tagging: TaggingState, change: (set: TagSet, index: number) =>
   sets: bounded(tagging.sets.map(change)),
 });
 
-/** An order is about to use this set, so its keys will have to be removed unless it is the declared one. */
+/** Records that an order is about to use this tag set. Its keys will have to be removed unless it is the declared one. */
 export const taggingBeforeLaunch = (tagging: TaggingState, set: TagSet): TaggingState => {
   if (set.source === undefined) return tagging;
   const known = tagging.sets.find(({ id }) => id === set.id);
@@ -120,7 +120,7 @@ export const taggingBeforeLaunch = (tagging: TaggingState, set: TagSet): Tagging
   return withSets(tagging, (other) => (other === known ? present : other));
 };
 
-/** EC2 has created an instance, or only a volume, with this set. */
+/** Records that EC2 has created an instance, or only a volume, with this tag set. */
 export const taggingAfterLaunch = (
   tagging: TaggingState,
   id: string,
@@ -136,8 +136,8 @@ export const taggingAfterLaunch = (
 };
 
 /**
- * EC2 has refused a launch with the set `id`, without naming a reason that rules the tags out. The tags are `blamed` while another of
- * the `usable` sets can be tried. When all are refused, the refusal has another cause.
+ * Records that EC2 has refused a launch with the set `id`, without naming a reason that rules the tags out. The tags are `blamed`
+ * while another of the `usable` sets can be tried. When all are refused, the refusal has another cause.
  */
 export const taggingAfterLaunchRefusal = (
   tagging: TaggingState,

@@ -1,9 +1,9 @@
-/** Half of what Slack takes as one text (Block Kit, "Section block": 3,000 characters). */
+/** The longest text in a chat message: half of what Slack takes as one text (Block Kit, "Section block": 3,000 characters). */
 const MAX_CHAT_CHARACTERS = 1_500;
 
 /**
- * Slack reads these three as markup wherever they stand, and wants them so as text (Slack, "Formatting message text", "Escaping
- * text"). Anything else is text between backticks, which a backtick would end.
+ * The escapes for Slack, which reads `&`, `<` and `>` as markup wherever they stand (Slack, "Formatting message text", "Escaping
+ * text"). A backtick is replaced, because it would end the text between backticks.
  */
 const AS_TEXT: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': "'" };
 

@@ -1,2 +1,2 @@
-/** As people write it: 1,000. */
+/** Formats a number with thousands separators, such as 1,000. */
 export const withThousandsSeparators = (number: number): string => number.toLocaleString('en-US');

@@ -1,13 +1,13 @@
-/** Where something stands in a document: keys of objects and indexes of arrays, from the root. */
+/** A location in a document: keys of objects and indexes of arrays, from the root. */
 export type DocumentPath = readonly (string | number)[];
 
 const BARE = /^[A-Za-z0-9_$-]+$/;
 
-/** Longest key printed whole, and longest path printed whole: whoever writes more than that can still find it. */
+/** The longest key and the longest path that are printed in full. A user can still find a longer one by its beginning. */
 const MAX_PRINTED_KEY_LENGTH = 80;
 const MAX_PRINTED_PATH_LENGTH = 400;
 
-/** `groups.web.Properties.Init[2]`; a key that is no plain word stands as `["a key"]`. */
+/** Formats a path, such as `groups.web.Properties.Init[2]`. A key that is not a plain word is written as `["a key"]`. */
 export const pathText = (path: DocumentPath): string => {
   let text = '';
   for (const part of path) {

@@ -9,6 +9,6 @@ export const lastStderrMessage = (stderr: string): string => {
   return (line.startsWith(PREFIX) ? line.slice(PREFIX.length) : line).slice(0, 200);
 };
 
-/** Like `lastMessage`, but empty unless Holdfast's own script wrote the line. A user's command may print secrets. */
+/** Like `lastStderrMessage`, but empty unless Holdfast's own script wrote the line. A user's command may print secrets. */
 export const lastHoldfastMessage = (stderr: string): string =>
   lastLine(stderr).startsWith(PREFIX) ? lastStderrMessage(stderr) : '';

@@ -15,7 +15,7 @@ export const nearestSpelling = (word: string, candidates: readonly string[]): st
   return best?.candidate;
 };
 
-/** Longer words are no misspelling of a key, and the comparison is quadratic. */
+/** The longest word that is compared. A longer one is no misspelling of a key, and the comparison is quadratic. */
 const MAX_MISSPELLED_LENGTH = 100;
 
 const editsBetween = (a: string, b: string): number => {

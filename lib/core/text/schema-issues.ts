@@ -3,7 +3,7 @@ import { withThousandsSeparators } from './in-figures.js';
 import { type DocumentPath, truncateText } from './issue-path.js';
 import { nearestSpelling } from './nearest.js';
 
-/** A mistake with its place as a path. */
+/** A mistake in a document, and the path at which it is. */
 export interface DocumentMistake {
   readonly path: DocumentPath;
   readonly message: string;
@@ -15,7 +15,7 @@ export interface DocumentMistake {
 export interface SchemaFinding {
   readonly code?: string | undefined;
   readonly path: readonly PropertyKey[];
-  /** Ours when it begins with a lower-case letter; the library's own words otherwise. */
+  /** The message. It is Holdfast's own if it begins with a lower-case letter, and otherwise the library's. */
   readonly message: string;
   readonly keys?: readonly string[] | undefined;
   readonly expected?: string | undefined;
@@ -30,8 +30,8 @@ export interface SchemaFinding {
 }
 
 /**
- * Says what a schema library found in our words: what to change, the wrong value quoted, unknown keys with the nearest
- * known one. `jsonSchema` is asked for the known keys, and only when there is an unknown one.
+ * Translates a schema library's findings into Holdfast's messages: what to change, the wrong value quoted, unknown keys with the
+ * nearest known one. `jsonSchema` is called for the known keys, and only when there is an unknown one.
  */
 export const schemaMistakes = (
   findings: readonly SchemaFinding[],
@@ -63,7 +63,7 @@ const given = ({ code, message }: SchemaFinding, wrong: Json): string => {
   return counted && length !== undefined ? withThousandsSeparators(length) : quotedValue(wrong);
 };
 
-/** `unknown key "Alocation"; did you mean "Allocation"?` */
+/** Returns the mistake of an unknown key, such as `unknown key "Alocation"; did you mean "Allocation"?` */
 export const unknownKeyMistake = (
   path: DocumentPath,
   key: string,
@@ -106,7 +106,7 @@ const branch = ({ below }: PathTree, part: DocumentPath[number]): PathTree => {
 const isBelowMark = (tree: PathTree | undefined, [part, ...rest]: DocumentPath): boolean =>
   tree !== undefined && (tree.marked ?? (part !== undefined && isBelowMark(tree.below.get(part), rest)));
 
-/** A wrong value as people recognise it, never longer than a line. */
+/** Formats a wrong value for a message, never longer than a line. */
 export const quotedValue = (value: Json | undefined): string => {
   if (typeof value === 'string') return truncateText(JSON.stringify(truncateText(value, 60)), 80);
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
@@ -114,7 +114,7 @@ export const quotedValue = (value: Json | undefined): string => {
   return isJsonObject(value) ? 'an object' : String(value);
 };
 
-/** Names with commas between, cut where a line would get too long. */
+/** Joins names with commas, and cuts the text where a line would get too long. */
 export const commaListText = (names: readonly string[]): string => truncateText(names.join(', '), 300);
 
 export const valueAtPath = (value: Json | undefined, path: DocumentPath): Json | undefined => {

@@ -11,6 +11,9 @@ export const mappingsDeletedOnTermination = (
 export const deletedOnTerminationText = (instance: InstanceId, { volume }: DiskMapping): string =>
   `EC2 would delete ${volume} with ${instance}, because its attachment has DeleteOnTermination`;
 
-/** The arguments of `aws ec2` that clear the flag (EC2 User Guide, "Preserve data when an instance is terminated"). */
+/**
+ * Returns the arguments of `aws ec2` that clear a volume's `DeleteOnTermination` (EC2 User Guide, "Preserve data when an instance
+ * is terminated").
+ */
 export const preserveVolumeArguments = (instance: string, device: string): string =>
   `modify-instance-attribute --instance-id ${instance} --block-device-mappings 'DeviceName=${device},Ebs={DeleteOnTermination=false}'`;

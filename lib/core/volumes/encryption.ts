@@ -17,8 +17,8 @@ export const lacksDeclaredEncryption = (seen: Seen, { encrypted, kmsKey }: Decla
   (encrypted === true && !seen.encrypted) || (kmsKey !== undefined && hasKmsKey(seen, kmsKey) === false);
 
 /**
- * Whether an existing volume allows the change of its declared key from `old` to `next`. The new document may state what is true of the
- * volume, or take back what was false.
+ * Whether an existing volume allows the change of its declared key from `old` to `next`. The new document may state the volume's
+ * actual key, or remove a key that it does not have.
  */
 export const allowsKmsKeyChange = (seen: Seen, old: Declared, next: Declared): boolean => {
   if (next.kmsKey !== undefined) return hasKmsKey(seen, next.kmsKey) === true;

@@ -9,16 +9,19 @@ interface PetFacts {
   readonly revision: Pick<Revision, 'spec'>;
 }
 
-/** A new pet is judged this long before the end of its grace, so that the hold is on record when its repair is due. */
+/** A new pet is judged this long before the end of its grace, so that its full volume is on record when its repair is due. */
 const BEFORE_REPAIR_MS = 60_000;
-/** The hold ends this long after the grace, because the pet may have failed for another reason, which a repair would end. */
+/**
+ * A full volume blocks a pet's repair for at most this long after the grace, because the pet may have failed for another reason,
+ * which a repair would end.
+ */
 const MAX_FULL_VOLUME_HOLD_MS = 3_600_000;
 
 /**
- * Raises a pet's report of a full volume to `full`, which holds its repair, once a successor would fail in the same way. Some volumes are
- * always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space. A slow boot has not
- * failed yet. A pet is not held if a rollout has launched it, or its successor would have another config: the release may be at fault, or
- * may bring the fix.
+ * Raises a pet's report of a full volume to `full`, which blocks its repair, once a successor would fail in the same way. Some
+ * volumes are always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space. A slow
+ * boot has not failed yet. The repair is not blocked if a rollout has launched the pet, or its successor would have another config:
+ * the release may be at fault, or may bring the fix.
  */
 export const petDiskFault = (
   fault: DiskFault | undefined,

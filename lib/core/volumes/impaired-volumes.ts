@@ -8,7 +8,7 @@ export const MAX_IMPAIRED_VOLUMES = 20;
 export const storedImpairedVolumeMembers = (ids: readonly InstanceId[]): readonly InstanceId[] =>
   [...ids].sort().slice(0, MAX_IMPAIRED_VOLUMES);
 
-/** No repair follows, because a successor would need the same volume. */
+/** Returns the problem of members with an impaired volume. No repair follows, because a successor would need the same volume. */
 export const volumeImpairedProblem = (ids: readonly InstanceId[] = []): Problem | undefined =>
   ids[0] && {
     name: 'volume impaired',

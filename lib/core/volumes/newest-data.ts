@@ -26,7 +26,7 @@ export const hasStaleData = (group: Owner, revision: Declared, slot: LogicalId |
   return newest.length > 0 && !newest.some((record) => record.slot === slot);
 };
 
-/** Higher is newer; 0 if unknown. */
+/** Returns how recent a volume's data is: higher is newer, and 0 is unknown. */
 export const dataRecencyOf = ({ newest, staleSince = 0 }: VolumeRecord): number =>
   newest ? Number.MAX_SAFE_INTEGER : staleSince;
 
@@ -48,7 +48,10 @@ export const volumeNameOf = ({ volumes = [] }: Declared, folder: string): string
 export const withoutRecency = ({ newest: _, staleSince: __, ...record }: VolumeRecord): VolumeRecord =>
   record;
 
-/** The records with exactly these volumes as the newest; `undefined` if nothing changes. No volumes leave the order as it is. */
+/**
+ * Returns the records with exactly these volumes marked as the newest; `undefined` if nothing changes. An empty list changes
+ * nothing.
+ */
 export const withNewestVolumes = (
   records: readonly VolumeRecord[],
   ids: readonly VolumeId[],

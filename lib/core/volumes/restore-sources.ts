@@ -61,7 +61,10 @@ const refuse = (why: string): never => {
   throw new RefusedError(why);
 };
 
-/** @throws {RefusedError} with what to change. */
+/**
+ * Decides which volumes a restore creates, replaces and leaves unchanged for one pet.
+ * @throws {RefusedError} with what to change.
+ */
 export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): ChosenRestore => {
   const named = namedSources(wish, facts);
   const [owner = '', other] = new Set(named.map((it) => it.owner));
@@ -191,7 +194,10 @@ const namedSources = ({ from, only }: RestoreRequest, facts: RestoreFacts): read
   });
 };
 
-/** A volume that the pet's own instance is releasing counts as available, so that an undo can follow at once. */
+/**
+ * Refuses a volume that the restore cannot use. A volume that the pet's own instance is releasing counts as available, so that an
+ * undo can follow at once.
+ */
 const requireUsable = (
   { id, state, zone: actual, tags, attachments }: VolumeDescription,
   slot: LogicalId,
@@ -212,7 +218,10 @@ const requireUsable = (
   requireSpaceForRankTag(id, tags);
 };
 
-/** A pet is not launched until its restored volumes have their rank. @throws {RefusedError} */
+/**
+ * Refuses a resource that has too many tags to get its rank. A pet is not launched until its restored volumes have their rank.
+ * @throws {RefusedError}
+ */
 export const requireSpaceForRankTag = (
   what: string,
   tags: Readonly<Record<string, string>>,

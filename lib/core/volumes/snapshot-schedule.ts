@@ -1,4 +1,4 @@
-/** When a member gets its sets. The schedule is on its record, so no listing can make a set due or late. */
+/** When a member gets its snapshot sets. The schedule is on its record, so no listing can make a set due or late. */
 
 import type { Instant, LogicalId, VolumeId } from '../base/ids.js';
 import {
@@ -14,7 +14,7 @@ import { type SnapshotDescription, type SnapshotPolicy, snapshotSetState } from 
 /** A user's request for a manual set of one pet, or of each. */
 export interface SnapshotSetRequest {
   readonly set: string;
-  /** Unique in its group. */
+  /** The time of the request. It is unique in its group. */
   readonly at: Instant;
   readonly slot?: LogicalId;
 }
@@ -22,28 +22,34 @@ export interface SnapshotSetRequest {
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const RETRY_MS = 5 * MINUTE_MS;
-/** AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go, pull request 1284). */
+/**
+ * The least time between two snapshot sets. AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go,
+ * pull request 1284).
+ */
 const SET_GAP_MS = 16_000;
-/** A completed set allows a removal for this long. */
+/** A completed snapshot set allows a removal for this long. */
 export const SNAPSHOT_FRESH_MS = 15 * MINUTE_MS;
-/** A request that no pass has served within this time lapses. */
+/** A snapshot request expires if no pass has handled it within this time. */
 export const SNAPSHOT_REQUEST_TTL_MS = HOUR_MS;
 
-/** The control plane may snapshot only instances with its tags. */
+/** Whether the member is a live pet that can be snapshotted. The control plane may snapshot only instances with its tags. */
 export const canSnapshot = (member: InstanceRecord): boolean =>
   isLiveMember(member) && member.logicalId !== undefined && !member.untagged;
 
-/** From when a member may have data. A failing release launches many instances that never have any. */
+/** Returns from when a member may have data to snapshot. A failing release launches many instances that never have any. */
 export const firstSnapshotDueAt = (member: InstanceRecord): Instant =>
   wasEverHealthy(member) ? 0 : member.launchedAt + HOUR_MS;
 
-/** EC2's launch time is that of the last start, so it says nothing about the disks of an adopted instance. */
+/**
+ * Whether Holdfast launched the instance less than an hour ago. EC2's launch time is that of the last start, so it says nothing
+ * about the disks of an adopted instance.
+ */
 export const hasYoungDisks = ({ adoptedUnder, launchedAt }: InstanceRecord, now: Instant): boolean =>
   adoptedUnder === undefined && now - launchedAt < HOUR_MS;
 
 /** Which of an instance's disks make a set. */
 export interface SnapshotSetDisks {
-  /** It has volumes of `Volumes`, so its root disk is left out. */
+  /** The instance has volumes of `Volumes`, so its root disk is left out. */
   readonly hasVolumes: boolean;
   /** Attached volumes that belong to somebody else, and outlive the instance. */
   readonly others: readonly VolumeId[];
@@ -52,7 +58,10 @@ export interface SnapshotSetDisks {
   readonly isEmpty: boolean;
 }
 
-/** @param kept the group's volumes, by record or by tags. After the loss of the table, only the tags show them at first. */
+/**
+ * Returns which of an instance's disks a snapshot set covers.
+ * @param kept the group's volumes, by record or by tags. After the loss of the table, only the tags show them at first.
+ */
 export const disksToSnapshot = (
   { disks }: InstanceRecord,
   { volumes = [], deletedOnTermination = [] }: Pick<InstanceDescription, 'volumes' | 'deletedOnTermination'>,
@@ -84,7 +93,10 @@ interface SetFacts {
   readonly isAwaited: boolean;
 }
 
-/** A manual set waits for no other. A pending set holds every other one back, because EC2 allows only a few at once. */
+/**
+ * Returns a member's next snapshot set. A manual set waits for no other. A pending set delays every other one, because EC2 allows
+ * only a few at once.
+ */
 export const nextSnapshotSet = (
   { snapshots = {}, logicalId, launchedAt }: InstanceRecord,
   { policy, requests, isAwaited }: SetFacts,

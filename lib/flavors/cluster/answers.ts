@@ -7,29 +7,35 @@ import type { QuorumMode } from './quorum.js';
 
 const STAGES = ['booting', 'held', 'waiting', 'starting', 'failed', 'started'] as const;
 
-/** One member and its answer to `look.sh`. */
+/** One member, and its answer to the health check script `look.sh`. */
 export interface ClusterMemberAnswer {
   readonly member: FlavorMember;
   readonly address: string;
-  /** `held`: it waits for a member with newer data. `silent`: no readable answer. `abandoned`: a recovery on another member has left it out. */
+  /**
+   * How far the member's boot is. `held`: it waits for a member with newer data. `silent`: it gave no readable answer. `abandoned`:
+   * a recovery on another member has left it out.
+   */
   readonly stage: (typeof STAGES)[number] | 'silent' | 'abandoned';
-  /** A phrase when `booting` or `failed`, and maybe when `starting`. When `started`, why it could: `founding`, `admitted` or `returned`. */
+  /**
+   * A description when the stage is `booting` or `failed`, and sometimes when `starting`. When `started`, why the member was
+   * allowed to start: `founding`, `admitted` or `returned`.
+   */
   readonly detail: string;
-  /** It is `starting`, and restores an archive first. */
+  /** Whether the member is `starting`, and restores an archive first. */
   readonly isRestoring: boolean;
-  /** It has not started, and has data that a recovery can use. */
+  /** Whether the member has not started, and has data that a recovery can use. */
   readonly hasOldData: boolean;
-  /** It started although another member had newer data. */
+  /** Whether the member started although another one had newer data. */
   readonly wasStale: boolean;
-  /** It is making up for the time that it waited. */
+  /** Whether the member has extra time to start, which makes up for the time that it waited. */
   readonly hasGrace: boolean;
-  /** The words that a recovery on this member has left: the instances that it left out, and its `recoveryMark`. */
+  /** The record that a recovery has left on this member: the instances that it left out, and its `recoveryMark`. */
   readonly abandons: readonly string[];
   /** The user's commands that are not valid bash, with bash's messages. */
   readonly syntaxErrors?: string;
-  /** The rest is set when it has `started`. */
+  /** The member list that it printed. This field and the following ones are set only when the stage is `started`. */
   readonly list?: ParsedMemberList;
-  /** Its own log shows that it can never catch up. Only the `Members` of `postgres` says so. */
+  /** Why the member can never catch up, according to its own log. Only the `Members` command of `postgres` reports this. */
   readonly stuck?: StuckReplicaReason | undefined;
   readonly exitCode?: number;
   readonly output?: string;
@@ -105,7 +111,10 @@ export const usableMemberLists = (
 ): readonly (readonly ListedClusterMember[])[] =>
   answers.flatMap(({ list }) => (list?.kind === 'usable' ? [list.members] : []));
 
-/** An entry that says `Copying` can be about this instance, and not about its predecessor. `Init` itself may run the copy. */
+/**
+ * Whether a list entry that says `Copying` can be about this instance, and not about its predecessor. `Init` itself may run the
+ * copy.
+ */
 export const mayBeCopyingData = ({ stage, member, stuck }: ClusterMemberAnswer): boolean =>
   !member.isDown && !stuck && (stage === 'starting' || stage === 'started' || stage === 'silent');
 
@@ -134,10 +143,16 @@ export function memberStateText({ stage, detail, list, hasOldData }: ClusterMemb
 export const flavorMemberAddress = ({ logicalId, privateIp }: FlavorMember): string =>
   logicalId ?? privateIp ?? '';
 
-/** `timeout` exits with 124, or with 137 when it has to kill (GNU coreutils, "timeout invocation"). */
+/**
+ * Whether the exit code means a timeout. `timeout` exits with 124, or with 137 when it has to kill (GNU coreutils, "timeout
+ * invocation").
+ */
 const isTimeout = (exitCode: number): boolean => exitCode === 124 || exitCode === 137;
 
-/** The `Members` of `postgres` is not the user's, so it says in words why it has failed. */
+/**
+ * Matches the reason that the `Members` command of `postgres` prints when it fails. That command is Holdfast's, so its text may be
+ * quoted.
+ */
 const OWN_REASON = /^holdfast: (Patroni [a-z ]{1,40})$/;
 
 const failure = (exitCode: number, error: string): ParsedMemberList => ({
@@ -147,7 +162,7 @@ const failure = (exitCode: number, error: string): ParsedMemberList => ({
     : (OWN_REASON.exec(error)?.[1] ?? `Members exited with ${exitCode}`),
 });
 
-/** The lines by their first word; none unless the answer is complete. */
+/** Returns the output's lines by their first word, or none if the output is incomplete. */
 function fieldsOf(output: NodeOutput | undefined): ReadonlyMap<string, string> {
   const lines = output?.exitCode === 0 ? output.stdout.trimEnd().split('\n') : [];
   return new Map(lines.at(-1) === `end ${lines.length - 1}` ? lines.map(firstWord) : []);

@@ -11,7 +11,7 @@ export const clusterBootScript = compactScript(
   './boot.sh',
 );
 
-/** For a member whose volume comes from the group's snapshot. */
+/** The boot script of a member whose volume comes from the group's snapshot. */
 export const restoredClusterBootScript = compactScript(
   import.meta.url,
   '../node/node.sh',
@@ -20,7 +20,10 @@ export const restoredClusterBootScript = compactScript(
   './boot.sh',
 );
 
-/** When each command is killed. A pass waits 10 s for a health check, 15 s for a removal, and `DrainTimeout` for a drain. */
+/**
+ * The seconds after which each command is killed. A pass waits 10 s for a health check, 15 s for a removal, and `DrainTimeout` for
+ * a drain.
+ */
 export const COMMAND_TIMEOUT_SECONDS = {
   Members: 7,
   Admit: 10,

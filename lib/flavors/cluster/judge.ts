@@ -6,8 +6,9 @@ import { type ClusterMemberAnswer, mayBeCopyingData, memberStateText, usableMemb
 import type { ClusterLeadership } from './leader.js';
 
 /**
- * A member is healthy if its own list is usable and all usable lists show a healthy voter. It is unhealthy if none of them does.
- * With `Quorum: leader`, the lists count only when they confirm a leader, and a replica need not vote.
+ * Returns each member's health. A member is healthy if its own list is usable and all usable lists show it as a healthy voter. It
+ * is unhealthy if none of them does. With `Quorum: leader`, the lists count only when they confirm a leader, and a replica need not
+ * vote.
  */
 export function judgeClusterMembers(
   answers: readonly ClusterMemberAnswer[],
@@ -26,10 +27,10 @@ export function judgeClusterMembers(
   );
 }
 
-/** Not a reason to terminate the member, even if it has never been healthy. */
+/** Returns an unknown health that is no reason to terminate the member, even if it has never been healthy. */
 const inconclusive = (reason: string): HealthReport => ({ health: 'unknown', reason, unanswered: true });
 
-/** `entries` has the member's entry in each usable list. */
+/** Returns one member's health. `entries` has the member's entry in each usable list. */
 function reportOf(
   answer: ClusterMemberAnswer,
   entries: readonly (ListedClusterMember | undefined)[],
@@ -46,7 +47,7 @@ function reportOf(
   if (entries.length === 0)
     return stage === 'started' ? inconclusive(state) : { health: 'unknown', reason: state };
   if (stage === 'abandoned' || stage === 'failed') return { health: 'unhealthy', reason: state };
-  // A successor would get the same data.
+  // A stuck replica is not replaced, because its successor would get the same data.
   if (answer.stuck) return inconclusive(stuckReplicaText(answer.stuck));
   if (mayBeCopyingData(answer) && entries.some((entry) => entry?.copying))
     return inconclusive('copying data, or catching up');

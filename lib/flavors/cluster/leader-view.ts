@@ -60,7 +60,10 @@ export function leaderClusterView(
   }
 }
 
-/** One member copies at a time. An empty member cannot outvote the leader, so a silent, failed or stuck one holds no other back. */
+/**
+ * Whether another replica may join. One member copies data at a time. An empty member cannot outvote the leader, so a silent,
+ * failed or stuck one blocks no other.
+ */
 const canAdmitReplica: CanAdmitMember = (answers, members) =>
   !answers.some(
     ({ member, address, stage, stuck }) =>
@@ -70,7 +73,7 @@ const canAdmitReplica: CanAdmitMember = (answers, members) =>
       !members.some((entry) => entry.address === address && entry.reachable),
   );
 
-/** One stuck replica is reported at a time, because each copy loads the leader. */
+/** Returns the first stuck replica. Only one is reported at a time, because each copy loads the leader. */
 function stuckIn(answers: readonly ClusterMemberAnswer[]) {
   const [first] = answers
     .flatMap(({ member, address, stuck }) => (stuck ? { instance: member.id, address, reason: stuck } : []))
@@ -78,7 +81,10 @@ function stuckIn(answers: readonly ClusterMemberAnswer[]) {
   return first && { stuck: first };
 }
 
-/** The members that the leader lists as healthy. For an instance that has not shown its data, the entry may be its predecessor's. */
+/**
+ * Returns the members with current data: those that the leader lists as healthy. An instance that has not shown its data is left
+ * out, because the entry may be its predecessor's.
+ */
 function currentAfter(
   answers: readonly ClusterMemberAnswer[],
   leader: ClusterMemberAnswer,
@@ -96,7 +102,10 @@ function currentAfter(
   };
 }
 
-/** A failing `Members` may only be a wrong command. It counts as a loss when members with data are missing too. */
+/**
+ * Returns why the cluster has no leader, or `undefined` if that is not certain. A failing `Members` may only be a wrong command, so
+ * it counts only when members with data are missing too.
+ */
 function whyLost(answers: readonly ClusterMemberAnswer[], declared: readonly string[]): string | undefined {
   if (answers.some(({ list }) => list?.kind === 'unusable' && list.claimsQuorum)) return undefined;
   const witness = answers.find(({ list }) => list?.kind === 'no quorum');

@@ -13,17 +13,20 @@ export type ClusterLeadership =
   | { readonly kind: 'unconfirmed'; readonly reason: string; readonly outnumberedBy?: readonly InstanceId[] }
   | { readonly kind: 'several'; readonly reason: string; readonly leaders: readonly InstanceId[] };
 
-/** The word by which a recovery overrules this set of current members, and no later one. */
+/** Returns the marker with which a recovery overrules this version of the stored set of current members, and no later version. */
 export const recoveryMark = (stored: MembersWithCurrentData | undefined): string =>
   `current-${stored?.version ?? 0}`;
 
-/** The survivor of a recovery that the stored set does not reflect yet. */
+/** Returns the survivor of a recovery that the stored set of current members does not reflect yet. */
 export const findRecoverySurvivor = (
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
 ) => answers.find(({ stage, abandons }) => stage === 'started' && abandons.includes(recoveryMark(stored)));
 
-/** Returns the test for a current member. A successor inherits that only with the data. */
+/**
+ * Returns a predicate for whether a member has current data. A successor counts as current only if it has returned with its
+ * predecessor's data.
+ */
 export function hasCurrentDataPredicate(
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
@@ -94,7 +97,7 @@ export const memberListEntryOf = (
 const cannotLead = ({ stage }: ClusterMemberAnswer): boolean =>
   ['held', 'waiting', 'abandoned'].includes(stage);
 
-/** The current members that have started, and that name no leader or one that is held. */
+/** Returns the started members with current data that name no leader, or a leader that waits for newer data. */
 export function membersWithoutLeader(
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
@@ -113,7 +116,10 @@ const leadersNamedBy = ({ list }: ClusterMemberAnswer): readonly string[] => {
     : [];
 };
 
-/** A list may still name a leader that is terminated or has stepped down. That is no second leader. */
+/**
+ * Returns the leadership when the lists name different leaders. A leader that is terminated or has stepped down may still be
+ * listed, and does not count as a second one.
+ */
 function disagreement(
   named: readonly string[],
   at: (address: string) => ClusterMemberAnswer | undefined,

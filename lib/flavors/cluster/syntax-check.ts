@@ -4,8 +4,8 @@ import { CLUSTER_COMMAND_KEYS } from '../../core/spec/cluster-commands.js';
 type Commands = Partial<Record<(typeof CLUSTER_COMMAND_KEYS)[number], string>>;
 
 /**
- * Comments to append to `Members`, one for each other command, whose syntax `look.sh` checks. A released document takes no new
- * parameter, and its earlier versions ignore comments. A record separator stands for each line end.
+ * Returns comments to append to `Members`, one for each other command, whose syntax `look.sh` checks. They are comments because a
+ * released document takes no new parameter. A record separator stands for each line end.
  */
 export const syntaxCheckComments = (commands: Commands): string =>
   CLUSTER_COMMAND_KEYS.flatMap((name) => {

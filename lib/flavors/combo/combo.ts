@@ -210,7 +210,10 @@ const notHere = (plugin: string, index: number, known: FlavorRegistry): InputIss
 const answerTo = (answer: ProbeAnswer, index: number): ProbeAnswer =>
   (answer.kind === 'several' ? answer.answers[index] : undefined) ?? { kind: 'several', answers: [] };
 
-/** As in InfraKit, the first report that is not healthy decides. Outside a quorum, a failure outweighs an unknown. */
+/**
+ * Combines the parts' health reports. As in InfraKit, the first report that is not healthy decides. Outside a quorum, an unhealthy
+ * report outweighs an unknown one.
+ */
 const verdict = (reports: readonly HealthReport[], isQuorum: boolean): HealthReport => {
   const failed = isQuorum ? undefined : reports.find(({ health }) => health === 'unhealthy');
   const unwell = failed ?? reports.find(({ health }) => health !== 'healthy');

@@ -39,7 +39,10 @@ export const partConflictIssues = (
   ];
 };
 
-/** Built-in scripts need bash, and the first shebang decides the shell of the joined script. */
+/**
+ * Reports a first shebang that is not bash. Built-in scripts need bash, and the first shebang decides the shell of the joined
+ * script.
+ */
 const shellIssues = (scripts: readonly { readonly index: number; readonly init: string }[]) => {
   const [first, ...others] = scripts;
   const shell = /^#!.*/.exec(first?.init ?? '')?.[0];

@@ -21,9 +21,9 @@ const containerdCheckDocument: NodeDocument = defineDocument({
 });
 
 /**
- * Instances that run one OCI image without Docker. Healthy means that the task which the boot script started runs and
- * passes its probe; an instance whose task has exited is replaced, not restarted. Members are independent: nothing to
- * drain, no quorum.
+ * The flavor for instances that run one OCI image without Docker. An instance is healthy if the task that the boot script started
+ * runs and passes its probe; one whose task has exited is replaced, not restarted. Members are independent, so there is no drain
+ * and no quorum.
  */
 export const containerdFlavor: Flavor = {
   name: 'containerd',

@@ -8,15 +8,15 @@ const CONTAINERD_CHECK_OUTPUT =
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 const unhealthy = (reason: string): HealthReport => ({ health: 'unhealthy', reason });
 
-/** The reason why the boot script waits, or has ended. The notes on disks come before it, and are no such reason. */
+/** Returns why the boot script waits or has ended, as a suffix for a health reason. Its earlier notes about disks are ignored. */
 const bootNoteOf = ({ stderr }: NodeOutput): string => {
   const note = lastHoldfastMessage(stderr);
   return /^(?:$|disk |old-data )/.test(note) ? '' : `; ${note}`;
 };
 
 /**
- * Judges by the node's own report, the only source for its task. Nothing restarts a task that has exited, so its
- * instance must be replaced; a paused task is left for the operator to resume.
+ * Returns a node's health from its own report, which is the only source for its task. Nothing restarts a task that has exited, so
+ * its instance must be replaced; a paused task is left for the operator to resume.
  */
 export const judgeContainerdCheck = (output: NodeOutput | undefined): HealthReport => {
   if (output === undefined) return unknown('did not answer');

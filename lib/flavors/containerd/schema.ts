@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { httpCheckSchema, tcpCheckSchema } from '../node/port-checks.js';
 
-/** `<account>.dkr.ecr.<region>.<domain of a partition>/<repository>:<tag>`, or with a digest. */
+/** Matches an image in ECR: `<account>.dkr.ecr.<region>.<domain of a partition>/<repository>:<tag>`, or with a digest. */
 const ECR = /^\d{12}\.dkr\.ecr(?:-fips)?\.[a-z0-9-]+\.amazonaws\.(?:com(?:\.cn)?|eu)\/./;
 /** A fully qualified image reference, as containerd requires: host, repository, and tag or digest. */
 const REFERENCE =

@@ -12,9 +12,9 @@ import {
 } from './witnesses.js';
 
 /**
- * A voter is healthy if it has just read through a quorum and another such voter lists it; or if it is the only voter
- * beside the `old` members of a joined cluster, which are not checked.
- * A member is unhealthy only if all other such voters report it as not listed, a learner, or unable to read.
+ * Returns each member's health. A voter is healthy if it has just read through a quorum and another such voter lists it; or if it
+ * is the only voter beside the `old` members of a joined cluster, which are not checked. A member is unhealthy only if all other
+ * such voters report it as not listed, a learner, or unable to read.
  */
 export const judgeEtcdMembers = (
   members: readonly FlavorMember[],
@@ -78,10 +78,13 @@ const byOthers = (
   return own === undefined ? UNHEARD : unknown(`${unanswered(own)}, though others reach it`);
 };
 
-/** Other members reach it, so only the health check was lost. */
+/** The report for a silent member that other members reach, so that only its health check was lost. */
 const UNHEARD: HealthReport = { health: 'unknown', reason: 'it did not answer', unanswered: true };
 
-/** Other members form its quorum, so only their answers are missing: that is no reason to replace it. */
+/**
+ * The report for a member that reads through a quorum, but that no other member has confirmed. Only their answers are missing,
+ * which is no reason to replace it.
+ */
 const UNCONFIRMED: HealthReport = {
   health: 'unknown',
   reason: 'it reads through a quorum; no other member confirmed that it is listed',

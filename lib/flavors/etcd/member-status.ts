@@ -4,7 +4,7 @@ import { NOT_IN_CLUSTER_EXIT_CODE, QUORUM_LOST_EXIT_CODE } from '../node/boot-sc
 
 const STATES = ['leader', 'follower', 'unstarted', 'unreachable'] as const;
 
-/** A line of a member's list. Ids are hexadecimal text: 64 bits do not fit a JavaScript number. */
+/** One entry of etcd's member list. IDs are hexadecimal text, because 64 bits do not fit a JavaScript number. */
 export interface ListedEtcdMember {
   readonly id: string;
   readonly address: string | undefined;
@@ -24,7 +24,7 @@ export interface EtcdMemberReport {
   readonly alarms: readonly string[];
 }
 
-/** One node's answer. */
+/** One node's answer to the health check. */
 export type EtcdCheckAnswer =
   | { readonly kind: 'look'; readonly look: EtcdMemberReport }
   /** The member runs, and sees no quorum. */
@@ -33,7 +33,10 @@ export type EtcdCheckAnswer =
   | { readonly kind: 'unfounded'; readonly reason: string }
   | { readonly kind: 'cannot-say'; readonly reason: string };
 
-/** @returns `undefined` for output that is truncated or malformed. */
+/**
+ * Parses a node's answer to the health check.
+ * @returns `undefined` for output that is truncated or malformed.
+ */
 export const parseEtcdAnswer = ({ exitCode, stdout, stderr }: NodeOutput): EtcdCheckAnswer | undefined => {
   const lines = completeLines(stdout);
   if (exitCode === NOT_IN_CLUSTER_EXIT_CODE)

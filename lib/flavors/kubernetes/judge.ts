@@ -15,7 +15,7 @@ import {
 const outputsOf = (answer: ProbeAnswer): readonly NodeOutput[] =>
   answer.kind === 'output' ? [...answer.byInstance.values()] : [];
 
-/** Every API server reads through the quorum, so the first complete answer is as good as any other. */
+/** Returns the first complete report. Every API server reads through the quorum, so it is as good as any other. */
 const firstCompleteReport = (answer: ProbeAnswer): KubernetesClusterReport | undefined =>
   outputsOf(answer).flatMap((output) => parseKubernetesReport(output) ?? [])[0];
 
@@ -79,23 +79,26 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
   ...(own?.state === 'leader' ? { leader: true } : {}),
 });
 
-/** Matches the output of `kubernetes-look`. */
+/** Whether the output of `kubernetes-look` says that no cluster was founded yet. */
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
   exitCode === NOT_IN_CLUSTER_EXIT_CODE && stdout.trim() === 'cluster none';
 
-/** These match the errors of `kubernetes-look` before it asks the API server, when that fails, and after it has listed the nodes. */
+/** The errors that `kubernetes-look` prints before it calls the API server, when that call fails, and after it has listed the nodes. */
 const NOT_ASKED = 'the metadata service does not answer';
 const SERVER_DOWN = 'its API server does not answer';
 const HAS_LISTED = 'its etcd does not answer';
 
-/** An API server has answered, or one was not asked and those that are down are no majority. */
+/** Whether the cluster may be up: an API server has answered, or one was not called and the servers that are down are no majority. */
 const mayServe = (outputs: readonly NodeOutput[]): boolean => {
   const errors = outputs.map(({ stderr }) => lastHoldfastMessage(stderr));
   const down = errors.filter((it) => it === SERVER_DOWN).length;
   return errors.includes(HAS_LISTED) || (errors.includes(NOT_ASKED) && down * 2 <= errors.length);
 };
 
-/** Nodes, and members of etcd that have none. The control plane votes, through its etcd. */
+/**
+ * Returns the cluster's members: its nodes, and the etcd members that have no node. Control plane nodes vote through their etcd
+ * members.
+ */
 export const kubernetesClusterView = (answer: ProbeAnswer): ClusterView | undefined => {
   const look = firstCompleteReport(answer);
   if (look === undefined) {

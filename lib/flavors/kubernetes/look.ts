@@ -21,13 +21,13 @@ export interface EtcdMember {
   readonly state?: 'leader' | 'follower' | 'unreachable';
 }
 
-/** The answer of `kubernetes-look`; see `look.sh`. */
+/** The output of the health check document `kubernetes-look`; see `look.sh`. */
 export interface KubernetesClusterReport {
   readonly nodes: readonly KubernetesNode[];
   readonly members: readonly EtcdMember[];
 }
 
-/** Returns `undefined` for missing, truncated or unrelated output. */
+/** Parses the output of `kubernetes-look`. Returns `undefined` for missing, truncated or unrelated output. */
 export const parseKubernetesReport = (
   output: NodeOutput | undefined,
 ): KubernetesClusterReport | undefined => {

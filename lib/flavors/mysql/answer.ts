@@ -44,7 +44,7 @@ export interface GaleraReports {
    * than one.
    */
   readonly primary: readonly GaleraView[];
-  /** Members of different clusters each report a primary component. */
+  /** Whether members of different clusters each report a primary component. */
   readonly divided: boolean;
   readonly outputs: ReadonlyMap<InstanceId, NodeOutput>;
 }

@@ -5,12 +5,12 @@ import type { GaleraReports } from './answer.js';
 const notes = (output: NodeOutput | undefined, line: string): boolean =>
   output?.stderr.split('\n').includes(`holdfast: ${line}`) ?? false;
 
-/** The member's own check hangs, and it is neither a donor nor a joiner; see `look.sh`. */
+/** Whether the member's own check hangs while it is neither a donor nor a joiner; see `look.sh`. */
 export const isGaleraCheckStalled = (output: NodeOutput | undefined): boolean => notes(output, 'stalled');
 
 /**
- * All other members of the primary component, a majority of the `declared` ones, get no answer from this address. They must all be
- * Synced: otherwise the member may be the other side of a state transfer.
+ * Whether all other members of the primary component, a majority of the `declared` ones, get no answer from this address. They must
+ * all be Synced: otherwise the member may be the other side of a state transfer.
  */
 export const isUnreachableFromAllPeers = (
   address: string | undefined,

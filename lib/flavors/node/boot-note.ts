@@ -2,7 +2,10 @@ import { bootNoteIn } from '../../core/member/boot-note.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 
-/** Adds what the member's boot script waits for, if its own health check has printed that. The health stays as it is. */
+/**
+ * Adds the reason why the member's boot script waits to a report, if the member's health check has printed one. The health stays as
+ * it is.
+ */
 export const withBootNote = (report: HealthReport, own: NodeOutput | undefined): HealthReport => {
   const note = bootNoteIn(own?.stderr);
   return note === undefined || report.health === 'healthy' || report.reason.includes(note)

@@ -44,7 +44,7 @@ export const memberAddressIssues = (
 /** The hash of the empty file, for examples. */
 const SHA256_EXAMPLE = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
-/** Where a node gets software that its image lacks. */
+/** Returns the schema of the archive from which a node downloads software that its image lacks. */
 export const softwareArchiveSchema = (words: {
   readonly url: string;
   readonly description: string;

@@ -10,13 +10,17 @@ const mountDisks = compactScript(import.meta.url, './disks.sh');
 const replacedBy = (script: string): string =>
   [...script.matchAll(/^Replaces='([\w. -]+)'$/gm)].map(([, units]) => units).join(' ');
 
-/** cloud-init keeps a folder of this name for each instance id, so an instance of an image of this one starts anew. */
+/**
+ * cloud-init's folder for the current instance. Each instance ID has its own, so an instance that is launched from an image of this
+ * one starts anew.
+ */
 const INSTANCE = '/var/lib/cloud/instance';
 
 /**
- * cloud-init runs a boothook at every boot, in `cloud-init.service`: before `network-online.target`, and on Debian and Ubuntu before
- * `sysinit.target` (cloud-init, `systemd/cloud-init.service.tmpl`). Version 22 swallows its output (`handlers/boot_hook.py`). The
- * script is left where cloud-init finds user scripts, and so runs at its usual time.
+ * Wraps the mounts in a boothook. cloud-init runs a boothook at every boot, in `cloud-init.service`: before
+ * `network-online.target`, and on Debian and Ubuntu before `sysinit.target` (cloud-init, `systemd/cloud-init.service.tmpl`).
+ * Version 22 swallows its output (`handlers/boot_hook.py`). The script is left where cloud-init finds user scripts, and so runs at
+ * its usual time.
  */
 const asBoothook = (mounts: string, script: string): string =>
   [

@@ -2,23 +2,26 @@ import { DEADLINE_CHECK_SCRIPT, NO_COMMAND_DEADLINE } from '../../core/command-d
 import { runnableScriptText } from '../../core/spec/boot-text.js';
 import type { NodeDocument } from '../../ports/flavor.js';
 
-/** Any text survives the shell and Systems Manager as base64. Go's patterns repeat at most a thousand times, so that `+` has no limit. */
+/**
+ * Matches base64, in which any text survives the shell and Systems Manager. It has no length limit, because Go's patterns allow a
+ * count of at most a thousand.
+ */
 export const BASE64_PARAMETER_PATTERN = '^[A-Za-z0-9+/]*={0,2}$';
 
 export const encodeBase64Text = (text: string): string => Buffer.from(text).toString('base64');
 
-/** A user's command for bash, as the value of a `BASE64` parameter. */
+/** Encodes a user's bash command as the value of a parameter with `BASE64_PARAMETER_PATTERN`. */
 export const encodeCommandParameter = (command: string): string =>
   encodeBase64Text(runnableScriptText(command, 'bash'));
 
 export interface DocumentDefinition extends Omit<NodeDocument, 'script' | 'expires'> {
-  /** From `documentScript`. */
+  /** Returns the script; build it with `documentScript`. */
   readonly script: () => string;
 }
 
 /**
- * Every `act` document expires. The script is built when it is first read: sending a command needs only the document's name and
- * parameters.
+ * Defines an SSM document. Every `act` document takes a deadline, after which its command does not start. The script is built when
+ * it is first read, because sending a command needs only the document's name and parameters.
  */
 export const defineDocument = ({ script, ...rest }: DocumentDefinition): NodeDocument => ({
   ...rest,
@@ -31,7 +34,7 @@ export const defineDocument = ({ script, ...rest }: DocumentDefinition): NodeDoc
 export const defineDocuments = (all: readonly DocumentDefinition[]): readonly NodeDocument[] =>
   all.map(defineDocument);
 
-/** It has a default, so that a command can be sent by hand. */
+/** The document parameter for a command's deadline. It has a default, so that a command can be sent by hand. */
 const DEADLINE = {
   type: 'String',
   description: 'Latest start, in Unix seconds',
@@ -80,7 +83,7 @@ export const ssmDocumentContent = (document: NodeDocument) => ({
   ],
 });
 
-/** Separates two braces. It never follows a brace in shell syntax. */
+/** The marker that separates two opening braces. It never follows a brace in shell syntax. */
 const MARK = '~~';
 const END = 'END_OF_SCRIPT';
 

@@ -2,7 +2,7 @@ import type { DrainDeadline } from '../../ports/flavor.js';
 
 const SECONDS = '^[1-9][0-9]{0,11}$';
 
-/** The parameters that give a waiting drain its time. */
+/** The document parameters that tell a drain how long it may wait. */
 export const DRAIN_TIME_PARAMETERS = {
   Until: { description: 'End of the drain, in Unix seconds', pattern: SECONDS },
   Left: { description: 'Seconds from sending until then', pattern: SECONDS },

@@ -44,8 +44,8 @@ export function ensembleFlavorParts(
 }
 
 /**
- * The `Least` of a stop: how many other members must be in service. An ensemble of one or two cannot keep its quorum, and the
- * planner has asked an operator.
+ * Returns the parameter `Least` of a stop: how many other members must be in service. It is 0 for an ensemble of one or two, which
+ * cannot keep its quorum; the planner has then asked for an operator's consent.
  */
 export const minPeersForStop = (allocation: Allocation): string => {
   const declared = petAddressesOf(allocation).length;

@@ -21,7 +21,7 @@ export const joinSchema = z
   })
   .optional();
 
-/** Empty if `Join` is invalid. */
+/** Returns the addresses in the property `Join`, or none if it is invalid. */
 export const joinAddressesOf = (properties: Json): readonly string[] =>
   joinSchema.safeParse(isJsonObject(properties) ? properties.Join : undefined).data ?? [];
 
@@ -66,7 +66,10 @@ export const leaveJoinedClusterTasks = (
   return {
     oldMember: (properties: Json, context: FlavorContext, address: string) =>
       task('others', properties, context, address),
-    /** Members that are terminated with their group would be missing in the quorum of the old ones. */
+    /**
+     * Members that are terminated with their group leave first. Otherwise the original members would still count them for their
+     * quorum.
+     */
     withGroup: (properties: Json, context: FlavorContext, { privateIp, logicalId }: FlavorMember) =>
       task('itself', properties, context, privateIp ?? logicalId),
   };

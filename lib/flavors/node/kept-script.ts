@@ -1,7 +1,7 @@
 /** The path at which a wrapper stores the boot script that it runs. */
 export const SAVED_BOOT_SCRIPT_PATH = '/var/lib/holdfast/boot';
 
-/** The lines that write a script, in any language, to `KEPT_SCRIPT`. Its folder must exist. */
+/** Returns the shell lines that write a script, in any language, to `SAVED_BOOT_SCRIPT_PATH`. Its folder must exist. */
 export const saveScriptLines = (script: string, file = SAVED_BOOT_SCRIPT_PATH): readonly string[] => {
   const end = delimiter(script);
   const body = script.endsWith('\n') ? script : `${script}\n`;

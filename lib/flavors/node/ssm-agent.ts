@@ -3,7 +3,10 @@ import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
 
 const installer = compactScript(import.meta.url, './ssm-agent.sh');
 
-/** The installer itself runs from `KEPT_SCRIPT` on a pet with volumes and on a warm instance. */
+/**
+ * The path of the script that follows the installer. The installer itself runs from `SAVED_BOOT_SCRIPT_PATH` on a pet with volumes
+ * and on a warm instance.
+ */
 const NEXT_SCRIPT = `${SAVED_BOOT_SCRIPT_PATH}.next`;
 
 /** A boot script that installs the SSM agent unless the image has one, and then runs `script`, in any language. */

@@ -15,7 +15,7 @@ export const pluginFlavor = (name: string): Flavor => ({
   name,
   documents: [],
 
-  // The control plane that has the plugin validates at the commit.
+  // The plugin itself validates the properties, when the control plane commits them.
   validate: () => [],
 
   plugins: (properties) => [{ plugin: name, properties, path: '' }],

@@ -6,7 +6,10 @@ import { documentScript } from '../script/document-script.js';
 
 const LEAVE = compactScript(import.meta.url, './leave.sh')();
 
-/** The properties of the flavor `cluster`, apart from the real `Init`. A member's key in etcd expires, so nothing removes it. */
+/**
+ * The properties that `postgres` passes to the flavor `cluster`, apart from the real `Init`. A member's key in etcd expires, so no
+ * command has to remove it.
+ */
 export const POSTGRES_CLUSTER_COMMANDS = {
   Quorum: 'leader',
   Init: 'true',

@@ -7,8 +7,8 @@ const isFounding = (answers: readonly ClusterMemberAnswer[]): boolean =>
   answers.every(({ member, stage }) => !member.isEstablished && stage !== 'started');
 
 /**
- * Lists a founder that restores an archive as copying, and the other members as queued, so that no grace ends for them. The copies end
- * when all members have answered and none restores.
+ * Lists a founder that restores an archive as copying, and the other members as queued, so that their grace periods do not end. The
+ * copies end when all members have answered and none restores.
  */
 export function withFounderRestore(
   view: ClusterView | undefined,
@@ -23,7 +23,7 @@ export function withFounderRestore(
   return { ...view, copies: Object.fromEntries(running.map((it) => [it.member.id, stateOf(it)])) };
 }
 
-/** The members of a new cluster wait for its founder, so their reports name the reason why that has failed. */
+/** Adds the founder's failure to the health reports of a new cluster's other members, because they wait for the founder. */
 export function withFounderFailure(
   reports: ReadonlyMap<InstanceId, HealthReport>,
   answers: readonly ClusterMemberAnswer[],

@@ -1,4 +1,4 @@
-/** The keys that `members.sh` prints beyond those of the flavor `cluster`. No verdict depends on them. */
+/** The keys that `members.sh` prints beyond those of the flavor `cluster`. No member's health depends on them. */
 
 import * as z from 'zod';
 import type { InstanceId } from '../../core/base/ids.js';
@@ -20,7 +20,10 @@ const factsSchema = z.object({
 
 const parameterName = z.string().regex(/^[\w.]{1,127}$/);
 
-/** Parsed apart from the other facts, so that an odd name cannot hide a pause. Only the primary prints `Unapplied`. */
+/**
+ * The report on PostgreSQL's parameters. It is parsed apart from the other facts, so that an odd name cannot hide a pause. Only the
+ * primary prints `Unapplied`.
+ */
 const parametersSchema = z.object({
   Unapplied: z.array(z.object({ Name: z.string(), Value: z.string().nullable() })),
   Members: z.array(z.object({ Address: z.string(), PendingRestart: z.array(parameterName).default([]) })),
@@ -79,7 +82,7 @@ export function withParameterStatus(
   return { ...view, parameters: { ignored, pending, pendingOn } };
 }
 
-/** Adds each member's disks, and its replication. All lists come from etcd, so any of them will do. */
+/** Adds each member's disk usage and replication state to its report. All member lists come from etcd, so any of them will do. */
 export function withPostgresGauges(
   reports: ReadonlyMap<InstanceId, HealthReport>,
   answers: readonly ClusterMemberAnswer[],

@@ -21,7 +21,10 @@ export function scriptDependenciesOf({ url, text }: ScriptFile): readonly URL[] 
 
 type Read = (url: URL) => string;
 
-/** Scripts and all files that they need, each once and after its own needs. Two files may need each other's functions. */
+/**
+ * Reads scripts and all files that they need. Each file appears once, after its own dependencies. Two files may need each other's
+ * functions.
+ */
 export function loadScriptsWithDependencies(
   scripts: URL | readonly URL[],
   read: Read,
@@ -84,8 +87,9 @@ function unitsOf({ url, text }: ScriptFile): readonly FileUnit[] {
 }
 
 /**
- * A missing function would break a node, so the rule errs towards keeping. A text may call every function whose name is a word
- * anywhere in it, quoted or not, or can be formed from `prefix_$x` or `${x}_suffix`.
+ * Returns a predicate for whether a text may call a function. A missing function would break a node, so the rule errs towards
+ * keeping. A text may call every function whose name is a word anywhere in it, quoted or not, or can be formed from `prefix_$x` or
+ * `${x}_suffix`.
  */
 function callsOf(text: string): (name: string) => boolean {
   const words = [...text.matchAll(/\w+/g)].flatMap(({ 0: word, index }) =>

@@ -1,12 +1,12 @@
 /** A line as bash reads it: it includes continuation lines, the rest of a quotation and its here-documents. */
 export interface ShellLine {
-  /** Without its comment and its last line break. */
+  /** The line without its comment and its last line break. */
   readonly text: string;
   /** The text without indentation, and with continuation lines joined. Quoted text and here-documents are unchanged. */
   readonly compact: string;
   /** The text that bash executes, in command substitutions too. Quoted text and parameters are left out. */
   readonly code: string;
-  /** From its `#`; empty if the line has none. */
+  /** The line's comment, from its `#`; empty if the line has none. */
   readonly comment: string;
 }
 
@@ -82,7 +82,7 @@ class Reader {
     return seen;
   }
 
-  /** True until `end`, which it consumes. */
+  /** Whether the reader has not reached `end` yet. When it has, this consumes `end`. */
   #before(end: string): boolean {
     if (this.done) throw new Error(`the script ends before a closing ${end}`);
     return !this.#take(end);
@@ -96,7 +96,7 @@ class Reader {
     );
   }
 
-  /** A `#` directly after `)` continues a word such as `$(a)#b`. */
+  /** Whether a comment starts here. A `#` directly after `)` continues a word such as `$(a)#b`. */
   #seesComment(): boolean {
     return this.#sees('#') && this.#startsWord() && this.#script.charAt(this.#at - 1) !== ')';
   }
@@ -161,7 +161,7 @@ class Reader {
     }
   }
 
-  /** Comments in a substitution stay in the text. */
+  /** Reads a command substitution. Its comments stay in the text. */
   #readSubstitution(): void {
     // For each open parenthesis, the open `case` commands: their patterns end with a `)` that closes nothing.
     const open = [0];
@@ -210,6 +210,6 @@ class Reader {
   }
 }
 
-/** An escaped blank belongs to its word. */
+/** Trims trailing blanks, unless the last one is escaped and so belongs to its word. */
 const withoutLastBlanks = (command: string): string =>
   command.trimEnd().endsWith('\\') ? command : command.trimEnd();

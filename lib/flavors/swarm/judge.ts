@@ -33,8 +33,8 @@ export const judgeSwarmNodes = (
 const rankOf = (node: SwarmNode): number => 2 * Number(isSwarmVoter(node)) + Number(node.state !== 'down');
 
 /**
- * The nodes that are listed for an instance, its own first. The others are left from failed joins. An instance plugin of an earlier
- * release also lists every node that claims the instance.
+ * Returns the swarm nodes that are listed for an instance, its own first. The others are left from failed joins, or only claim the
+ * instance, if an instance plugin's older document lists those.
  */
 const nodesOf = (id: string, nodes: readonly SwarmNode[]): readonly SwarmNode[] =>
   nodes.filter(({ instance }) => instance === id).sort((one, other) => rankOf(other) - rankOf(one));
@@ -42,7 +42,10 @@ const nodesOf = (id: string, nodes: readonly SwarmNode[]): readonly SwarmNode[] 
 const NO_OVERLAY_NOTE = /^holdfast: no-overlay$/m;
 const NO_OVERLAY = 'its overlay networking is down: restart Docker there';
 
-/** Adds a manager's own diagnosis. One without overlay networking stays healthy, because it votes and may have the only copy. */
+/**
+ * Adds a manager's own diagnosis to its report. A manager without overlay networking stays healthy, because it votes and may have
+ * the only copy of the data.
+ */
 const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): HealthReport => {
   const own = answer.kind === 'output' ? answer.byInstance.get(id) : undefined;
   const notes = own?.stderr ?? '';
@@ -56,9 +59,10 @@ const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): H
 };
 
 /**
- * Unlike in InfraKit, a node that is not listed is unhealthy and not unknown (the control plane gives new instances their
- * time), and so is a manager with two votes. A drained worker takes no tasks, and is being removed; a paused one still
- * runs them: it does not count, and is not terminated for it. Managers are often drained or paused, to do nothing else.
+ * Returns a node's health. Unlike in InfraKit, a node that is not listed is unhealthy and not unknown (the control plane gives new
+ * instances a grace period), and so is a manager with two votes. A drained worker takes no tasks, and is being removed. A paused
+ * worker still runs its tasks: it does not count as healthy, and is not terminated for that. Managers are often drained or paused,
+ * so that they run no tasks.
  */
 const verdict = (role: SwarmRole, matches: readonly SwarmNode[]): HealthReport => {
   const [node, ...more] = matches;
@@ -87,7 +91,7 @@ const workerVerdict = ({ availability }: SwarmNode): HealthReport => {
 const unhealthy = (reason: string): HealthReport => ({ health: 'unhealthy', reason });
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 
-/** The swarm's own list. */
+/** Returns the swarm's members, as its managers list them. */
 export const swarmClusterView = (answer: ProbeAnswer): ClusterView | undefined => {
   const said = parseSwarmAnswer(answer);
   switch (said.kind) {

@@ -6,9 +6,9 @@ import { CLUSTER_NAME_PATTERN } from '../node/boot-script.js';
 
 const refused = (reason: string) => z.never({ error: reason }).optional().describe(`Refused: ${reason}`);
 
-/** Labels that we set ourselves. */
+/** The engine labels that Holdfast sets itself. */
 const OWN_LABELS: ReadonlySet<string> = new Set(['instance', 'group']);
-/** The engine does not start with one of these. */
+/** Matches the labels that Docker reserves. The engine does not start with one of them. */
 const DOCKERS_LABELS = /^(?:com\.docker|io\.docker|org\.dockerproject)\./;
 
 const labelKey = z
@@ -100,7 +100,7 @@ export const swarmWorkerSchema = z
 const isHeartbeat = (milliseconds: number | undefined): boolean =>
   milliseconds !== undefined && milliseconds >= 1_000 && milliseconds <= 60_000;
 
-/** A /22 holds the ingress network and three more. */
+/** Whether the text is a valid address pool, from /8 to /22. A /22 holds the ingress network and three more. */
 const isAddressPool = (text: string): boolean => {
   const [, address = '', prefix] = /^([0-9.]{7,15})\/([89]|1[0-9]|2[0-2])$/.exec(text) ?? [];
   const first = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
@@ -114,7 +114,7 @@ export interface SwarmProperties {
   readonly addressPool?: string;
 }
 
-/** The properties must have passed `validate`. */
+/** Parses the flavor's properties, which must have passed `validate`. */
 export const swarmProperties = (properties: Json): SwarmProperties => {
   const { Cluster, EngineLabels = {}, Heartbeat, AddressPool } = readSchema.parse(properties);
   const heartbeatMs = Heartbeat === undefined ? undefined : parseDuration(Heartbeat);

@@ -3,7 +3,7 @@ import type { NodeOutput } from '../../ports/flavor.js';
 import type { CheckStatus, StatusChecks } from '../../ports/instance-provider.js';
 import { type HealthCheck, healthCheckLimitsOf } from './schema.js';
 
-/** An impaired check outweighs an unknown one, which outweighs a passing one. */
+/** Returns an instance's health by its status checks. An impaired check outweighs an unknown one, which outweighs a passing one. */
 export const judgeStatusChecks = (checks: StatusChecks | undefined, provider = 'EC2'): HealthReport => {
   if (checks === undefined) return { health: 'unknown', reason: `${provider} reports no status checks` };
   const all = [

@@ -4,7 +4,7 @@ import { httpCheckSchema, tcpCheckSchema } from '../node/port-checks.js';
 
 const refused = (reason: string) => z.never({ error: reason }).optional().describe(`Refused: ${reason}`);
 
-/** The limit exists because Systems Manager sends the text as a command's parameter. */
+/** The most bytes of a user's command, which Systems Manager sends as a parameter. */
 const MAX_VANILLA_COMMAND_BYTES = 2_000;
 
 const commandSchema = z
@@ -134,7 +134,10 @@ export const vanillaSchema = z
 export type HealthCheck = z.infer<typeof healthCheck>;
 export type StopCommand = z.infer<typeof stopCommand>;
 
-/** Times are in seconds. The defaults are those of load balancers (ELB API Reference, CreateTargetGroup). */
+/**
+ * Returns a health check's timeout and interval in seconds, and its threshold. The defaults are those of load balancers (ELB API
+ * Reference, CreateTargetGroup).
+ */
 export const healthCheckLimitsOf = ({
   Timeout = '5s',
   Interval = '30s',

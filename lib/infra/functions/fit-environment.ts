@@ -5,8 +5,8 @@ import { beforeSynth } from '../before-synth.js';
 import { type LengthBound, withTokensAtDeployedLength } from '../deployed-value.js';
 
 /**
- * Lambda Developer Guide, "Lambda quotas". It measures the variables as JSON, with quotes and escapes: its refusal prints that text
- * (github-aws-runners/terraform-aws-github-runner, issue 3594).
+ * Lambda's limit on a function's environment (Lambda Developer Guide, "Lambda quotas"). It measures the variables as JSON, with
+ * quotes and escapes: its refusal prints that text (github-aws-runners/terraform-aws-github-runner, issue 3594).
  */
 const MAX_ENVIRONMENT_BYTES = 4_096;
 

@@ -19,7 +19,10 @@ import {
 } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
-/** Turns EC2's events into wakes. It has no access to EC2, and drops events for instances that have no record. */
+/**
+ * Wakes a group when EC2 sends an event about one of its instances. It has no access to EC2, and drops events for instances that
+ * have no record.
+ */
 export class InstanceChanged extends Construct {
   readonly function: LambdaFunction;
   readonly deadLetters: Queue;

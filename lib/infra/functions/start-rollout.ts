@@ -16,7 +16,7 @@ import type { SharedResources } from '../foundation.js';
 import { failuresItemStatement } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
-/** An older event is useless, because the sweep has by then requested another execution. */
+/** The maximum age of an event. An older one is useless, because the sweep has by then requested another execution. */
 const WORTH = Duration.minutes(10);
 
 /** Starts a rollout's execution when Holdfast's event requests one. */

@@ -72,7 +72,7 @@ const vendedName = (scope: Construct, machine: StateMachineName): string => {
   return `/aws/vendedlogs/states/${Aws.STACK_NAME}/${machine}-${scope.node.addr.slice(-8)}-${stack}`;
 };
 
-/** Step Functions sets up log delivery with the state machine's role. */
+/** Allows Step Functions to set up log delivery, which it does with the state machine's role. */
 const deliverLogs = () =>
   new PolicyStatement({
     sid: 'Log',

@@ -7,7 +7,10 @@ import { LateProperties } from './late-properties.js';
 import { literalPartsAroundTokens } from './literal-parts.js';
 import { findBootObstacles, warnOfBootObstacles } from './obstacles.js';
 
-/** `toJsonString` escapes the literals inside every intrinsic function, so these are encoded with their escapes. */
+/**
+ * The error message for `Fn.base64`. `toJsonString` escapes the literals inside every intrinsic function, so they would be encoded
+ * with their escapes.
+ */
 const BASE64 =
   'Fn.base64: the CDK corrupts line breaks and quotes in its argument, and so in MultipartUserData; pass plain text, which Holdfast encodes';
 
@@ -45,5 +48,5 @@ export function groupPropertiesValidator(
   };
 }
 
-/** A message starts with its key, by which a user can acknowledge it. */
+/** Returns the ID by which a user can acknowledge a warning. It comes from the key with which the message starts. */
 const idOf = (message: string): string => `holdfast:${message.split(':', 1)[0]}`;

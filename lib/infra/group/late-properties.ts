@@ -21,7 +21,10 @@ export class LateProperties {
     this.writer = writer;
   }
 
-  /** Passes for the properties, as a token does for a string, so that `GroupProps` needs no internal option. */
+  /**
+   * Returns this object typed as a group's properties, as a token is typed as a string, so that `GroupProps` needs no internal
+   * option.
+   */
   asProperties(): GroupProperties {
     return Object(this);
   }

@@ -1,6 +1,9 @@
 import { Token, Tokenization } from 'aws-cdk-lib';
 
-/** The values of `StringParameter.valueFromLookup` and the subnets of `Vpc.fromLookup`, until the CDK has looked them up. */
+/**
+ * Matches the placeholders that `StringParameter.valueFromLookup` and the subnets of `Vpc.fromLookup` have until the CDK has looked
+ * them up.
+ */
 const DUMMY = /^(?:dummy-value-for-|[ps]-(?:12345|67890)$)/;
 
 /** The literal parts around the tokens of an unresolved value, or `undefined` for a value that synth knows. */

@@ -8,7 +8,7 @@ export type DeepPartial<T> = T extends readonly unknown[]
     ? { readonly [Key in keyof T]?: DeepPartial<T[Key]> }
     : T;
 
-/** Maps merge, lists append, and any other written value wins. */
+/** Merges the user's properties over derived ones. Maps merge, lists append, and any other value of the user wins. */
 export function mergeProperties(base: unknown, written: unknown): unknown {
   if (written === undefined) return base;
   if (Array.isArray(base) && Array.isArray(written)) return appended(base, written);
@@ -18,7 +18,7 @@ export function mergeProperties(base: unknown, written: unknown): unknown {
   );
 }
 
-/** Only CloudFormation can append to a list that is a token. */
+/** Concatenates two lists. If one is a token, only CloudFormation can do that. */
 const appended = (first: string[], second: string[]): readonly string[] =>
   Token.isUnresolved(first) || Token.isUnresolved(second)
     ? Fn.split('\n', `${Fn.join('\n', first)}\n${Fn.join('\n', second)}`)

@@ -38,7 +38,10 @@ export function warnOfBootObstacles(scope: Construct, id: string, obstacles: rea
     );
 }
 
-/** The CDK's `MachineImage` reads a public SSM parameter through a parameter of the stack. A dynamic reference can name one too. */
+/**
+ * Returns the `resolve:ssm:` alias for an image that comes from an SSM parameter. The CDK's `MachineImage` reads a public one
+ * through a parameter of the stack, and a dynamic reference can name one too.
+ */
 function aliasOf(scope: Construct, image: unknown): unknown {
   if (typeof image !== 'string') return image;
   const [token] = Tokenization.reverseString(image).tokens;

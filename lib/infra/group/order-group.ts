@@ -50,7 +50,10 @@ export function addGroupDependencies(group: CfnResource, needs: BootPrerequisite
   }
 }
 
-/** A dependency on a resource that a condition may omit is an error (cfn-lint, E3005). */
+/**
+ * Whether a resource exists whenever its dependent does. A dependency on a resource that a condition may omit is an error
+ * (cfn-lint, E3005).
+ */
 function existsWith(graph: TemplateGraph, resource: CfnResource, dependent: CfnResource): boolean {
   const rendered = graph.rendered(resource);
   return (

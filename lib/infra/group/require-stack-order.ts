@@ -4,8 +4,8 @@ import { beforeSynth } from '../before-synth.js';
 
 /**
  * Returns the check that the app itself deploys the control plane's stack before the group's. The CDK orders stacks by their
- * references, and those leave with a stack's last group, so the list of groups would be asked too late or not at all.
- * The order is read before the CDK adds its own dependencies.
+ * references, and those disappear with a stack's last group, so the list of protected groups would be checked too late or not at
+ * all. The order is read before the CDK adds its own dependencies.
  */
 export function requireStackOrder(group: Construct, plane: IConstruct): () => readonly string[] {
   const [own, first] = [topStack(Stack.of(group)), topStack(Stack.of(plane))];

@@ -1,7 +1,7 @@
 import { CfnResource, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 
-/** The parts of a template's resource that order it. */
+/** The parts of a template's resource that decide when CloudFormation creates it. */
 interface Rendered {
   readonly Properties?: unknown;
   readonly DependsOn?: string | readonly string[];

@@ -1,7 +1,10 @@
 import { ENVIRONMENT_VARIABLES, launchCheckEnvironment } from '../../core/deployment.js';
 import type { SharedResources } from '../foundation.js';
 
-/** The environment that makes a function queue its EC2 calls with those of all passes. @throws when a rate is out of range. */
+/**
+ * Returns the environment variables that make a function share the rate limit on EC2 calls with all passes.
+ * @throws when a rate is out of range.
+ */
 export const ec2RateLimitEnvironment = ({
   ec2CallsPerSecond = {},
   ec2InstancesPerSecond: instances,

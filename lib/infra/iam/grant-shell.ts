@@ -9,7 +9,7 @@ import { INSTANCE_ARN_PATTERN } from './instance-statements.js';
 const ssmArn = (account: string, resource: string): string =>
   `arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${account}:${resource}`;
 
-/** The documents of a shell, a command and a forwarded port. Those of AWS belong to no account. */
+/** The SSM documents for a shell, a command and a forwarded port. The ARNs of AWS's own documents have no account. */
 const DOCUMENTS = [
   ssmArn(Aws.ACCOUNT_ID, 'document/SSM-SessionManagerRunShell'),
   ssmArn('', 'document/AWS-StartInteractiveCommand'),

@@ -5,7 +5,10 @@ import { parameterArn } from '../node-role.js';
 import type { JustifiedWildcard } from './acknowledge.js';
 import { INSTANCE_ARN_PATTERN, ownedResourceCondition } from './instance-statements.js';
 
-/** The parameters that cluster nodes share: the control plane reads names, never the values of secrets. */
+/**
+ * Returns the ARN pattern of the parameters that cluster nodes share. The control plane reads their names, and never the values of
+ * secrets.
+ */
 const clusterParameters = (stackTag: string): string => parameterArn(`/holdfast/${stackTag}/*`);
 
 /** Allows a function to run Holdfast's documents on members, read the results, and list a cluster's parameters. */
@@ -41,7 +44,7 @@ export const nodeCommandStatements = (
   ];
 };
 
-/** A cluster's parameters are deleted with its last founding group, and a member's parameters with the member. */
+/** Allows deleting cluster parameters. A cluster's are deleted with its last founding group, and a member's with the member. */
 export const parameterDeletionStatement = ({ stackTag }: Pick<SharedResources, 'stackTag'>) =>
   new PolicyStatement({
     sid: 'EndClusters',

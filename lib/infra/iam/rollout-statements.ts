@@ -2,11 +2,11 @@ import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { JustifiedWildcard } from './acknowledge.js';
 
-/** A rollout may watch any alarm of the account. */
+/** Allows reading all alarms of the account, because a rollout may watch any of them. */
 export const readAlarmsStatement = () =>
   new PolicyStatement({ sid: 'ReadAlarms', actions: ['cloudwatch:DescribeAlarms'], resources: ['*'] });
 
-/** API reference of CloudWatch, DescribeAlarms. */
+/** The reason comes from the CloudWatch API Reference, DescribeAlarms. */
 export const ALARMS_WILDCARD: JustifiedWildcard = {
   resources: ['*'],
   reason: 'CloudWatch returns composite alarms only to callers that may read all alarms',
@@ -26,7 +26,7 @@ export const TARGET_HEALTH_WILDCARD: JustifiedWildcard = {
 
 const TARGET_GROUPS = `arn:${Aws.PARTITION}:elasticloadbalancing:${Aws.REGION}:${Aws.ACCOUNT_ID}:targetgroup/*/*`;
 
-/** Registers and deregisters instances in the target groups that specs name. */
+/** Allows registering or deregistering instances in the target groups that specs name. */
 export const changeTargetsStatement = (...actions: readonly ('RegisterTargets' | 'DeregisterTargets')[]) =>
   new PolicyStatement({
     sid: 'Targets',
@@ -35,8 +35,8 @@ export const changeTargetsStatement = (...actions: readonly ('RegisterTargets' |
   });
 
 /**
- * RegisterTargets needs these too, although the functions do not call all of them (Elastic Load Balancing User Guide, "Elastic Load
- * Balancing API permissions").
+ * The EC2 actions that RegisterTargets needs, although the functions do not call all of them (Elastic Load Balancing User Guide,
+ * "Elastic Load Balancing API permissions").
  */
 export const EC2_READS_FOR_REGISTER_TARGETS = [
   'DescribeInstances',

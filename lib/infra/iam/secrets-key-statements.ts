@@ -42,5 +42,8 @@ export function secretsKeyStatements({
   return [...statement(['kms:Decrypt'], reads), ...statement(['kms:Encrypt', 'kms:GenerateDataKey'], writes)];
 }
 
-/** The statements on parameters already fix the region and the account, and each reference to them costs a join in the template. */
+/**
+ * Returns the pattern of a parameter's encryption context. It omits the region and the account, because the statements on
+ * parameters already fix them, and each reference to them costs a join in the template.
+ */
 const contextOf = (name: string): string => `arn:*:parameter/${name.replace(/^\//, '')}`;

@@ -3,8 +3,8 @@ import { GROUP_TAG, SNAPSHOT_GROUP_TAG, STACK_TAG } from '../../core/member/tags
 import { ec2Arn } from './instance-statements.js';
 
 /**
- * Allows sets of the control plane's own instances, and the deletion of only those sets. IAM authorizes CreateSnapshots on the
- * instance, each volume and the snapshots (Service Authorization Reference, Amazon EC2).
+ * Allows snapshots of the control plane's own instances, and the deletion of only those snapshots. IAM authorizes CreateSnapshots
+ * on the instance, each volume and the snapshots (Service Authorization Reference, Amazon EC2).
  */
 export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
   const actions = ['ec2:CreateSnapshots'];

@@ -78,7 +78,7 @@ export const LOADS_WILDCARD: JustifiedWildcard = {
   reason: 'metrics and Describe calls of load balancers have no resource-level permissions',
 };
 
-/** Other functions delegate provisioning, destroying and dry runs to reconcile, which alone may change EC2. */
+/** Allows invoking reconcile. Other functions delegate provisioning, destroying and dry runs to it, because it alone may change EC2. */
 export const invokeReconcileStatement = (reconcile: IFunction) =>
   new PolicyStatement({
     sid: 'Reconcile',
@@ -95,11 +95,11 @@ export const publishEventsStatement = () =>
     conditions: { StringEquals: { 'events:source': EVENT_SOURCE } },
   });
 
-/** EC2's Describe calls have no resource-level permissions. */
+/** Allows these Describe calls of EC2 on all resources, because they have no resource-level permissions. */
 export const describeEc2Statement = (...actions: string[]) =>
   describeEc2StatementWithSid('DescribeEc2', ...actions);
 
-/** Like `describeEc2`, with another Sid, because Sids must be unique in a policy. */
+/** Like `describeEc2Statement`, with another Sid, because Sids must be unique in a policy. */
 export const describeEc2StatementWithSid = (sid: string, ...actions: string[]) =>
   new PolicyStatement({ sid, actions: actions.map((it) => `ec2:${it}`), resources: ['*'] });
 
@@ -110,7 +110,7 @@ export const DESCRIBE_WILDCARD: JustifiedWildcard = {
 
 const PUBLIC_PARAMETERS = `arn:${Aws.PARTITION}:ssm:${Aws.REGION}::parameter/aws/service/*`;
 
-/** AMI aliases: AWS's public parameters, which belong to no account, and those named by the user. */
+/** Allows reading the parameters of AMI aliases: AWS's public ones, which belong to no account, and those that the user names. */
 export const imageParametersStatement = (names: readonly string[]) =>
   new PolicyStatement({
     sid: 'ImageParameters',

@@ -5,7 +5,7 @@ import { Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
 import { acknowledgeNagFindings } from '../iam/acknowledge.js';
 
-/** EventBridge publishes without the account of its rule, so a condition on it would refuse every event. */
+/** Whether each publisher names the source account. EventBridge does not, so a condition on the account would refuse every event. */
 const NAMES_ACCOUNT = { 'cloudwatch.amazonaws.com': true, 'events.amazonaws.com': false } as const;
 
 type Publisher = keyof typeof NAMES_ACCOUNT;

@@ -16,7 +16,8 @@ export class MemberInterfaces extends Construct {
   constructor(scope: Construct, id: string, { groupId, members, securityGroupIds }: MemberInterfacesProps) {
     super(scope, id);
     this.members = members.map((member) => {
-      // The ID is the address: CloudFormation creates before it deletes, so a new ID would find its address in use.
+      // The construct's ID is the address, because CloudFormation creates before it deletes, so a new ID would find its address in
+      // use.
       const resource = new CfnNetworkInterface(this, member.address.replaceAll('.', 'x'), {
         subnetId: member.subnet.subnetId,
         privateIpAddress: member.address,
@@ -28,7 +29,7 @@ export class MemberInterfaces extends Construct {
   }
 }
 
-/** The warning, by its ID, of an address that another group of the stack has in the same subnet. */
+/** Returns a warning, keyed by its ID, if another group of the stack has a member's address in the same subnet. */
 export function duplicateAddressWarnings(
   group: Construct,
   members: readonly PlacedMember[],

@@ -3,7 +3,7 @@ import type { ISubnet, SelectedSubnets } from 'aws-cdk-lib/aws-ec2';
 import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../../core/base/ip-range.js';
 import { isDnsLabel } from '../../flavors/node/dns-names.js';
 
-/** The subnet of every member until the CDK has looked up the VPC. */
+/** The placeholder for every member's subnet ID until the CDK has looked up the VPC. */
 export const PENDING_SUBNET = 'subnet-pending';
 
 /** A member with the subnet that contains its address. */

@@ -53,7 +53,10 @@ export const checkPostgresProps = unknownPropsCheck<PostgresSoftwareProps>({
 const { clients, members } = FLAVOR_PORTS.postgres.none;
 const PATRONI_PORT = 8008;
 
-/** @throws for a mistake that the flavor's own validation cannot see. */
+/**
+ * Returns the settings that a `StatefulGroup` derives from `Software.postgres`.
+ * @throws for a mistake that the flavor's own validation cannot see.
+ */
 export function postgresSoftwareFacts({
   version,
   etcd,
@@ -116,7 +119,10 @@ export function postgresSoftwareFacts({
   };
 }
 
-/** The founder reads the archive at its first boot, so the policy precedes the group. */
+/**
+ * Lets the members read the archive that they restore. The founder reads it at its first boot, so the policy is created before the
+ * group.
+ */
 function grantArchive(group: IStatefulGroup, url: string): void {
   const [bucket, ...folder] = url.slice('s3://'.length).split('/');
   const [arn, keys] = [`arn:${Aws.PARTITION}:s3:::${bucket}`, `${folder.join('/')}/*`];

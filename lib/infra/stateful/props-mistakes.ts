@@ -18,11 +18,14 @@ const DAY_MS = 86_400_000;
 
 const OWN_BACKUP = "the software's own backup";
 
-/** A commit refuses `SnapshotId` for any other cluster, because all its members would begin as the same one. */
+/**
+ * Whether the group can be restored from snapshots: a service, or a cluster with a leader. A commit refuses `SnapshotId` for any
+ * other cluster, because all its members would begin as the same one.
+ */
 const canRestoreSnapshots = ({ software: { facts } }: StatefulGroupProps): boolean =>
   facts.quorum === undefined || facts.quorum === 'leader';
 
-/** The warning, by its ID, of snapshots that no procedure restores. */
+/** Returns a warning, keyed by its ID, if the group takes snapshots that no procedure can restore. */
 export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<string, string>> =>
   props.snapshotRetention === undefined || canRestoreSnapshots(props)
     ? {}
@@ -30,7 +33,10 @@ export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<str
         'holdfast:snapshots': `snapshotRetention is no backup of this cluster, because only a service or a cluster with a leader can be restored from snapshots: use ${props.software.facts.backups ? 'backupBucket' : OWN_BACKUP}`,
       };
 
-/** The info, by its ID, for a database that nothing backs up. A restore without a bucket is a drill. */
+/**
+ * Returns an info message, keyed by its ID, for a database that nothing backs up. A restore without a bucket is taken for a drill,
+ * and gets none.
+ */
 export const missingBackupInfos = (
   props: StatefulGroupProps,
   groupId: string,

@@ -10,7 +10,10 @@ import { runbookSentence } from '../../core/deployment.js';
 import type { ControlPlane } from '../control-plane.js';
 import { acknowledgeNagFindings } from '../iam/acknowledge.js';
 
-/** A policy selects by a single tag, and none of Holdfast's own names both the stack and the group. */
+/**
+ * The tag by which a Data Lifecycle Manager policy selects a group. A policy selects by a single tag, and none of Holdfast's own
+ * names both the stack and the group.
+ */
 export const DLM_POLICY_TAG = 'Snapshots';
 
 const INTERVAL_HOURS = 6;
@@ -68,7 +71,8 @@ export class Snapshots extends Construct {
       evaluationPeriods: 1,
       treatMissingData: TreatMissingData.NOT_BREACHING,
     });
-    // A policy in the state ERROR may attempt nothing, so an alarm that clears is no good news.
+    // The alarm notifies only when it is raised. A policy in the state ERROR may attempt nothing, so an alarm that clears does not
+    // mean success.
     alarm.addAlarmAction(new SnsAction(controlPlane.topic));
     // That state is reported only by this event (EBS User Guide, "Monitor Data Lifecycle Manager policies using EventBridge").
     const message = `Holdfast ${controlPlane.stackTag}: the snapshot policy of group ${groupId} is in the state ERROR. ${runbookSentence('SnapshotsFailed')}`;

@@ -180,7 +180,10 @@ const KINDS: Readonly<Record<string, Kind>> = {
 
 export const ACCOUNT_RESOURCE_KINDS: readonly string[] = Object.keys(KINDS);
 
-/** @returns `undefined` for an unknown kind. */
+/**
+ * Lists the account's resources of one kind.
+ * @returns `undefined` for an unknown kind.
+ */
 export async function listAccountResourcesOfKind(
   cloud: Cloud,
   kind: string,
@@ -255,8 +258,8 @@ function wrong(known: readonly string[], key: string, value: Json | undefined): 
 }
 
 /**
- * `name`, `default` and `versions` describe the template, and every other field belongs to RunInstances. A new version
- * inherits from the last one, as with `--source-version`. `versions` replaces all versions.
+ * Adds or updates a launch template. `name`, `default` and `versions` describe the template, and every other field belongs to
+ * RunInstances. A new version inherits from the last one, as with `--source-version`. `versions` replaces all versions.
  */
 function withTemplate(world: Ec2AccountResources, id: string, fields: JsonObject): Ec2AccountResources {
   const { name: called, default: wanted, versions, ...given } = fields;
@@ -315,7 +318,7 @@ async function listParameters({ ec2, clients }: Cloud): Promise<readonly Account
   return [...found, ...published.map(([name, value]) => thing(name, { value }))];
 }
 
-/** PutParameter refuses AWS's public parameters, so they are stored with the account. */
+/** Stores an SSM parameter. PutParameter refuses AWS's public parameters, so those are stored with the account. */
 async function putParameter({ ec2, clients }: Cloud, name: string, { value }: JsonObject): Promise<void> {
   const text = String(value);
   if (name.startsWith('/aws/')) {

@@ -102,7 +102,10 @@ const WORDS: readonly (readonly [what: string, key: TextsOf])[] = [
   ['target group', 'targetGroups'],
 ];
 
-/** A filter skips missing resources instead of failing. EC2 allows 200 values, and documents name far fewer. */
+/**
+ * Returns a request with one filter, which skips missing resources instead of failing. EC2 allows 200 values, and documents name
+ * far fewer.
+ */
 const only = (Name: string, Values: readonly string[]): { Filters: Filter[] } => ({
   Filters: [{ Name, Values: [...Values] }],
 });
@@ -192,7 +195,7 @@ const readParameters = ({ ssm }: AccountClients, names: readonly string[]) =>
     return found;
   });
 
-/** Reads one at a time, because ELB fails a whole list for one missing target group. */
+/** Reads target groups one at a time, because ELB fails a whole list for one missing target group. */
 const readTargetGroups = ({ elb }: AccountClients, arns: readonly string[]) =>
   some(arns, async () => {
     const found: ResourceToAdd[] = [];
@@ -216,7 +219,7 @@ interface LaunchTemplateLookup {
   readonly fact?: ResourceToAdd;
 }
 
-/** Reads every version, so that each keeps its number. */
+/** Reads every version of a launch template, so that each keeps its number. */
 const readTemplate = async (
   { ec2 }: AccountClients,
   { id, name = id ?? '' }: ReferencedResources['launchTemplates'][number],

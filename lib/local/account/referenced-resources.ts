@@ -31,7 +31,10 @@ export interface ReferencedResources {
 
 const ALIAS = 'resolve:ssm:';
 
-/** Takes a document that has passed the parser, and skips values that are not strings. */
+/**
+ * Returns the AWS resources that a document references. The document must have passed the parser; values that are not strings are
+ * skipped.
+ */
 export function referencedResourcesOf(given: Json): ReferencedResources {
   const document = objectOf(given);
   const properties = objectOf(

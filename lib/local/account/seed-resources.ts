@@ -104,7 +104,7 @@ async function publish(cloud: Pick<LocalCloud, 'ec2' | 'clients'>, name: string)
 const vpcOf = ({ subnets }: Ec2AccountResources, named: readonly string[]): string | undefined =>
   subnets.find(({ id }) => named.includes(id))?.vpc;
 
-/** Adds every referenced resource that the world lacks. */
+/** Adds every referenced resource that the account lacks. */
 export function withReferencedResources(
   world: Ec2AccountResources,
   named: ReferencedResources,

@@ -4,7 +4,7 @@ import type { LocalCloud } from '../local-cloud.js';
 
 type Cloud = Pick<LocalCloud, 'clients'>;
 
-/** Lists the newest snapshot first, since several may have one name. */
+/** Lists the account's EBS snapshots, newest first, since several may have one name. */
 export async function listAccountSnapshots({ clients }: Cloud) {
   const { Snapshots = [] } = await clients('somebody').ec2.send(new DescribeSnapshotsCommand({}));
   return Snapshots.toReversed().map(({ SnapshotId = '', VolumeId = '', StartTime, Tags = [] }) => ({
@@ -17,7 +17,7 @@ export async function listAccountSnapshots({ clients }: Cloud) {
   }));
 }
 
-/** EC2 chooses the ID, and the name becomes the tag `Name`. */
+/** Takes a snapshot of a volume. EC2 chooses the ID, and the name becomes the tag `Name`. */
 export async function addAccountSnapshot(
   { clients }: Cloud,
   name: string,

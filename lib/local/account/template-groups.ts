@@ -20,7 +20,7 @@ export interface TemplateGroups {
 interface TemplateGroup {
   readonly id: string;
   readonly properties: Json;
-  /** The deployment waits until the group has converged. */
+  /** Whether the deployment waits until the group has converged. */
   readonly waits: boolean;
   readonly onRemoval: 'destroy' | 'unwatch' | 'retain';
 }
@@ -157,7 +157,8 @@ export const groupsOfTemplate = (
     }),
   );
   const declared = JSON.stringify(groups);
-  // These follow the subnets. Alarms that no group names are the control plane's own, or of no use here.
+  // These resources are added after the subnets. Alarms that no group names are left out: they are the control plane's own, or not
+  // needed here.
   const named = resources.flatMap(([id, { Type, Properties = {} }]): ResourceToAdd[] => {
     const isAlarm = /^AWS::CloudWatch::(?:Composite)?Alarm$/.test(Type);
     if (!isAlarm && Type !== 'AWS::EC2::NetworkInterface') return [];

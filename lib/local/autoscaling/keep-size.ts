@@ -43,7 +43,7 @@ const launched = (group: ScalingGroup, ec2: LocalEc2): ScalingGroupMember => {
   const { OnDemandBaseCapacity: base = 0, OnDemandPercentageAboveBaseCapacity: share = 100 } =
     InstancesDistribution ?? {};
   const onDemand = there.filter(({ spotRequest }) => spotRequest === undefined).length;
-  // API Reference, InstancesDistribution; it rounds in favour of on-demand.
+  // The number of on-demand instances is rounded up (API Reference, InstancesDistribution).
   const wanted = base + Math.ceil((Math.max(0, group.desired - base) * share) / 100);
   const type = LaunchTemplate?.Overrides?.[0]?.InstanceType ?? data.InstanceType;
   const id = ec2.others.launchForeign({

@@ -132,7 +132,10 @@ export function localAutoScaling(world: AutoScalingDependencies): LocalAutoScali
     return {};
   };
 
-  /** "If you specify a new value for MinSize without … DesiredCapacity, and the new MinSize is larger than the current size …" */
+  /**
+   * Updates a group. A desired capacity that is not given follows the new limits: "If you specify a new value for MinSize without …
+   * DesiredCapacity, and the new MinSize is larger than the current size …"
+   */
   const update = (input: UpdateAutoScalingGroupCommandInput) => {
     const group = find(input.AutoScalingGroupName);
     const { MinSize: min = group.min, MaxSize: max = group.max, DesiredCapacity, ...settings } = input;
@@ -264,7 +267,7 @@ export function localAutoScaling(world: AutoScalingDependencies): LocalAutoScali
     });
     return { PolicyARN, Alarms: [] };
   };
-  /** An alarm belongs to a policy if the policy is one of its actions. */
+  /** Returns a scaling policy's alarms: those that have the policy as one of their actions. */
   const alarmsOf = (policy: string) =>
     world.cloudwatch
       .alarms()

@@ -5,7 +5,7 @@ import { type MetricStore, MINUTE_MS, type MinuteStatistics } from './metric-sto
 
 export const ALARM_STATES = ['OK', 'ALARM', 'INSUFFICIENT_DATA'] as const;
 export type AlarmState = (typeof ALARM_STATES)[number];
-/** With `AlarmRule` it is a composite alarm, which has no metric. */
+/** An alarm's definition. With `AlarmRule` it is a composite alarm, which has no metric. */
 export type AlarmDefinition = PutMetricAlarmCommandInput & { readonly AlarmRule?: string | undefined };
 
 /** An alarm on a metric without data, which keeps the state that it was given. */

@@ -6,7 +6,7 @@ import {
 import { metricPoints } from './alarm.js';
 import { type MetricStore, MINUTE_MS } from './metric-store.js';
 
-/** CloudWatch API Reference, GetMetricData: MetricDataQueries. */
+/** The most queries in one call (CloudWatch API Reference, GetMetricData, `MetricDataQueries`). */
 const MAX_METRIC_DATA_QUERIES = 500;
 
 /**

@@ -83,7 +83,7 @@ export interface CloudWatchDependencies {
 const DEFAULT_PAGE_SIZE = 3;
 /** Metrics are kept for longer than any evaluation looks back. */
 const METRIC_RETENTION_MS = 26 * 60 * MINUTE_MS;
-/** A load is kept as long as on AWS, since a forecast learns from it. */
+/** Load metrics are retained as long as on AWS, since a forecast learns from them. */
 const LOAD_METRIC_RETENTION_MS = 15 * 24 * 60 * MINUTE_MS;
 const PRUNE_EVERY_MS = 60 * MINUTE_MS;
 
@@ -93,7 +93,7 @@ const isLoad = (namespace: string): boolean =>
 
 export const alarmArn = (name: string): string => localArnOf('cloudwatch', `alarm:${name}`);
 
-/** Metrics and alarms. Alarms are evaluated at each full minute of the clock while there are any. */
+/** Emulates CloudWatch's metrics and alarms. Alarms are evaluated at each full minute of the clock while there are any. */
 export function localCloudWatch(world: CloudWatchDependencies): LocalCloudWatch {
   const { clock, pageSize = DEFAULT_PAGE_SIZE } = world;
   const metrics = metricStore(world.openLog);
@@ -119,7 +119,7 @@ export function localCloudWatch(world: CloudWatchDependencies): LocalCloudWatch 
     const known = alarms.get(name);
     if (known !== undefined) move(name, known, state, reason);
   });
-  /** As on AWS, the next evaluation reverts the state if the data disagrees. */
+  /** Sets an alarm's state. As on AWS, the next evaluation reverts it if the data disagrees. */
   const setState = (name: string, state: AlarmState, reason: string) => {
     const known = alarms.get(name);
     if (known === undefined) throw notFound([name]);

@@ -2,7 +2,10 @@ import { targetGroupName } from '../../core/text/target-group-name.js';
 import { balancerDimensions, type LocalElb } from '../elb/local-elb.js';
 import type { MetricIdentity } from './steady-metrics.js';
 
-/** Completes a metric that a user names. A target group's name or ARN is enough, because its load balancer is known. */
+/**
+ * Completes the dimensions of a metric that a user names. A target group's name or ARN is enough, because its load balancer is
+ * known.
+ */
 export const completeMetricIdentity = (
   elb: Pick<LocalElb, 'targetGroups'>,
   namespace: string,

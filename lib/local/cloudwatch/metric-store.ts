@@ -17,7 +17,7 @@ export interface MinuteStatistics {
   readonly sum: number;
   readonly minimum: number;
   readonly maximum: number;
-  /** The first `KEPT_VALUES`: percentiles come from these. */
+  /** The minute's first `MAX_VALUES_PER_MINUTE` values, from which percentiles are computed. */
   readonly values: readonly number[];
 }
 

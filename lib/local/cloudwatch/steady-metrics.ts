@@ -4,7 +4,7 @@ import { type LocalMetricDatum, type MetricStore, MINUTE_MS } from './metric-sto
 /** A metric's identity. */
 export type MetricIdentity = Pick<LocalMetricDatum, 'namespace' | 'metric' | 'dimensions'>;
 
-/** Reports this value for each minute from `from` on. Plain JSON. */
+/** A metric that reports the same value for each minute from `from` on. It is plain JSON. */
 export interface ConstantMetric extends MetricIdentity {
   readonly value: number;
   /** The first minute that has not been reported yet. */
@@ -48,7 +48,7 @@ export function constantMetrics(store: MetricStore, now: () => Instant): Constan
     all: () => [...known.values()],
     restore: (metrics) => {
       for (const one of metrics) {
-        // Points are stored more often than `from`.
+        // Data points are persisted more often than `from`, so publishing resumes after the newest point.
         const newest = Math.max(0, ...store.buckets(one.namespace, one.metric, one.dimensions).keys());
         known.set(keyOf(one), { ...one, from: Math.max(one.from, newest + MINUTE_MS) });
       }

@@ -23,7 +23,8 @@ const HISTORY = 1024 * 1024;
 const LINE_END = 0x0a;
 
 /**
- * Each change is appended as a line of JSON. The file is compacted when it is opened, and whenever it has doubled.
+ * Opens and replays a change log, in which each change is one line of JSON. The file is compacted when it is opened, and whenever
+ * it has doubled.
  * @throws when the file is damaged.
  */
 export function openChangeLog(
@@ -77,7 +78,7 @@ export function openChangeLog(
 
 const lineOf = (change: unknown): Buffer => Buffer.from(`${JSON.stringify(change)}\n`);
 
-/** Skips an unterminated last line: its write was interrupted, and was never acknowledged. */
+/** Yields the log's complete lines. An unterminated last line is skipped: its write was interrupted, and was never acknowledged. */
 function* wholeLines(content: Buffer): Generator<Buffer> {
   for (let start = 0; ; ) {
     const end = content.indexOf(LINE_END, start);

@@ -16,7 +16,7 @@ export const persistingEc2Handler =
     }
   };
 
-/** Persists external changes too. */
+/** Wraps EC2's external changes, so that each is persisted too. */
 export function persistingExternalChanges({ others }: LocalEc2, keeper: StateWriter): ExternalEc2Changes {
   const kept =
     <Arguments extends readonly unknown[], Result>(act: (...values: Arguments) => Result) =>

@@ -44,7 +44,7 @@ function ownerOf(path: string): number | undefined {
   }
 }
 
-/** Signal 0 only probes; another user's process refuses the signal, and so is alive. */
+/** Whether a process exists. Signal 0 only probes; another user's process refuses the signal, and so is alive. */
 function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);

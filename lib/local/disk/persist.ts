@@ -4,15 +4,15 @@ import { type ChangeLog, openChangeLog, type ReplayableState } from './change-lo
 import type { ChangeLogOpener } from './kept-map.js';
 import { readStateFile, writeAtomically, writeFailedError } from './whole-file.js';
 
-/** State that outlives the process, as one JSON document. */
+/** Writes one part's state to disk as a JSON document, so that it outlives the process. */
 export interface StateWriter {
-  /** Schedules a write within `DEBOUNCE_MS` of the first change. Later changes do not postpone it. */
+  /** Schedules a write within `PERSIST_DEBOUNCE_MS` of the first change. Later changes do not postpone it. */
   changed(): void;
   /** Writes now. After it returns, killing the process loses nothing. */
   flush(): void;
 }
 
-/** State of one part of the local cloud. */
+/** A part of the local cloud whose state can be saved and restored. */
 export interface PersistableState {
   snapshot(): unknown;
   restore(state: unknown): void;
@@ -40,7 +40,7 @@ export const noPersistence: StatePersistence = {
   stop: () => {},
 };
 
-/** `onUnwritten` receives write errors. After one, the file still has its old content. */
+/** Persists state in a folder. `onUnwritten` receives write errors; after one, the file still has its old content. */
 export function persistenceInFolder(
   directory: string,
   onUnwritten: (error: Error) => void = () => {},
@@ -56,7 +56,7 @@ export function persistenceInFolder(
       const path = join(directory, `${name}.json`);
       if (existsSync(path)) kept.restore(readStateFile(path));
       let timer: NodeJS.Timeout | undefined;
-      /** There is no caller to throw to, and `onUnwritten` has already received the error. */
+      /** A delayed write ignores its error: there is no caller to throw to, and `onUnwritten` has already received it. */
       const flushLater = () => {
         try {
           keeper.flush();
@@ -93,7 +93,8 @@ export function persistenceInFolder(
           try {
             if (!stopped) opened.append(change);
           } catch {
-            // `onUnwritten` has reported it, and most changes come from timers, which have no caller to refuse.
+            // The error is ignored. `onUnwritten` has reported it, and most changes come from timers, which have no caller to throw
+            // to.
           }
         },
       };

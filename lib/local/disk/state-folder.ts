@@ -7,14 +7,14 @@ const OWN = 'local-cloud';
 /** This file marks a folder as Holdfast's. */
 const MARKER = 'holdfast-state.json';
 
-/** The file to which an earlier release's tables are converted. */
+/** The file of the tables, to which dynalite's tables are converted. */
 const TABLES = 'dynamodb.jsonl';
 
-/** The files that earlier releases wrote directly into the user's folder. */
+/** The files of the flat layout, in which the state lies directly in the user's folder. */
 const EARLIER_FILES = [
   ...['ec2', 's3', 'ssm', 'sqs', 'cloudwatch', 'states', 'elb', 'models', 'clock'].map((it) => `${it}.json`),
   TABLES,
-  // This release adds them to such a folder.
+  // These files are added to a folder with the flat layout when it is opened.
   'model-disks.json',
   ...[
     'ssm-documents',
@@ -27,8 +27,8 @@ const EARLIER_FILES = [
 ];
 
 /**
- * The folder with a local cloud's state: a subfolder of `directory`, or `directory` itself if an earlier release used
- * it. `fresh` removes only files that are certainly Holdfast's.
+ * Returns the folder with a local cloud's state: a subfolder of `directory`, or `directory` itself if it already has state in the
+ * flat layout. `fresh` removes only files that are certainly Holdfast's.
  * @throws when a folder's owner is uncertain; nothing is deleted then.
  */
 export function prepareStateFolder(directory: string, fresh: boolean): string {
@@ -52,7 +52,7 @@ export function prepareStateFolder(directory: string, fresh: boolean): string {
   }
   if (earlier === 'ours') locked(directory, () => removeEarlier(directory));
   mkdirSync(directory, { recursive: true });
-  // The folder has the clusters' secrets as plain text.
+  // Only the user may read the folder, because it has the clusters' secrets as plain text.
   mkdirSync(own, { recursive: true, mode: 0o700 });
   writeFileSync(join(own, MARKER), `${JSON.stringify({ schemaVersion: 1 })}\n`);
   return own;
@@ -78,8 +78,8 @@ const removeAllIn = (own: string): void => {
 };
 
 /**
- * The folder is an earlier release's if `ec2.json` is our snapshot. It is in doubt if only the other files look like
- * ours.
+ * Whether a folder has Holdfast's state in the flat layout. It does if `ec2.json` is our snapshot, and is in doubt if only the
+ * other files look like ours.
  */
 function earlierState(directory: string): 'ours' | 'none' | 'in doubt' {
   const file = join(directory, 'ec2.json');

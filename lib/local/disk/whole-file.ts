@@ -25,7 +25,7 @@ export function writeAtomically(path: string, content: string | Uint8Array): voi
   }
 }
 
-/** A damaged file stays as it is, so that a copy can be restored. */
+/** Reads a JSON state file. A damaged file throws and stays as it is, so that a copy can be restored. */
 export function readStateFile(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

@@ -4,7 +4,7 @@ import { unmarshall } from '@aws-sdk/util-dynamodb';
 import { readLevelDb } from '../leveldb/read-leveldb.js';
 import type { TableChange } from './kept-tables.js';
 
-/** Up to release 0.1.0 the tables were dynalite's, in a LevelDB database. */
+/** Whether a folder has the tables as dynalite's LevelDB database, as releases up to 0.1.0 stored them. */
 export const isDynaliteFolder = (directory: string): boolean => existsSync(join(directory, 'CURRENT'));
 
 /**

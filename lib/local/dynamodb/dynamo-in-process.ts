@@ -40,13 +40,13 @@ interface Request {
 
 /** An in-process DynamoDB for tables with our key schema. */
 export interface DynamoInProcess {
-  /** Takes and returns unmarshalled values. */
+  /** Handles a DynamoDB call. It takes and returns unmarshalled values. */
   readonly answer: SdkOperationHandler;
-  /** Does nothing if the table exists. */
+  /** Creates a table, unless it exists. */
   createTable(name: string): void;
 }
 
-/** Supports only the operations and expressions that Holdfast uses. */
+/** Emulates DynamoDB, with only the operations and expressions that Holdfast uses. */
 export function dynamoInProcess(tables: LocalTables = persistentTables()): DynamoInProcess {
   const tableOf = (name: string): ItemMap => {
     const table = tables.get(name);
@@ -117,7 +117,7 @@ const refusal = (name: string, message: string): DynamoDBServiceException =>
 
 /**
  * Parses a request's expressions with its placeholders.
- * @throws {InvalidRequestError} when a placeholder is missing or unused.
+ * @throws {InvalidDynamoRequestError} when a placeholder is missing or unused.
  */
 function meant(request: Request) {
   const given: ExpressionPlaceholders = {
@@ -151,7 +151,10 @@ function meant(request: Request) {
   };
 }
 
-/** @returns the item as it is. @throws {ConditionalCheckFailedException} */
+/**
+ * Checks a condition against an item, and returns the item unchanged.
+ * @throws {ConditionalCheckFailedException}
+ */
 function checked(
   holds: (item: ItemAttributes) => boolean,
   item: ItemAttributes | undefined,

@@ -135,7 +135,7 @@ const COMPARISONS: Readonly<Record<string, (left: unknown, right: unknown) => bo
   '>=': (left, right) => compared(left, right) >= 0,
 };
 
-/** Returns NaN for values that cannot be compared. */
+/** Compares two numbers or two strings. Returns NaN for values that cannot be compared. */
 function compared(left: unknown, right: unknown): number {
   if (typeof left === 'number' && typeof right === 'number') return left - right;
   if (typeof left !== 'string' || typeof right !== 'string') return Number.NaN;

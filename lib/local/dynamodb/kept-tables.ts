@@ -4,7 +4,7 @@ import { type ItemChange, ItemMap } from './item-map.js';
 
 export interface LocalTables {
   get(name: string): ItemMap | undefined;
-  /** Does nothing if the table exists. */
+  /** Creates a table, unless it exists. */
   create(name: string): void;
   close(): void;
 }
@@ -16,11 +16,11 @@ export interface PersistentTablesOptions {
   readonly persistence?: StatePersistence;
   /** The time for expiring items, in Unix milliseconds. */
   readonly now?: () => number;
-  /** The data that an earlier release stored in another format. */
+  /** The data to import from dynalite's format. */
   readonly earlier?: Iterable<TableChange>;
 }
 
-/** Each change is logged before it is applied. */
+/** Creates the emulator's tables. Each change is logged before it is applied. */
 export function persistentTables({
   persistence = noPersistence,
   now,

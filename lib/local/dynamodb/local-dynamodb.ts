@@ -9,7 +9,7 @@ import { dynamoInProcess } from './dynamo-in-process.js';
 import { persistentTables } from './kept-tables.js';
 
 export interface LocalDynamoDb {
-  /** Takes and gives plain values, as document clients do. */
+  /** Handles a DynamoDB call. It takes and returns plain values, as document clients do. */
   readonly answer: SdkOperationHandler;
   readonly tableName: string;
   /** Creates the table of another control plane in the same account, unless it exists. */
@@ -24,7 +24,7 @@ const unavailable: SdkOperationHandler = async (operation) => {
   throw failureOf('DynamoDB')('outage', operation);
 };
 
-/** Every call fails. */
+/** A DynamoDB whose every call fails. */
 export const unavailableDynamoDb: LocalDynamoDb = {
   answer: unavailable,
   tableName: LOCAL_TABLE_NAME,
@@ -32,7 +32,7 @@ export const unavailableDynamoDb: LocalDynamoDb = {
   stop: async () => {},
 };
 
-/** An in-process table, persisted if there is a folder. It imports the data of an earlier release. */
+/** Creates an in-process table, which is persisted if there is a folder. It imports the data of a dynalite folder. */
 export function localDynamoDb(
   clock: Clock,
   persistence: StatePersistence = noPersistence,

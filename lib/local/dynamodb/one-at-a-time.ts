@@ -4,8 +4,8 @@ import { currentInvocation, InvocationKilledError } from '../lambda/invocation.j
 export type SerialQueue = <Result>(task: () => Promise<Result>) => Promise<Result>;
 
 /**
- * With one request in flight, the order of writes does not depend on the machine's speed, so a run in virtual time is
- * repeatable. A request whose invocation was killed while it waited is not sent.
+ * Returns a queue with one request in flight at a time. The order of writes then does not depend on the machine's speed, so a run
+ * in virtual time is repeatable. A request whose invocation was killed while it waited is not sent.
  */
 export function serialRequestQueue(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();

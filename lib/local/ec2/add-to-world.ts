@@ -115,7 +115,7 @@ export const withNetworkInterface = (
   return { ...world, interfaces: put(interfaces, place) };
 };
 
-/** Allocates from the end of the range, because instances get addresses from its start. */
+/** Returns a subnet's last free address. Instances get their addresses from the start of the range. */
 const lastFree = ({ subnets, interfaces = [] }: Ec2AccountResources, subnet: string): string => {
   const range = parseCidr(subnets.find(({ id }) => id === subnet)?.cidr ?? '10.0.0.0/24');
   const taken = new Set(interfaces.map(({ address }) => address));

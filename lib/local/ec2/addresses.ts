@@ -9,7 +9,10 @@ export const parseCidr = (cidr: string): Ipv4Range => {
   return { first: ipv4ToNumber(base) ?? 0, size: 2 ** (32 - Number(bits)) };
 };
 
-/** @returns `undefined` if the text is not an IPv4 address. */
+/**
+ * Converts an IPv4 address to a number.
+ * @returns `undefined` if the text is not an IPv4 address.
+ */
 export const ipv4ToNumber = (address: string): number | undefined => {
   const parts = address.split('.');
   if (parts.length !== 4) return undefined;

@@ -1,6 +1,6 @@
 import { refusal } from './errors.js';
 
-/** A launch that succeeded under a token. Plain JSON. */
+/** A launch that succeeded with a client token, as plain JSON. */
 export interface ClientTokenUse {
   readonly token: string;
   /** The zone, or `region` when the request named neither subnet nor zone. */
@@ -25,7 +25,7 @@ export interface ClientTokens {
   all(): readonly ClientTokenUse[];
 }
 
-/** EC2 API Reference, RunInstances: up to 64 ASCII characters. */
+/** A client token has up to 64 ASCII characters (EC2 API Reference, RunInstances). */
 const MAX_CLIENT_TOKEN_LENGTH = 64;
 
 export function clientTokens(kept: readonly ClientTokenUse[] = []): ClientTokens {

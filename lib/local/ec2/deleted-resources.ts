@@ -23,7 +23,7 @@ export const withoutDeletedResources = (
 export const isDeletedResource = (deleted: readonly string[], nameOrArn: string | undefined): boolean =>
   deleted.some((id) => nameOrArn === id || nameOrArn?.endsWith(`/${id}`));
 
-/** EC2 gives the same answer for a deleted instance profile as for one that has not propagated yet. */
+/** Refuses a launch with a deleted instance profile. EC2 gives the same error as for a profile that has not propagated yet. */
 export const refuseDeletedProfile = (
   { IamInstanceProfile: { Arn, Name } = {} }: RunInstancesRequest,
   deleted: readonly string[],
@@ -34,7 +34,7 @@ export const refuseDeletedProfile = (
     throw invalidValueError('iamInstanceProfile.arn', Arn, 'Invalid IAM Instance Profile ARN');
 };
 
-/** EC2 checks a KMS key asynchronously: the launch succeeds, and the instance terminates with this reason. */
+/** Returns why an instance terminates if its KMS key is deleted. EC2 checks the key asynchronously, so the launch itself succeeds. */
 export const deletedKeyTerminationReason = (
   { BlockDeviceMappings = [] }: RunInstancesRequest,
   deleted: readonly string[],

@@ -28,8 +28,8 @@ const FILTERS: SupportedFilters<InstanceAtVersion> = {
 };
 
 /**
- * This check fails by itself, while the other two pass (EC2 User Guide, "Status checks for Amazon EC2 instances", "Attached EBS status
- * checks"; EC2 API Reference, EbsStatusSummary and EbsStatusDetails).
+ * Returns the status check of the attached volumes, which can fail while the other two pass (EC2 User Guide, "Status checks for
+ * Amazon EC2 instances", "Attached EBS status checks"; EC2 API Reference, EbsStatusSummary and EbsStatusDetails).
  */
 const ebsStatus = ({ system, ebsImpairedSince }: InstanceAtVersion['version']['checks']): CheckStatus => {
   if (ebsImpairedSince !== undefined) return 'impaired';

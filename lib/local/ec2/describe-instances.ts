@@ -43,7 +43,7 @@ export const describeInstances =
     };
   };
 
-/** A reservation that a page or a filter cuts is shown in part. */
+/** Groups instances by reservation. A reservation that a page or a filter cuts is shown in part. */
 function reservations(context: Ec2Context, found: readonly InstanceAtVersion[]) {
   const groups = new Map<string, InstanceAtVersion[]>();
   for (const reading of found) {

@@ -29,7 +29,7 @@ const FILTERS: SupportedFilters<NetworkInterface> = {
   },
 };
 
-/** Lists standalone interfaces first, then those that belong to an instance. */
+/** Emulates DescribeNetworkInterfaces. It lists standalone interfaces first, then those that belong to an instance. */
 export const describeNetworkInterfaces =
   (context: Ec2Context) =>
   async (input: DescribeNetworkInterfacesRequest): Promise<DescribeNetworkInterfacesResult> => {

@@ -155,7 +155,7 @@ export const describeImages =
         }) => ({
           ImageId: id,
           Name: name,
-          // A made-up image boots on any type, but EC2 always names an architecture.
+          // A seeded image boots on any type, but EC2 always names an architecture.
           Architecture: architecture ?? 'x86_64',
           ...(platform && { Platform: 'Windows' as const }),
           ...(bootMode && { BootMode: bootMode }),
@@ -206,7 +206,7 @@ export const describeSecurityGroups =
     };
   };
 
-/** Not paged. EC2 API Reference, DescribeKeyPairs. */
+/** Emulates DescribeKeyPairs, which has no pages (EC2 API Reference). */
 export const describeKeyPairs =
   ({ world }: Ec2Context) =>
   async (input: DescribeKeyPairsRequest): Promise<DescribeKeyPairsResult> => {
@@ -221,7 +221,7 @@ export const describeKeyPairs =
     return { KeyPairs: wanted.map((KeyName) => ({ KeyName })) };
   };
 
-/** Not paged. EC2 API Reference, DescribeAvailabilityZones. */
+/** Emulates DescribeAvailabilityZones, which has no pages (EC2 API Reference). */
 export const describeAvailabilityZones =
   ({ world }: Ec2Context) =>
   async (input: DescribeAvailabilityZonesRequest): Promise<DescribeAvailabilityZonesResult> => {

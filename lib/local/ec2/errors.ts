@@ -32,7 +32,10 @@ export const invalidCombinationError = (message: string): EC2ServiceException =>
 export const dryRunSucceededError = (): EC2ServiceException =>
   refusal('DryRunOperation', 'Request would have succeeded, but DryRun flag is set.', 412);
 
-/** EC2 API Reference, Error codes: `RequestLimitExceeded` (client) and `Unavailable` (server). */
+/**
+ * Returns EC2's error for a throttled call or an outage: `RequestLimitExceeded` (client) or `Unavailable` (server). See the EC2 API
+ * Reference, "Error codes".
+ */
 export const ec2FaultError: ServiceErrorFactory = (fault) =>
   fault === 'throttle'
     ? refusal('RequestLimitExceeded', 'Request limit exceeded.', 503)

@@ -8,7 +8,7 @@ export interface Ec2BusEvent {
   readonly 'detail-type': string;
   readonly source: string;
   readonly account: string;
-  /** ISO 8601, to the second: when it happened, however late it is delivered. */
+  /** When the event happened, however late it is delivered, in ISO 8601 to the second. */
   readonly time: string;
   readonly region: string;
   readonly resources: readonly string[];
@@ -20,19 +20,19 @@ interface Ec2EventType {
   readonly detail: (instance: string) => Readonly<Record<string, unknown>>;
 }
 
-/** EC2 User Guide, "State change events for your instances". */
+/** The event for a change of an instance's state (EC2 User Guide, "State change events for your instances"). */
 export const instanceStateChangeEvent = (state: InstanceState): Ec2EventType => ({
   detailType: 'EC2 Instance State-change Notification',
   detail: (instance) => ({ 'instance-id': instance, state }),
 });
 
-/** EC2 User Guide, "Spot Instance interruption notices": two minutes before. */
+/** The warning that comes two minutes before a Spot interruption (EC2 User Guide, "Spot Instance interruption notices"). */
 export const spotInterruptionEvent: Ec2EventType = {
   detailType: 'EC2 Spot Instance Interruption Warning',
   detail: (instance) => ({ 'instance-id': instance, 'instance-action': 'terminate' }),
 };
 
-/** EC2 User Guide, "EC2 instance rebalance recommendations". */
+/** The event that recommends replacing a Spot instance (EC2 User Guide, "EC2 instance rebalance recommendations"). */
 export const rebalanceRecommendationEvent: Ec2EventType = {
   detailType: 'EC2 Instance Rebalance Recommendation',
   detail: (instance) => ({ 'instance-id': instance }),

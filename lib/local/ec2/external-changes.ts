@@ -28,11 +28,11 @@ export interface ExternalEc2Changes {
   changeType(id: string, instanceType: string): void;
   /** Fails the instance's status check, the system's when the host is broken, or only that of its attached volumes. */
   impair(id: string, check?: 'instance' | 'system' | 'ebs'): void;
-  /** The kernel hangs, or with `system` the host fails. The software and the agent fall silent at once, and EC2 notices later. */
+  /** Hangs the kernel, or with `system` fails the host. The software and the agent stop responding at once, and EC2 notices later. */
   crash(id: string, check?: 'instance' | 'system'): void;
-  /** EC2 has no verdict on the instance's status checks until it is healed. */
+  /** Makes the instance's status checks report `insufficient-data` until `heal` is called. */
   silence(id: string): void;
-  /** The status checks pass again. The software of a crashed machine still needs a reboot. */
+  /** Makes the status checks pass again. The software of a crashed machine still needs a reboot. */
   heal(id: string): void;
   /** Sends the interruption warning now, and terminates two minutes later. */
   interruptSpot(id: string): void;

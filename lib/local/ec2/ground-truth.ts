@@ -10,7 +10,7 @@ export interface InstanceHistory {
   readonly id: string;
   readonly token?: string;
   readonly launchIndex: number;
-  /** The instance was launched by an external change, not by RunInstances. */
+  /** Whether the instance was launched by an external change, and not by RunInstances. */
   readonly foreign: boolean;
   readonly tagsAtLaunch: Ec2TagMap;
   readonly zone: string;

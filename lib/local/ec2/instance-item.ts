@@ -23,7 +23,7 @@ export interface InstanceLaunchFacts {
   readonly spotRequest?: string;
   readonly privateIp: string;
   readonly networkInterface: string;
-  /** The interface existed before the instance, and outlives it. */
+  /** Whether the network interface existed before the instance, and outlives it. */
   readonly keepsInterface?: true;
   readonly publicIp?: string;
   readonly volumes: readonly { readonly id: string; readonly device: string }[];
@@ -60,9 +60,9 @@ export interface InstanceVersion {
     readonly ebsImpairedSince?: Instant;
   };
   readonly impairedSince?: Instant;
-  /** The machine is dead, and this status check fails or will fail. */
+  /** Set if the machine has crashed: the status check that fails or will fail. */
   readonly crashed?: 'instance' | 'system';
-  /** A fault delays the termination. `Force` ends a `stuck` one, and nothing ends a `slow` one. */
+  /** Set if a fault delays the termination. `Force` ends a `stuck` one, and nothing ends a `slow` one. */
   readonly shutdown?: 'slow' | 'stuck';
   readonly protected: boolean | 'stop';
   readonly scheduled?: readonly {
@@ -85,7 +85,7 @@ export interface InstanceVersion {
   readonly keptDevices?: readonly string[];
 }
 
-/** One instance with its recent past. */
+/** One instance with its recent versions, from which lagging reads are answered. */
 export interface StoredInstance {
   readonly facts: InstanceLaunchFacts;
   /** The versions, oldest first. The last is the current state, and always exists. */

@@ -129,7 +129,10 @@ function factsOf(name: string, all: readonly string[]): InstanceTypeHardware {
   return { vcpus, architecture, ...(mib === undefined ? {} : { memoryMib: Math.round(vcpus * mib) }) };
 }
 
-/** EC2 Instance Types Guide, "Specifications for Amazon EC2 previous generation instances". */
+/**
+ * Whether an instance type is of a previous generation (EC2 Instance Types Guide, "Specifications for Amazon EC2 previous
+ * generation instances").
+ */
 export const isPreviousGeneration = (name: string): boolean =>
   /^(?:[cmr][1-4]|a1|t1|i2|g[23]s?|p[23])\./.test(name);
 

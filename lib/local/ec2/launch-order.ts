@@ -3,7 +3,7 @@ import type { StoredInstance } from './instance-item.js';
 /** Instances by key, in launch order. Insertion is fast, because new instances nearly always come last. */
 export interface LaunchOrderIndex {
   of(key: string): readonly StoredInstance[];
-  /** Does nothing if the item is present. */
+  /** Adds an instance under a key, unless it is already there. */
   put(key: string, item: StoredInstance): void;
   drop(key: string, item: StoredInstance): void;
 }

@@ -25,13 +25,13 @@ export interface ValidatedLaunch {
   /** The client token's scope: a zone, or `region`. */
   readonly scope: string;
   readonly address?: string;
-  /** An existing interface; none is created. */
+  /** The existing network interface to launch on, in which case none is created. */
   readonly onInterface?: LocalNetworkInterface;
   readonly securityGroups: readonly { readonly id: string; readonly name: string }[];
   readonly tags: Readonly<Record<'instance' | 'volume' | 'network-interface', Ec2TagMap>>;
 }
 
-/** EC2 User Guide, "Instance user data": 16 KB in raw form, before it is encoded. */
+/** The most bytes of user data: 16 KB in raw form, before it is encoded (EC2 User Guide, "Instance user data"). */
 const USER_DATA_BYTES = 16_384;
 
 /** The default instance type (EC2 API Reference, RunInstances). */
@@ -84,7 +84,7 @@ export async function validateLaunchRequest(
   const securityGroups = findGroups(world, network.groups, input.SecurityGroups, subnets[0]?.vpc);
   if (onInterface === undefined) checkSharedSubnet(subnets[0], securityGroups);
   const tags = tagsByResource(input.TagSpecifications);
-  // EC2 User Guide, "Launch EC2 instances using a launch template".
+  // EC2 adds these tags to an instance from a launch template (EC2 User Guide, "Launch EC2 instances using a launch template").
   const templateTags = base && {
     'aws:ec2launchtemplate:id': base.template.id,
     'aws:ec2launchtemplate:version': String(base.version),
@@ -147,13 +147,13 @@ interface Network {
 }
 
 /**
- * Subnet, address and security groups are set on the request or on its primary interface (device index 0), never on
- * both (EC2 API Reference, InstanceNetworkInterfaceSpecification). Further interfaces are accepted, but not emulated.
+ * Returns a launch's subnet, address and security groups. They are set on the request or on its primary interface (device index 0),
+ * never on both (EC2 API Reference, InstanceNetworkInterfaceSpecification). Further interfaces are accepted, but not emulated.
  */
 function networkOf(world: Ec2AccountResources, input: RunInstancesRequest, most: number): Network {
   const interfaces = input.NetworkInterfaces ?? [];
   if (interfaces.length === 0) {
-    // Many users quote this error.
+    // This error's wording comes from many users' reports.
     if (input.SubnetId !== undefined && input.SecurityGroups?.length)
       throw invalidCombinationError('The parameter groupName cannot be used with the parameter subnet');
     return { subnet: input.SubnetId, address: input.PrivateIpAddress, groups: input.SecurityGroupIds };
@@ -209,7 +209,10 @@ function onInterface(
   return { subnet: found.subnet, address: undefined, groups: found.securityGroups, onInterface: found };
 }
 
-/** EC2 Developer Guide, "RunInstances idempotency": a subnet names its zone. */
+/**
+ * Returns the subnets that a launch may use, and the scope of its client token. A subnet implies its zone (EC2 Developer Guide,
+ * "RunInstances idempotency").
+ */
 function findSubnets(
   world: Ec2AccountResources,
   input: RunInstancesRequest,
@@ -299,7 +302,10 @@ function checkProfile(
   }
 }
 
-/** The message is that of aws/containers-roadmap issue 1602. The code is an assumption, so nothing may depend on it. */
+/**
+ * Refuses the VPC's default security group in a shared subnet. The message is that of aws/containers-roadmap issue 1602. The code
+ * is an assumption, so nothing may depend on it.
+ */
 function checkSharedSubnet(subnet: LocalSubnet | undefined, groups: ValidatedLaunch['securityGroups']): void {
   if (subnet?.owner !== undefined && groups.some(({ name }) => name === 'default'))
     throw refusal(

@@ -65,7 +65,7 @@ const versionNumber = (template: LocalLaunchTemplate, wanted: string | undefined
   return Number(wanted);
 };
 
-/** Parameters of the request win over those of the template. EC2 User Guide, "Launch from a launch template". */
+/** Merges a request with its launch template's data. The request's parameters win (EC2 User Guide, "Launch from a launch template"). */
 export const mergeWithTemplateData = (
   input: RunInstancesRequest,
   data: RequestLaunchTemplateData,

@@ -17,7 +17,7 @@ export type NewInstance = Omit<
   readonly interfaceTags: Ec2TagMap;
   readonly protected: boolean | 'stop';
   readonly foreign: boolean;
-  /** The instance terminates by itself right after its launch. */
+  /** Set if the instance terminates by itself right after its launch. */
   readonly death?: ReturnType<Ec2Context['faults']['deathAtLaunch']>;
 };
 

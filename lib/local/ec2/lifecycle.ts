@@ -54,7 +54,7 @@ export interface InstanceLifecycle {
   end(item: StoredInstance, by: TerminationCause, reason?: Reason): void;
   /** Applies the parameters of TerminateInstances to an instance that is shutting down. */
   hasten(item: StoredInstance, parameters: { readonly force: boolean; readonly skipsOs: boolean }): void;
-  /** The machine of a running instance dies. Its status check fails after `deadCheckMs`. */
+  /** Crashes the machine of a running instance. Its status check fails after `deadCheckMs`. */
   crash(item: StoredInstance, check: 'instance' | 'system'): void;
   stop(item: StoredInstance): void;
   /** A shutdown by the operating system (EC2 User Guide, "Instance initiated shutdown behavior"). */
@@ -180,7 +180,10 @@ export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecyc
     });
   };
 
-  /** A failed host fails the instance's check too. A machine that was healed in the meantime fails none. */
+  /**
+   * Fails the status checks of a crashed machine. A failed host fails the instance's check too. A machine that was healed in the
+   * meantime fails none.
+   */
   const failChecks = (item: StoredInstance) => {
     const { crashed, checks } = currentInstanceVersion(item);
     if (crashed === undefined) return;

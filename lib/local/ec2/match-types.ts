@@ -48,7 +48,10 @@ const isAsChosen = (has: boolean, choice: string): boolean =>
 const isAmong = (value: string | undefined, wanted: readonly string[] | undefined): boolean =>
   wanted === undefined || wanted.includes(value ?? '');
 
-/** The local cloud knows no prices, bandwidths, disk sizes or models of accelerators, so requirements of those exclude nothing. */
+/**
+ * Returns a predicate for the instance types that meet these requirements. The local cloud knows no prices, bandwidths, disk sizes
+ * or models of accelerators, so requirements of those exclude nothing.
+ */
 const meets = (wanted: InstanceRequirementsRequest) => {
   const patterns = (texts: readonly string[]) =>
     matchesAnyFilterValue(texts.map((text) => text.replace(/\*+/g, '*')));
@@ -94,7 +97,8 @@ export const getInstanceTypesFromInstanceRequirements =
         'MissingParameter',
         'The request must contain ArchitectureTypes, VirtualizationTypes, VCpuCount and MemoryMiB',
       );
-    // EC2 supports neither here (API Reference, InstanceRequirementsRequest). It may ignore them; a refusal is the worse case.
+    // EC2 supports neither price limit in this call (API Reference, InstanceRequirementsRequest). It may ignore them; the emulator
+    // refuses them, which is the worse case.
     if (
       (wanted.OnDemandMaxPricePercentageOverLowestPrice ?? wanted.SpotMaxPricePercentageOverLowestPrice) !==
       undefined
@@ -126,7 +130,7 @@ const OFFERING_FILTERS: SupportedFilters<readonly [number, InstanceTypeOffering]
   },
 };
 
-/** Only locations of the type `availability-zone` are known. */
+/** Emulates DescribeInstanceTypeOfferings, only for the location type `availability-zone`. */
 export const describeInstanceTypeOfferings =
   ({ pages, faults, world }: Ec2Context) =>
   async (input: DescribeInstanceTypeOfferingsRequest): Promise<DescribeInstanceTypeOfferingsResult> => {

@@ -59,8 +59,8 @@ const instanceAtCurrentVersion = (item: StoredInstance) => ({
 });
 
 /**
- * Assumption: `IdempotentInstanceTerminated` (EC2 API Reference, Error codes) is returned once all instances of the
- * launch are terminated. Until then, the same reservation is returned with current states.
+ * Answers a launch that repeats a client token. Assumption: `IdempotentInstanceTerminated` (EC2 API Reference, Error codes) is
+ * returned once all instances of the launch are terminated. Until then, the same reservation is returned with current states.
  */
 function repeatedAnswer(context: Ec2Context, instances: readonly string[], reservation: string): Reservation {
   const items = instances.flatMap((id) => context.state.get(id) ?? []);
@@ -97,9 +97,9 @@ const marketOf = ({ input }: ValidatedLaunch): PurchaseMarket =>
   input.InstanceMarketOptions?.MarketType === 'spot' ? 'spot' : 'on-demand';
 
 /**
- * The quota counts the vCPUs of a region's pending and running instances (EC2 User Guide, "On-Demand Instance limits"),
- * and Spot has its own ("Spot Instance quotas"). Assumption: as with capacity, a launch gets the remainder if that
- * covers MinCount.
+ * Returns how many instances the vCPU quota allows. It counts the vCPUs of a region's pending and running instances (EC2 User
+ * Guide, "On-Demand Instance limits"), and Spot has its own ("Spot Instance quotas"). Assumption: as with capacity, a launch gets
+ * the remainder if that covers MinCount.
  */
 function withinQuota({ faults, state }: Ec2Context, plan: ValidatedLaunch): number {
   const market = marketOf(plan);

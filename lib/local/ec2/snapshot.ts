@@ -17,7 +17,7 @@ export interface SavedEc2State {
   readonly books: readonly InstanceHistory[];
   /** The scheduled tasks. Overdue ones run as soon as possible after a restore. */
   readonly due: readonly ScheduledEc2Task[];
-  /** Absent in the snapshots of earlier releases. */
+  /** The standalone volumes. Absent in a file that was saved before volumes were emulated. */
   readonly rack?: SavedVolumeStore;
 }
 

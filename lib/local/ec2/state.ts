@@ -28,7 +28,10 @@ export interface InstanceTable {
 
 export type Ec2State = InstanceTable & { readonly addresses: AddressAllocator };
 
-/** @param isKept whether an address belongs to an interface that outlives instances. */
+/**
+ * Creates an empty table of instances and addresses.
+ * @param isKept whether an address belongs to an interface that outlives instances.
+ */
 export function newEc2State(isKept: (subnet: string, address: string) => boolean = () => false): Ec2State {
   const items = new Map<string, StoredInstance>();
   const tagged = launchOrderIndex();

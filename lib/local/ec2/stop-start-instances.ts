@@ -72,7 +72,7 @@ export const startInstances =
     };
   };
 
-/** A stopped instance has released its capacity (EC2 User Guide, "Start an instance"). */
+/** Whether EC2 has capacity to start a stopped instance, which has released its own (EC2 User Guide, "Start an instance"). */
 const hasCapacityToStart = ({ faults }: Ec2Context, { facts }: StoredInstance): boolean =>
   !faults.noCapacity({
     zone: facts.zone,

@@ -40,7 +40,7 @@ export function validateEc2Tags(tags: readonly Tag[]): Ec2TagMap {
   return requireTagCountWithinLimit(checked);
 }
 
-/** AWS's own tags do not count. */
+/** Returns the tags, or throws if they are too many for one resource. AWS's own tags do not count. */
 export function requireTagCountWithinLimit(tags: Ec2TagMap): Ec2TagMap {
   if (Object.keys(tags).filter((key) => !isAwsReservedTagKey(key)).length > MAX_TAGS_PER_RESOURCE) {
     throw refusal('TagLimitExceeded', `More than ${MAX_TAGS_PER_RESOURCE} tags per resource`);

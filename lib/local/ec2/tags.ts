@@ -125,7 +125,7 @@ const FILTERS: SupportedFilters<PlacedTag> = {
   },
 };
 
-/** One entry per resource and tag. EC2 API Reference, DescribeTags. */
+/** Emulates DescribeTags, with one entry per resource and tag (EC2 API Reference). */
 export const describeTags =
   (context: Ec2Context) =>
   async (input: DescribeTagsRequest): Promise<DescribeTagsResult> => {

@@ -52,7 +52,10 @@ export const terminateInstances =
     return { TerminatingInstances: changes };
   };
 
-/** Stop protection also prevents a termination (EC2 User Guide, "Enable stop protection for your EC2 instances"). */
+/**
+ * Whether an instance is protected from termination. Stop protection also prevents one (EC2 User Guide, "Enable stop protection for
+ * your EC2 instances").
+ */
 const isProtected = (item: StoredInstance): boolean => {
   const { protected: isSet, state } = currentInstanceVersion(item);
   return Boolean(isSet) && state !== 'shutting-down' && state !== 'terminated';

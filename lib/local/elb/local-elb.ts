@@ -221,7 +221,7 @@ export function localElb(world: ElbDependencies): LocalElb {
   };
 }
 
-/** The same name is always the same ARN here; on AWS its last part is random. */
+/** Returns a target group's ARN. Here the same name always gives the same ARN; on AWS its last part is random. */
 const targetGroupArn = (name: string): string =>
   localArnOf(
     'elasticloadbalancing',

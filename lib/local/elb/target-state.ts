@@ -9,13 +9,13 @@ export interface LocalTargetGroup {
   readonly vpc: string;
   /** Its `TargetType`; `instance` when absent. */
   readonly type?: string;
-  /** From deregistering until the last connection is closed. ELB's default is 300; 0 to 3,600. */
+  /** The time from deregistration until the last connection is closed, from 0 to 3,600. ELB's default is 300. */
   readonly deregistrationDelaySeconds: number;
-  /** From RegisterTargets until the first health check, so that even a failing target is `initial`. None if absent. */
+  /** The time from RegisterTargets until the first health check, during which even a failing target is `initial`. Zero if absent. */
   readonly registrationMs?: number;
-  /** From registering until enough health checks have passed. */
+  /** The time from registration until enough health checks have passed. */
   readonly healthyAfterMs: number;
-  /** A load balancer uses it; otherwise its targets are `unused` and have no connections. */
+  /** Whether a load balancer uses the target group. Otherwise its targets are `unused` and have no connections. */
   readonly attached: boolean;
   /** The zones that are enabled on its load balancer; all if absent. Targets in others are `unused`. */
   readonly zones?: readonly string[];

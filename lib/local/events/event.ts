@@ -5,7 +5,7 @@ export interface LocalBusEvent {
   readonly 'detail-type': string;
   readonly source: string;
   readonly account: string;
-  /** ISO 8601, to the second. */
+  /** The event's time in ISO 8601, to the second. */
   readonly time: string;
   readonly region: string;
   readonly resources: readonly string[];

@@ -26,14 +26,17 @@ export interface LocalEventSchedule {
 
 export interface LocalEventBridge {
   readonly answer: SdkOperationHandler;
-  /** A service's event: the bus adds id, account, region and time, and delivers it. */
+  /** Emits a service's event. The bus adds ID, account, region and time, and delivers it. */
   emit(event: EmittedEvent): void;
   /** Delivers a complete event unchanged. */
   deliver(event: LocalBusEvent): void;
-  /** Replaces a rule of the same name. @throws {InvalidPatternError} */
+  /**
+   * Adds a rule, or replaces one of the same name.
+   * @throws {InvalidPatternError}
+   */
   addRule(rule: LocalEventRule): void;
   removeRule(name: string): void;
-  /** The schedule first fires after one full period. */
+  /** Adds a schedule, which first fires after one full period. */
   addSchedule(schedule: LocalEventSchedule): void;
   /** Called for every event on the bus, before rules. */
   onEvent(listener: (event: LocalBusEvent) => void): void;
@@ -167,7 +170,7 @@ const invalid = (message: string) =>
     $metadata: { httpStatusCode: 400 },
   });
 
-/** 14 bytes for a time, and the UTF-8 bytes of source, detail type, detail and resources. */
+/** Returns an entry's size: 14 bytes for a time, and the UTF-8 bytes of source, detail type, detail and resources. */
 const sizeOf = (entry: PutEventsRequestEntry): number =>
   (entry.Time ? 14 : 0) +
   [entry.Source, entry.DetailType, entry.Detail, ...(entry.Resources ?? [])].reduce(

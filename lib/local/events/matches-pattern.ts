@@ -117,7 +117,7 @@ function textTest(operator: string, operand: string): (text: string) => boolean 
   }
 }
 
-/** `*` stands for any text; `\*` and `\\` for themselves. */
+/** Converts a wildcard pattern to a regular expression. `*` stands for any text; `\*` and `\\` for themselves. */
 function wildcard(pattern: string): RegExp {
   if (pattern.replace(/\\[*\\]/g, '_').includes('**'))
     throw new InvalidPatternError('"wildcard" has no consecutive stars', pattern);

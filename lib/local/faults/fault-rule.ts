@@ -4,9 +4,9 @@ import type { PurchaseMarket } from '../../core/spec/group-spec.js';
 
 /** A rule's lifetime. Without limits, it applies until it is removed. */
 interface Limits {
-  /** Ends after this many uses. */
+  /** The rule ends after this many uses. */
   readonly times?: number;
-  /** Ends this long after it was added. */
+  /** The rule ends this long after it was added. */
   readonly forMs?: number;
 }
 
@@ -29,7 +29,7 @@ const SERVICES = [
 export interface CallPattern {
   readonly service?: string;
   readonly operation?: string;
-  /** The caller. */
+  /** The function that makes the call. */
   readonly function?: FunctionName;
 }
 
@@ -225,7 +225,7 @@ export type FaultRule = Limits &
     | {
         /** The root disk of one instance, or of all, is full, so that its agent cannot start a command. */
         readonly kind: 'root-disk-full';
-        /** What the agent sends; `no-space` by default. */
+        /** How the agent reports the failure; `no-space` by default. */
         readonly reports?: AgentFailureMode;
         readonly instance?: string;
       }

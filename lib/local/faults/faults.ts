@@ -35,9 +35,9 @@ export interface CallFaults {
  * describes the faults.
  */
 export interface FaultInjector {
-  /** Queried once for every call of every service. */
+  /** Returns the faults for one call. It is queried once for every call of every service. */
   call(service: string, operation: string): CallFaults;
-  /** Queried for each attempt that the SDK makes of a call. */
+  /** Returns the fault for one attempt. It is queried for each attempt that the SDK makes of a call. */
   attempt(principal: string, service: string, operation: string): AttemptFault | undefined;
   /** How old the state is that this call sees, in milliseconds. */
   readAge(operation: string): number;
@@ -140,9 +140,9 @@ interface Entry {
   usesLeft?: number;
   /** Matching calls seen by a crash rule. */
   calls: number;
-  /** The bucket of a limit on launches. */
+  /** The token bucket of a `launch-limit` rule. */
   take?: (tokens: number) => boolean;
-  /** The buckets of a rate. */
+  /** The token buckets of a `rate` rule. */
   buckets?: Map<string, () => boolean>;
 }
 
@@ -346,7 +346,7 @@ export function scriptedFaults(
   };
 }
 
-/** The caller is gone, so errors are dropped too. */
+/** Wraps an effect whose caller is gone, and drops its errors. */
 const unheard = (effect: () => Promise<unknown>) => async (): Promise<void> => {
   await effect().catch(() => undefined);
 };

@@ -5,7 +5,7 @@ export interface MachineFaults {
   /** Disconnects the machine from the network. */
   cutOff(id: string): void | Promise<void>;
   reconnect(id: string): void | Promise<void>;
-  /** Ids of the instances that are cut off. */
+  /** The IDs of the instances that are disconnected from the network. */
   cutOffNow(): readonly string[];
   /** Sets the use of the disk that holds the machine's data, and returns its mount point. Absent for real nodes. */
   fill?(id: string, percent: number): string;

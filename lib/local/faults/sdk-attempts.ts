@@ -13,7 +13,10 @@ import type { SdkCall, SdkCallInterceptor } from '../route-client.js';
 import { accessDenied, failureOf } from '../service-errors.js';
 import type { AttemptFault, FaultInjector } from './faults.js';
 
-/** The figures of `StandardRetryStrategy` in `@smithy/core`. A test compares this model with the installed SDK. */
+/**
+ * The retry quota, costs and delays of `StandardRetryStrategy` in `@smithy/core`. A test compares this model with the installed
+ * SDK.
+ */
 const QUOTA = 500;
 const RETRY = { throttled: { cost: 5, delayMs: 1_000 }, hangs: { cost: 14, delayMs: 50 } };
 const TABLE_DELAY_MS = 25;

@@ -19,7 +19,10 @@ export interface LocalInstancePlugin {
   close(): Promise<void>;
 }
 
-/** Runs at every `holdfast up`, so it must be quick, and must succeed on a machine that lacks the plugin's programs. */
+/**
+ * Starts a built-in instance plugin. It runs at every `holdfast up`, so it must be quick, and must succeed on a machine that lacks
+ * the plugin's programs.
+ */
 export type StartLocalPlugin = (
   context: LocalPluginContext,
 ) => LocalInstancePlugin | Promise<LocalInstancePlugin>;

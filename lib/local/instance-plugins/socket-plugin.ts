@@ -11,13 +11,16 @@ export interface PluginSocket {
   readonly type?: string;
 }
 
-/** The call was never delivered. */
+/** The error codes which mean that the call was never delivered. */
 const UNREACHED: ReadonlySet<unknown> = new Set(['ENOENT', 'ECONNREFUSED', 'EACCES', 'ENOTSOCK']);
 
-/** Before v0.1.0, InfraKit's plugins took JSON-RPC 1.0 without HTTP. They close the connection at an HTTP request. */
+/**
+ * The error codes of a plugin that closes the connection at an HTTP request. InfraKit's plugins before v0.1.0 do, because they take
+ * JSON-RPC 1.0 without HTTP.
+ */
 const CLOSED: ReadonlySet<unknown> = new Set(['ECONNRESET', 'EPIPE']);
 
-/** Longer than the control plane waits for any call. */
+/** The socket's idle timeout. It is longer than the control plane waits for any call. */
 const IDLE_MS = 30_000;
 
 /**

@@ -11,7 +11,7 @@ export interface LocalInvocation {
   readonly environment?: number;
   /** The reason, if the invocation was killed. */
   killed?: string;
-  /** Notifies the waiting caller. */
+  /** Notifies the waiting caller that the invocation was killed. */
   readonly onKill: (reason: string) => void;
 }
 

@@ -33,7 +33,7 @@ export interface LocalLambda {
    * @throws {ResourceNotFoundException}
    */
   invokeLater(name: string, event: unknown): void;
-  /** Queued events that have neither succeeded nor been given up. */
+  /** The number of queued events that have neither succeeded nor been discarded. */
   pending(): number;
   /** The listener receives the failures of asynchronous invocations. */
   onError(listener: (failure: { readonly function: string; readonly error: unknown }) => void): void;
@@ -105,7 +105,7 @@ export function localLambda(world: LambdaDependencies): LocalLambda {
     return outcome;
   };
 
-  /** An asynchronous invocation keeps its request id over its retries. */
+  /** Queues an asynchronous invocation, which keeps its request ID over its retries. */
   const later = (called: LocalFunction, payload: string, requestId: string, alias?: string) => {
     queued.set(requestId, { name: called.name, payload, alias });
     const attempt = async (count: number): Promise<void> => {

@@ -14,10 +14,13 @@ const failure = (
   error,
 });
 
-/** 6 MiB and 100 bytes: the figure in Lambda's own error, as quoted in anomalyco/console issue 63. */
+/** Lambda's limit on a response, 6 MiB and 100 bytes: the figure in Lambda's own error, as quoted in anomalyco/console issue 63. */
 const MAX_LAMBDA_RESPONSE_BYTES = 6_291_556;
 
-/** Lambda passes results as JSON; `undefined` becomes null. A result that is too large fails the invocation. */
+/**
+ * The outcome of a function that has returned. Lambda passes results as JSON; `undefined` becomes null. A result that is too large
+ * fails the invocation.
+ */
 export const returnedOutcome = (result: unknown): InvocationOutcome => {
   const payload = JSON.stringify(result ?? null);
   if (Buffer.byteLength(payload) <= MAX_LAMBDA_RESPONSE_BYTES) return { kind: 'answered', payload };

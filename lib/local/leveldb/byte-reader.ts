@@ -11,7 +11,10 @@ export class ByteReader {
     return this.#at >= this.#bytes.length;
   }
 
-  /** @throws {RangeError} when fewer are left. */
+  /**
+   * Reads this many bytes.
+   * @throws {RangeError} when fewer are left.
+   */
   take(length: number): Buffer {
     const end = this.#at + length;
     if (end > this.#bytes.length) throw new RangeError(`${length} bytes wanted, fewer are left`);
@@ -24,7 +27,10 @@ export class ByteReader {
     return this.take(1).readUInt8();
   }
 
-  /** Seven bits a byte, the lowest first; the highest bit says that more follow. Exact up to 2^53. */
+  /**
+   * Reads a variable-length integer: seven bits a byte, the lowest first; the highest bit says that more follow. It is exact up to
+   * 2^53.
+   */
   varint(): number {
     let value = 0;
     for (let factor = 1; ; factor *= 128) {

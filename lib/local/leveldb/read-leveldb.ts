@@ -7,9 +7,9 @@ import { readLevelDbManifest } from './manifest.js';
 import { readSortedTableEntries } from './sorted-table.js';
 
 interface Written {
-  /** Later writes have higher numbers. */
+  /** The write's sequence number. Later writes have higher ones. */
   readonly sequence: bigint;
-  /** `undefined` once it was deleted. */
+  /** The value, or `undefined` if the write is a deletion. */
   readonly value: Buffer | undefined;
 }
 
@@ -52,7 +52,10 @@ export function readLevelDb(directory: string): ReadonlyMap<string, Buffer> {
 
 type Note = (key: string, written: Written) => void;
 
-/** A key's last eight bytes hold its sequence number and, in the lowest byte, its type (`db/dbformat.h`). */
+/**
+ * Reads the writes in a sorted table. A key's last eight bytes hold its sequence number and, in the lowest byte, its type
+ * (`db/dbformat.h`).
+ */
 function readTable(file: Buffer, note: Note): void {
   for (const { key, value } of readSortedTableEntries(file)) {
     const end = key.length - 8;
@@ -62,7 +65,7 @@ function readTable(file: Buffer, note: Note): void {
   }
 }
 
-/** Each record is a batch: the first sequence number, a count, and the writes (`db/write_batch.cc`). */
+/** Reads the writes in a log. Each record is a batch: the first sequence number, a count, and the writes (`db/write_batch.cc`). */
 function readLog(file: Buffer, note: Note): void {
   for (const record of readLevelDbLogRecords(file)) {
     const reader = new ByteReader(record);

@@ -1,6 +1,9 @@
 import { ByteReader } from './byte-reader.js';
 
-/** Snappy's raw format, by google/snappy `format_description.txt`. @throws {RangeError} when the text is damaged. */
+/**
+ * Decompresses Snappy's raw format (google/snappy `format_description.txt`).
+ * @throws {RangeError} when the text is damaged.
+ */
 export function decompressSnappy(compressed: Buffer): Buffer {
   const reader = new ByteReader(compressed);
   const output = Buffer.alloc(reader.varint());

@@ -14,7 +14,10 @@ export interface SortedTableEntry {
   readonly value: Buffer;
 }
 
-/** Everything in a sorted table. @throws {RangeError} when it is damaged. */
+/**
+ * Yields all entries of a sorted table.
+ * @throws {RangeError} when it is damaged.
+ */
 export function* readSortedTableEntries(file: Buffer): Generator<SortedTableEntry> {
   const footer = file.subarray(-FOOTER);
   if (footer.length < FOOTER || footer.readBigUInt64LE(FOOTER - 8) !== MAGIC) {
@@ -42,7 +45,7 @@ function blockAt(file: Buffer, handle: ByteReader): Buffer {
   throw new RangeError(`the block at ${offset} is compressed in the unknown way ${compression}`);
 }
 
-/** Each key omits the prefix that it shares with the previous key. */
+/** Yields a block's entries. Each stored key omits the prefix that it shares with the previous key. */
 function* blockEntries(block: Buffer): Generator<SortedTableEntry> {
   const restarts = block.readUInt32LE(block.length - 4);
   const entries = new ByteReader(block.subarray(0, block.length - 4 * (restarts + 1)));

@@ -3,13 +3,13 @@ import type { Instant } from '../../core/base/ids.js';
 import { nextEncryptionStep, parseEncryptionStep } from '../../core/spec/encryption.js';
 import type { BootScriptRun, SimulationEnvironment } from './machine.js';
 
-/** A CA made on a node lasts thirty years. */
+/** A CA that is created on a node lasts thirty years. */
 const CA_MS = 30 * 365 * 86_400_000;
 const WARNED_MS = 14 * 86_400_000;
 
 const timeText = (at: Instant): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 
-/** A simulated certificate is a text with its expiry time. A user may also supply a real one. */
+/** Returns when a certificate expires. A simulated one is a text with its expiry time, and a user may also supply a real one. */
 const endOf = (certificate: string): Instant => {
   const [, made] = /^made up, ends (\S+)$/.exec(certificate) ?? [];
   return Date.parse(made ?? new X509Certificate(certificate).validTo);
@@ -22,8 +22,7 @@ export interface CertificateState {
 }
 
 /**
- * Models `secure.sh` at boot: picks an encryption step that the other members support, and creates the CA if there is
- * none.
+ * Models `secure.sh` at boot: picks an encryption setting that the other members support, and creates the CA if there is none.
  * @throws when the cluster needs encryption and the boot script's release lacks it.
  */
 export const setUpCertificates = async (

@@ -23,7 +23,7 @@ import {
 } from './machine.js';
 import { type ReplicationControls, replicaSetModel } from './replica-sets.js';
 
-/** Assumptions, in milliseconds: the software is unknown. */
+/** The election times, in milliseconds. They are assumptions, because the software is unknown. */
 const ELECTION: ElectionTimes = { electionMs: 2_000, returnMs: 500 };
 const TIMES = {
   initMs: 1_000,
@@ -44,9 +44,9 @@ interface NodeState {
   stage: 'booting' | 'held' | 'waiting' | 'starting' | 'failed' | 'started';
   /** The note of an `Init` that runs or has failed: a stage and a phrase. */
   note?: string;
-  /** Its group had `Quorum: leader` at its launch. */
+  /** Whether its group had `Quorum: leader` at its launch. */
   readonly hasLeader?: boolean;
-  /** Another member's volume had newer data at its launch. */
+  /** Whether another member's volume had newer data at its launch. */
   readonly isStale?: boolean;
   release?: string | undefined;
   isAdmitted?: true;
@@ -61,7 +61,7 @@ export interface InitRun extends BootScriptRun {
   readonly founds: boolean;
   readonly isEmpty: boolean;
   hasStartedPeer(): boolean;
-  /** `failed` makes `Init` fail. */
+  /** Records the progress of `Init`. The stage `failed` makes it fail. */
   note(stage: 'starting' | 'restoring' | 'failed', phrase: string): void;
 }
 
@@ -74,7 +74,7 @@ export interface PrintedMemberList {
 
 const isWaiting = (stage: NodeState['stage']): boolean => stage === 'held' || stage === 'waiting';
 
-/** `is_held` of the boot script. */
+/** Whether the member must wait for one with newer data. It models `is_held` of the boot script. */
 const holds = (node: NodeState): boolean => {
   if (!node.isStale || node.release !== undefined) return false;
   node.stage = 'held';
@@ -85,9 +85,9 @@ const seatOf = (path: string, address: string): string =>
   `${path}/ids/${address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)}`;
 
 /**
- * The scripts of the flavor `cluster`, around software that behaves as correct commands would report it; their text is ignored. Like
- * NATS, the software forms a new cluster whenever a majority of its peers runs without data. With `Quorum: leader` it is that of
- * `replica-sets.ts`.
+ * Models the scripts of the flavor `cluster`, around software that behaves as correct commands would report it; the commands' text
+ * is ignored. Like NATS, the software forms a new cluster whenever a majority of its peers runs without data. With `Quorum:
+ * leader`, the software is that of `replica-sets.ts`.
  */
 export const clusterModel = (
   site: SimulationEnvironment,
@@ -117,7 +117,7 @@ export const clusterModel = (
   const hasOldData = ({ volume = '', stage }: NodeState): boolean =>
     isWaiting(stage) && /^left$|:/.test(marks[volume] ?? '');
 
-  /** `clear_data` of the boot script. */
+  /** Moves a member's old data aside. It models `clear_data` of the boot script. */
   const setAside = ({ volume = '', dataDir = '/data' }: NodeState) => {
     if (marks[volume] === undefined) return;
     const time = new Date(site.clock.now()).toISOString().replace(/[-:]|\.\d{3}/g, '');
@@ -132,7 +132,7 @@ export const clusterModel = (
     };
   };
 
-  /** `may_start` of the boot script. */
+  /** Returns why a member may start, if it may. It models `may_start` of the boot script. */
   const originOf = async (machine: SimulatedMachine, node: NodeState, peers: readonly string[]) => {
     if (node.release === 'chosen') return 'returned';
     const parameters = site.parameters(machine);
@@ -387,7 +387,7 @@ export const clusterModel = (
     return EMPTY_SUCCESS_RESULT;
   };
 
-  /** `start_survivor` of the document, and then the recovery. */
+  /** Starts a waiting survivor, as the document's `start_survivor` does, and then recovers the cluster on it. */
   const recoverWaiting = async (machine: SimulatedMachine, node: NodeState, abandoned: string) => {
     node.release = 'chosen';
     const until = site.clock.now() + TIMES.recoverMs;

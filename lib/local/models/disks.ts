@@ -4,7 +4,7 @@ import { parseBootScriptSettings } from './software.js';
 /** A disk that a boot script waits for. */
 export interface BootDisk {
   readonly volume: string;
-  /** The disk may be formatted if it is blank. */
+  /** Whether the disk may be formatted if it is blank. */
   readonly isNew: boolean;
   /** The mount point. */
   readonly mount: string;
@@ -29,7 +29,7 @@ export const bootDisks = (userData: string | undefined): readonly BootDisk[] => 
 export const diskServingPath = (disks: readonly BootDisk[], path: string): BootDisk | undefined =>
   disks.findLast(({ mount }) => `${path}/`.startsWith(`${mount}/`));
 
-/** The kept volume that contains a folder, or `undefined` if it is on the machine's own disk. */
+/** The persistent volume that contains a folder, or `undefined` if it is on the machine's own disk. */
 export const volumeContainingFolder = (disks: readonly BootDisk[] = [], folder: string): string | undefined =>
   diskServingPath(disks, folder)?.volume;
 

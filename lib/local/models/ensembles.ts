@@ -11,7 +11,7 @@ export interface EnsembleMember {
   votes: boolean;
 }
 
-/** Members that decide by majority. Plain JSON. */
+/** A simulated cluster whose members decide by majority, as plain JSON. */
 export interface SimulatedEnsemble {
   readonly id: string;
   readonly path: string;
@@ -26,7 +26,7 @@ export interface EnsembleDiskState extends CertificateState {
   readonly path?: string;
   /** The machine's member name. */
   readonly name: string;
-  /** The boot script has succeeded: it is not run again. */
+  /** Whether the boot script has succeeded, in which case it is not run again. */
   done: boolean;
   /** The server was stopped for a replacement. The next instance with this disk starts it again. */
   readonly stopped?: true;
@@ -56,11 +56,20 @@ export interface EnsembleRegistry {
   /** The ensemble that a machine was set up for, as it is now. */
   homeOf(instance: string): SimulatedEnsemble | undefined;
   found(path: string, id: string, member: Omit<EnsembleMember, 'votes'>): SimulatedEnsemble;
-  /** @throws when there is no leader to decide it. */
+  /**
+   * Adds a member.
+   * @throws when the ensemble has no leader.
+   */
   add(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
-  /** @throws when there is no leader to decide it. */
+  /**
+   * Gives a member a vote.
+   * @throws when the ensemble has no leader.
+   */
   promote(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
-  /** @throws when there is no leader to decide it. */
+  /**
+   * Removes a member.
+   * @throws when the ensemble has no leader.
+   */
   remove(ensemble: SimulatedEnsemble, member: EnsembleMember): void;
   /** Reduces an ensemble to this one machine, with its data. */
   shrinkTo(ensemble: SimulatedEnsemble, machine: SimulatedMachine): void;
@@ -100,7 +109,7 @@ export const ensembleRegistry = (
   };
   const byId = (id: string | undefined) => {
     const found = all.find((ensemble) => ensemble.id === id);
-    // Each health check comes here, so it must not settle the ensembles of a whole fleet.
+    // Every health check runs this code, so it updates only one ensemble if it can, and not those of a whole fleet.
     if (found === undefined) settle();
     else settleOne(found);
     return found;

@@ -28,10 +28,10 @@ import {
 /** Times measured on etcd 3.4.23, in milliseconds. */
 const ELECTION: ElectionTimes = { electionMs: 2_200, returnMs: 120 };
 const TIMES = { startMs: 650, promoteMs: 5_400, changeMs: 200, recoverMs: 5_000, saveMs: 2_000 };
-/** The real systemd unit retries forever. */
+/** How long a member tries to join. The real systemd unit retries forever. */
 const JOIN_LIMIT_MS = 24 * 3_600_000;
 
-/** etcd: the first member founds the cluster alone, every other one joins as a learner and is promoted when it has all data. */
+/** Models etcd. The first member founds the cluster alone; every other one joins as a learner and is promoted when it has all data. */
 export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
   const world = ensembleRegistry(site, 'etcd', ELECTION);
   const newId = () => site.random.id().replaceAll('-', '').slice(0, 16).replace(/^0+/, '');
@@ -53,7 +53,10 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     await parameters.create(`${path}/cluster`, disk.ensemble);
   };
 
-  /** Another member listed at the same address is dead: EC2 gives an address to one instance only. */
+  /**
+   * Joins a machine to the cluster. Another member that is listed at the same address is dead, because EC2 gives an address to one
+   * instance only.
+   */
   const join = async (run: BootScriptRun, ensemble: SimulatedEnsemble): Promise<void> => {
     const { machine, isUnderWay } = run;
     if (world.diskOf(machine.id) === undefined) {
@@ -97,7 +100,10 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     });
   };
 
-  /** Finds a machine's member of the cluster at `path`, or returns the script's error. `trustsDisk`: as `look.sh` does without the parameter. */
+  /**
+   * Finds a machine's member of the cluster at `path`, or returns the script's error. With `trustsDisk`, the member's disk counts
+   * when the cluster's parameter is missing, as in `look.sh`.
+   */
   const memberAt = async (machine: SimulatedMachine, path: string, trustsDisk = false) => {
     const ensemble = world.homeOf(machine.id);
     const founded = await site.parameters(machine).get(`${path}/cluster`);
@@ -215,7 +221,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     return { ...EMPTY_SUCCESS_RESULT, stdout: `stored 20512 ${url}\n` };
   };
 
-  /** A model holds no data: every cluster is an empty one. */
+  /** A model holds no data, so every cluster counts as empty. */
   const renew: DocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     if ((await parameters.get(`${Path}/cluster`)) === undefined)

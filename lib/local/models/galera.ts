@@ -25,7 +25,7 @@ import {
 } from './machine.js';
 
 const JOIN_LIMIT_MS = 900_000;
-/** A real member with data retries forever. */
+/** How long a member with data tries to rejoin. A real one retries forever. */
 const RETURN_LIMIT_MS = 24 * 3_600_000;
 const DATA_FOLDER = '/var/lib/mysql';
 
@@ -222,7 +222,7 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     };
   };
 
-  /** A model holds no data: every cluster is an empty one. */
+  /** A model holds no data, so every cluster counts as empty. */
   const load: DocumentHandler = async (machine) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !hasPrimaryComponent(site, galera))

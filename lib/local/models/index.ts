@@ -62,7 +62,7 @@ export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'kee
   };
   /** Absent where there are no target groups. */
   readonly elb?: Pick<LocalCloud['elb'], 'failWhile'>;
-  /** Clients whose calls are this principal's. */
+  /** Returns SDK clients that call as this principal. */
   clients(principal: string): Pick<LocalSdkClients, 'ssm'>;
 }
 
@@ -70,16 +70,19 @@ export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'kee
 export interface SimulatedMachines extends SsmNodeBackend, MachineFaults {
   /** Whether its boot script has finished, and its software would answer. */
   serves(id: string): boolean;
-  /** The machine is down for this long, while EC2 shows it as running. */
+  /** Reboots the machine. It is down for this long, while EC2 shows it as running. */
   reboot(id: string, downMs: number): void;
   /** Sets the state of the disk that holds the machine's data. A volume stays full on a successor, until it is enlarged. */
   setDisk(id: string, state: DiskState, options?: { readonly grows?: boolean }): void;
   fill(id: string, percent: number): string;
-  /** No first boot can install its software meanwhile. Holdfast's installers try again, and a user's script fails. */
+  /**
+   * While the package mirror is down, no first boot can install its software. Holdfast's installers try again, and a user's script
+   * fails.
+   */
   setMirrorDown(isDown: boolean): void;
-  /** The machine's boot script exits before it has started the software. User data runs once, so a reboot does not help. */
+  /** Makes the machine's boot script exit before it has started the software. User data runs once, so a reboot does not help. */
   endBoot(id: string): void;
-  /** The log of the machine's boot script. */
+  /** The state of the machine's boot script, as its log shows it. */
   bootOf(id: string): 'running' | 'ended' | 'done';
   /** The mounts and the data folder that the machine's boot script has set up; `undefined` while it waits for a volume. */
   storageOf(
@@ -93,13 +96,13 @@ export interface SimulatedMachines extends SsmNodeBackend, MachineFaults {
 export interface SimulatedMachineOptions {
   readonly faults: FaultInjector;
   readonly timing?: Partial<MachineTiming>;
-  /** Reports what a model leaves out. */
+  /** Prints a note about behaviour that a model leaves out. */
   readonly say?: (line: string) => void;
 }
 
 /** Assumed delays in milliseconds. AWS guarantees no times. */
 export interface MachineTiming {
-  /** From running until the agent has registered with Systems Manager. */
+  /** The time from `running` until the agent has registered with Systems Manager. */
   readonly agentMs: number;
   /** The time until Systems Manager reports a silent agent as lost. */
   readonly silentMs: number;
@@ -122,15 +125,15 @@ const TIMING: MachineTiming = {
 /** A machine's persisted state, as plain JSON. */
 interface PersistedMachine {
   readonly id: string;
-  /** Counts its boots; each runs the boot script. */
+  /** The number of boots. Each runs the boot script. */
   boots: number;
   bootedAt: Instant;
-  /** Its boot script has finished. */
+  /** Whether the boot script has finished. */
   ready: boolean;
   killed: boolean;
-  /** Its boot script waits for its volumes, or installs the software after such a wait. */
+  /** Whether the boot script waits for its volumes, or installs the software after such a wait. */
   isDelayed?: boolean;
-  /** Its first boot has ended without the software. */
+  /** Whether the first boot has ended without the software. */
   hasEnded?: boolean | undefined;
   /** The volume that holds its data folder. */
   volume?: string | undefined;
@@ -161,7 +164,7 @@ export const models = (
   const untilConnected = (id: string) =>
     clock.wait(new Promise<void>((resolve) => pending.set(id, [...(pending.get(id) ?? []), resolve])));
 
-  /** By volume, or by instance for a fault that ends with the instance. */
+  /** The disk faults by volume, or by instance for a fault that ends with the instance. */
   let badDisks: Record<string, DataDiskFault> = {};
   const badDiskOf = (id: string) => badDisks[id] ?? badDisks[machines.get(id)?.volume ?? ''];
   const sizeOf = (volume: string | undefined) => ec2.volumes?.().find(({ id }) => id === volume)?.sizeGib;
@@ -169,14 +172,14 @@ export const models = (
   let isMirrorDown = false;
   /** The machines whose installer has failed, and will try again. */
   const retrying = new Set<string>();
-  /** `keep_trying` of `lib/flavors/node/node.sh`. */
+  /** Waits with backoff until the package mirror is up. It models `keep_trying` of `lib/flavors/node/node.sh`. */
   const untilMirrorIsUp = async (isUnderWay: () => boolean) => {
     for (let pauseMs = 1_000; isMirrorDown && isUnderWay(); pauseMs = Math.min(2 * pauseMs, 60_000))
       await clock.sleep(pauseMs);
   };
 
   const isRunning = (id: string): boolean => ec2.instance(id)?.state === 'running';
-  /** Nothing starts on a broken image, not even the agent. */
+  /** Whether an instance has a broken image, on which nothing starts, not even the agent. */
   const isBroken = (id: string): boolean => ec2.instance(id)?.checksEndAs === 'impaired';
   const isUp = (id: string): boolean =>
     isRunning(id) &&
@@ -240,7 +243,7 @@ export const models = (
     kubernetesModel(site),
     containerdModel(site),
     vanillaModel(site),
-    // It notes the last time with a primary, before the cluster's model drops one that is lost.
+    // The order matters: `postgres` records the last time with a primary, before the cluster's model drops a primary that is lost.
     postgres,
     anyCluster,
   ];
@@ -374,7 +377,7 @@ export const models = (
   }
   settle();
 
-  /** The server starts again, and continues a boot that the fault interrupted. */
+  /** Ends a disk fault. The server starts again, and continues a boot that the fault interrupted. */
   const repairDisk = (kept: PersistedMachine) => {
     const [reading, wasStopped] = [ec2.instance(kept.id), diskFaultStopsServer(badDiskOf(kept.id))];
     delete badDisks[kept.id];
@@ -415,8 +418,9 @@ export const models = (
     return [{ instanceId: id, pingStatus, lastPing: cutOffAt ?? now }];
   };
   /**
-   * The agent sends a heartbeat every five minutes, and Systems Manager is not notified of a termination: until then a node
-   * is Online. github.com/aws/amazon-ssm-agent, `DefaultSsmHealthFrequencyMinutes` in `agent/appconfig/constants.go`.
+   * Returns the halted nodes that Systems Manager still lists. The agent sends a heartbeat every five minutes, and Systems Manager
+   * is not notified of a termination: until then a node is Online. See github.com/aws/amazon-ssm-agent,
+   * `DefaultSsmHealthFrequencyMinutes` in `agent/appconfig/constants.go`.
    */
   const haltedNodes = (): readonly ManagedNode[] =>
     [...halted].flatMap(([instanceId, lastPing]) => {
@@ -470,7 +474,7 @@ export const models = (
         };
         return isRunning(id) && isConnected(id) ? result : forever();
       } catch (error) {
-        // It was terminated, or disconnected, while its script ran.
+        // The node was terminated, or disconnected, while its script ran, so no result ever arrives.
         if (isRunning(id) && isConnected(id)) throw error;
         return forever();
       }
@@ -538,7 +542,7 @@ const withKey = (machine: SimulatedMachine, SecretsKey: string | undefined): Sim
 
 const CANNOT_INSTALL = 'holdfast: cannot install its server yet; see /var/log/holdfast.log\n';
 
-/** How often a boot script looks for its disks. */
+/** The interval at which a boot script checks for its disks. */
 const MOUNT_POLL_MS = 1_000;
 
 const nameOf = ({ flavors }: SoftwareModel): string => flavors[0];

@@ -41,7 +41,10 @@ export const adoptJoinedCluster = async (
   });
 };
 
-/** The document by which an old member leaves, or a new one whose group is destroyed while old ones remain. */
+/**
+ * Models the document by which an original member leaves a joined cluster, or a new one whose group is destroyed while original
+ * ones remain.
+ */
 export const leaveDocumentHandler =
   (world: EnsembleRegistry): DocumentHandler =>
   (machine, { Leaving = '', Old = '' }) => {

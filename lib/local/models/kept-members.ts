@@ -21,8 +21,8 @@ interface Return {
 }
 
 /**
- * A machine with its predecessor's disk continues as the same member, unless that member was removed or the ensemble is
- * a different one. This does nothing if the data is not on a kept volume.
+ * Lets a machine with its predecessor's disk continue as the same member, unless that member was removed or the ensemble is a
+ * different one. This does nothing if the data is not on a persistent volume.
  */
 export const rejoinWithInheritedDisk = async (
   world: EnsembleRegistry,
@@ -52,7 +52,7 @@ export const rejoinWithInheritedDisk = async (
   });
 };
 
-/** The document that stops a member, which stays listed. */
+/** Models the document that stops a member, which stays in the member list. */
 export const stopDocumentHandler =
   (world: EnsembleRegistry): DocumentHandler =>
   (machine, { Least = '1' }) => {

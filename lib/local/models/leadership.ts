@@ -15,9 +15,9 @@ export interface ElectionVoter {
 
 /** A software's election times, in milliseconds. */
 export interface ElectionTimes {
-  /** From the loss of the leader until the next leads. */
+  /** The time from the loss of the leader until the next one leads. */
   readonly electionMs: number;
-  /** From the return of a majority until one leads. */
+  /** The time from the return of a majority until a member leads. */
   readonly returnMs: number;
   /**
    * The winner among reachable voters: the highest name, or the oldest member.

@@ -51,7 +51,7 @@ export interface BootScriptRun {
   isUnderWay(): boolean;
 }
 
-/** Answers a document on a machine whose software runs. */
+/** Simulates one SSM document on a machine whose software runs. */
 export type DocumentHandler = (
   machine: SimulatedMachine,
   values: Readonly<Record<string, string>>,

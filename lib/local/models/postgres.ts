@@ -10,7 +10,7 @@ import {
 } from './machine.js';
 import type { ReplicationControls } from './replica-sets.js';
 
-/** Assumptions for a small database, in milliseconds. */
+/** The assumed times for a small database, in milliseconds. */
 const TIMES = { baseBackupMs: 5_000, proofMs: 1_000, restoreMs: 10_000, pollMs: 1_000 };
 const BASE_BYTES = 4_600_000;
 const DISK = { Mount: '/data', UsedBytes: 80_000_000, FreeBytes: 19_920_000_000 };
@@ -52,7 +52,7 @@ export const postgresModel = (
         archive.until = clock.now();
   };
 
-  /** The reason that `restore.sh` gives. */
+  /** Returns why an archive cannot be restored, in the words of `restore.sh`. */
   const obstacle = (from: string, time: string): string | undefined => {
     settle();
     const archive = archives[from];
@@ -80,7 +80,7 @@ export const postgresModel = (
     }
   };
 
-  /** The further keys of `members.sh`. The model does not know PostgreSQL's parameters, and accepts all. */
+  /** Adds the further keys that `members.sh` prints. The model does not know PostgreSQL's parameters, and accepts all. */
   const printed = (id: string, list: PrintedMemberList): object => {
     if (settingsOf(id) === undefined) return list;
     const standby = list.Members?.find(({ Healthy, Leader }) => Healthy && !Leader);

@@ -32,16 +32,16 @@ export interface ReplicaData {
 
 /** The faults and the true state of clusters with `Quorum: leader`. */
 export interface ReplicationControls {
-  /** The replica receives no writes, and is listed as catching up. */
+  /** Makes a replica receive no writes, and be listed as catching up. */
   setLagging(instance: string, lags: boolean): void;
   /** Whether a failover promotes a replica that lacks writes, as Sentinel does. By default it waits, as Patroni's synchronous mode does. */
   setAsynchronous(isAsynchronous: boolean): void;
-  /** The instance's data is unusable: its server exits, and so does that of each successor on its volume. */
+  /** Makes the instance's data unusable: its server exits, and so does that of each successor on its volume. */
   damage(instance: string): void;
   /** The number of running members that an election needs, such as two for Sentinel. One by default. */
   setVotesNeeded(votes: number): void;
   sets(): readonly Readonly<ReplicaSet>[];
-  /** By the instance that had the data last. */
+  /** Each replica's data, by the instance that had it last. */
   replicas(): Readonly<Record<string, Readonly<ReplicaData>>>;
 }
 
@@ -56,7 +56,7 @@ interface State {
   votesNeeded?: number;
 }
 
-/** Software with one leader, which elects by itself and omits dead members from its list. */
+/** Models software with one leader, which holds its own elections and omits dead members from its list. */
 export const replicaSetModel = (site: SimulationEnvironment) => {
   const { clock } = site;
   let state: State = { sets: [], replicas: {}, holders: {}, isAsynchronous: false };

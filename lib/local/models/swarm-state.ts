@@ -12,7 +12,7 @@ export const SWARM_TIMES = {
   readyAgainMs: 2_800,
   /** A document gives up on a call to managers without a leader after this long. */
   leaderlessCallMs: 4_000,
-  /** Stopping the tasks of a drained node. */
+  /** The time to stop the tasks of a drained node. */
   drainMs: 4_000,
   /** The heartbeat that workers' times were measured with. */
   heartbeatMs: 5_000,
@@ -63,7 +63,10 @@ export const updateSwarmLeadership = (site: SimulationEnvironment, swarm: Simula
 export const swarmManagersOf = ({ nodes }: SimulatedSwarm): readonly SimulatedSwarmNode[] =>
   nodes.filter(({ role }) => role === 'manager');
 
-/** Workers report through managers, so a new leader does not know a node's status until it reports again. */
+/**
+ * Returns a node's status in the node list. Workers report through managers, so a new leader does not know a node's status until it
+ * reports again.
+ */
 export const swarmNodeStatus = (
   { leadership, heartbeatMs }: SimulatedSwarm,
   { contact }: SimulatedSwarmNode,

@@ -15,7 +15,7 @@ export interface SwarmMembership {
   readonly node: SimulatedSwarmNode;
 }
 
-/** All swarms of a site, and what their engines believe. */
+/** All simulated swarms, and the state of their engines. */
 export interface SwarmRegistry {
   readonly site: SimulationEnvironment;
   all(): readonly SimulatedSwarm[];

@@ -26,7 +26,7 @@ import { swarmRegistry } from './swarm-world.js';
 
 type Values = Readonly<Record<string, string>>;
 
-/** Docker in swarm mode: managers that keep a quorum, workers that report to them, and nodes that linger when they are gone. */
+/** Models Docker in swarm mode: managers keep a quorum, workers report to them, and nodes stay listed after they are gone. */
 export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
   const world = swarmRegistry(site);
   const forget = (machine: SimulatedMachine, path: string, instance: string) =>

@@ -31,7 +31,10 @@ const ELECTION: ElectionTimes = { electionMs: 430, returnMs: 1_500, wins: 'highe
 const TIMES = { startMs: 1_500, reconfigureMs: 700, catchUpMs: 1_000 };
 const JOIN_LIMIT_MS = 3_600_000;
 
-/** A ZooKeeper ensemble by dynamic reconfiguration: the first server founds it alone, the others are added when they have all data. */
+/**
+ * Models a ZooKeeper ensemble with dynamic reconfiguration. The first server founds it alone, and the others are added when they
+ * have all data.
+ */
 export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
   const world = ensembleRegistry(site, 'zookeeper', ELECTION);
 
@@ -248,7 +251,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     };
   };
 
-  /** A model holds no data: every ensemble is an empty one. */
+  /** A model holds no data, so every ensemble counts as empty. */
   const renew: DocumentHandler = async (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (!server?.serves) return failureResult(EXIT_QUORUM_REFUSED, 'is not serving requests');
@@ -277,7 +280,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 };
 
-/** A server that was removed from the configuration still reports itself as a follower. */
+/** Returns the mode that a server reports. One that was removed from the configuration still reports itself as a follower. */
 const modeOf = (ensemble: SimulatedEnsemble, name: string, votes: boolean): string => {
   if (isEnsembleLeader(ensemble, name)) return 'leader';
   const isListed = ensemble.members.some((it) => it.name === name);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 const OURS = 'holdfast-nodes';
 
 /**
- * Without extra weight, all machines together get the CPU share of one other process, even a niced one, and miss their
- * heartbeats.
+ * The factor of the machines' CPU weight. Without it, all machines together get the CPU share of one other process, even a niced
+ * one, and miss their heartbeats.
  */
 const WEIGHT = 4;
 
@@ -33,8 +33,8 @@ const write = (path: string, value: string): void => {
 };
 
 /**
- * A version 1 cpuset accepts no process until it has CPUs, and version 2 delegates controllers one level at a time. The
- * writes are idempotent, because another world may prepare the same folder.
+ * Prepares a cgroup folder for use. A version 1 cpuset accepts no process until it has CPUs, and version 2 delegates controllers
+ * one level at a time. The writes are idempotent, because another local cloud may prepare the same folder.
  */
 const prepare = ({ version }: Hierarchy, folder: string, parent: string): void => {
   if (version === 2) {
@@ -71,14 +71,14 @@ export const createCgroups = (world: string, name: string, limits: CgroupLimits)
   });
 
 /**
- * Removes the empty cgroups of a world or of one instance. The parent folder stays, because another world may be
+ * Removes the empty cgroups of a local cloud or of one instance. The parent folder stays, because another local cloud may be
  * starting.
  */
 export const removeCgroups = (world: string, name = ''): void => {
   for (const { path } of hierarchies()) removeTree(join(path, OURS, world, name));
 };
 
-/** Worlds that have groups here. */
+/** The names of the local clouds that have cgroups on this machine. */
 export const cgroupOwnerNames = (): readonly string[] => [
   ...new Set(hierarchies().flatMap(({ path }) => foldersIn(join(path, OURS)))),
 ];

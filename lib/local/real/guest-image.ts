@@ -9,9 +9,9 @@ export type DebianRelease = 'bookworm' | 'trixie';
 
 /** One step of an image, applied in the order of these fields. */
 export interface ImageLayer {
-  /** Part of the name of its folder in the cache. */
+  /** The layer's name, which becomes part of its folder's name in the cache. */
   readonly name: string;
-  /** Installed without recommendations. Their services are enabled, as Debian leaves them. */
+  /** Debian packages to install, without recommendations. Their services are enabled, as Debian leaves them. */
   readonly packages?: readonly string[];
   /** Packages for a repository inside the image, so that `apt-get install` works without a network. */
   readonly offers?: readonly string[];
@@ -82,7 +82,10 @@ export async function buildGuestImage(
 
 const PROGRESS_MS = 5_000;
 
-/** @returns a function that stops it. */
+/**
+ * Reports the newest line of a build's log every few seconds.
+ * @returns a function that stops the reports.
+ */
 const followLog = (folder: string, onProgress: (line: string) => void): (() => void) => {
   let shown = '';
   const timer = setInterval(() => {

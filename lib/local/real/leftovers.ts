@@ -11,7 +11,7 @@ import { freeLoopDevices } from './real-disks.js';
  */
 const NAMED = /^holdfast-real-nodes-(\d+)-(\d+)-\d+$/;
 
-/** The folder of kept volumes, next to the instances' disks. */
+/** The folder of persistent volumes, next to the instances' disks. */
 export const VOLUMES_FOLDER_NAME = 'volumes';
 
 let made = 0;

@@ -11,8 +11,8 @@ export interface RoleCredentials {
 }
 
 /**
- * EC2's keys last hours, which no test does, so a script that kept them would pass. As on EC2, new keys are available five minutes
- * before the old ones expire.
+ * How often role credentials are rotated. EC2's last hours, longer than any test, so a script that cached them would pass. As on
+ * EC2, new keys are available five minutes before the old ones expire.
  */
 const KEYS_CHANGE_MS = 2 * 60_000;
 const KEYS_LAST_MS = 7 * 60_000;
@@ -161,7 +161,7 @@ const categoriesOf = (instance: InstanceMetadata): Readonly<Record<string, strin
   };
 };
 
-/** EC2's private names: `ip-10-0-1-20`. */
+/** Returns EC2's private host name for an address, such as `ip-10-0-1-20`. */
 export const hostNameOf = (privateIp: string): string => `ip-${privateIp.replaceAll('.', '-')}`;
 
 /** The role name for a profile's name or ARN, without its path. */

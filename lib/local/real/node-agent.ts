@@ -13,7 +13,7 @@ export interface SsmAgentState {
 }
 
 export interface SsmAgentTiming {
-  /** From the boot of an instance until Systems Manager knows it. */
+  /** The time from the boot of an instance until Systems Manager knows it. */
   readonly registerMs: number;
   /** The silence after which Systems Manager reports a node as lost. */
   readonly lostMs: number;

@@ -6,7 +6,7 @@ import { createServer, type Socket } from 'node:net';
 /** The script that runs a program with a real node's environment. Only a node has it, so a reused process id opens nothing on the host. */
 export const NODE_ENTRY_SCRIPT_PATH = '/run/holdfast/with-environment';
 
-/** Connects its input and output to a port. It connects to localhost, as the SSM agent does. */
+/** A program that connects its input and output to a port. It connects to localhost, as the SSM agent does. */
 const RELAY = `const socket = require('node:net').connect({ port: Number(process.argv[1]), allowHalfOpen: true });
 socket.on('error', (error) => { console.error('port ' + process.argv[1] + ' of the node: ' + error.code); process.exit(1); });
 socket.on('end', () => process.stdout.write('', () => process.exit(0)));

@@ -94,7 +94,7 @@ const refusal = (name: string, message: string): WireAnswer => ({
 const isOurs = (error: Error): boolean =>
   'fault' in error || ('$fault' in error && error.$fault === 'server');
 
-/** SigV4's header names the key; region and service are part of what is signed. */
+/** Whether a request names the instance's access key. SigV4's header names the key; region and service are part of what is signed. */
 const isSignedBy = (instance: InstanceMetadata, request: IncomingMessage): boolean => {
   const keys = credentialsUsedBy(instance, request);
   return (

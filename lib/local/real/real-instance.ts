@@ -44,11 +44,11 @@ export interface RealInstance {
   readonly id: string;
   /** Its process 1 as this machine shows it; `undefined` while it is off or between two boots. */
   readonly pid: number | undefined;
-  /** True from a boot until it is off, also during a reboot. */
+  /** Whether the instance is on: from a boot until it is off, also during a reboot. */
   readonly isOn: boolean;
-  /** Its agent runs and its network is connected. */
+  /** Whether its agent runs and its network is connected. */
   readonly isReachable: boolean;
-  /** cloud-init, or the user data, has ended since the last boot. */
+  /** Whether cloud-init, or the user data, has finished since the last boot. */
   readonly hasBooted: boolean;
   boot(disks: readonly AttachedDisk[]): Promise<void>;
   /** A clean reboot; resolves when the next boot has begun. @param without serial numbers of disks that do not come back. */
@@ -93,7 +93,7 @@ export function realInstance(parts: RealInstanceSettings): RealInstance {
   let commands = 0;
   let problem = '';
 
-  /** Boots and halts do not overlap. */
+  /** Runs boots and halts one at a time, so that they do not overlap. */
   const inTurn = (act: () => Promise<void>): Promise<void> => {
     const acting = queue.then(act);
     queue = acting.catch(() => {});
@@ -122,7 +122,7 @@ export function realInstance(parts: RealInstanceSettings): RealInstance {
       'volumes',
       disks.map(({ name, serial, device }) => `${name} ${serial} ${device}`),
     );
-    // A new boot finds none of the cgroups that the last one made.
+    // The cgroups are created again, so that a new boot finds none that the last one has created.
     removeCgroups(world, id);
     write('cgroups', createCgroups(world, id, parts.limits));
   };

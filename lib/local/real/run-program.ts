@@ -55,7 +55,10 @@ export const runProgram = (
     });
   });
 
-/** @throws with the program's stderr when it fails. */
+/**
+ * Runs a program, and returns its standard output.
+ * @throws with the program's stderr when it fails.
+ */
 export const runProgramOrThrow = async (program: string, args: readonly string[]): Promise<string> => {
   const { exitCode, stdout, stderr } = await runProgram(program, args);
   if (exitCode === 0) return stdout;

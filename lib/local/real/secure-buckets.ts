@@ -3,7 +3,10 @@ import { runProgramOrThrow } from './run-program.js';
 
 export const S3_TLS_PORT = 8443;
 
-/** pgBackRest speaks only TLS, and does not read `AWS_ENDPOINT_URL_S3`. Its own variables override its file. */
+/**
+ * The variables that point pgBackRest at the local S3. It speaks only TLS, and does not read `AWS_ENDPOINT_URL_S3`. Its own
+ * variables override its file.
+ */
 export const pgBackRestEnvironment = (host: string): Readonly<Record<string, string>> => ({
   PGBACKREST_REPO1_STORAGE_HOST: host,
   PGBACKREST_REPO1_STORAGE_PORT: String(S3_TLS_PORT),

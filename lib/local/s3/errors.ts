@@ -10,7 +10,7 @@ export const noSuchKeyError = (key: string): Error =>
   new NoSuchKey(missing(`the specified key does not exist: ${key}`));
 export const noSuchVersionError = (id: string): Error =>
   failure('NoSuchVersion', 404, `the specified version does not exist: ${id}`);
-/** HeadObject has no body to carry a code. */
+/** The error of HeadObject for a missing object. Its response has no body to carry a more specific code. */
 export const headObjectNotFoundError = (): Error => new NotFound(missing('NotFound'));
 export const deleteMarkerError = (): Error =>
   failure('MethodNotAllowed', 405, 'the specified method is not allowed against a delete marker');

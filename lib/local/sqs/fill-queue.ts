@@ -1,6 +1,6 @@
 import type { LocalSqs } from './local-sqs.js';
 
-/** A larger count is assumed to be a typo, and every message is kept in memory. */
+/** The most messages that a user may put into a queue. A larger count is assumed to be a typo, and every message is kept in memory. */
 const MAX_FILLED_MESSAGES = 100_000;
 
 /** Validates a queue's name and its requested number of messages. */

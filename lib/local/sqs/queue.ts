@@ -41,7 +41,10 @@ export interface LocalQueue {
   receive(limit: number, visibilityTimeoutSeconds?: number): readonly QueuedMessage[];
   /** Deletes a message, if the receipt is its latest. */
   remove(receipt: string): void;
-  /** @returns whether a message in flight has that receipt. */
+  /**
+   * Changes a message's visibility timeout.
+   * @returns whether a message in flight has that receipt.
+   */
   hide(receipt: string, seconds: number): boolean;
   counts(): { readonly visible: number; readonly inFlight: number; readonly delayed: number };
   /** Seconds since the oldest message was sent; 0 when empty. */
@@ -55,7 +58,7 @@ export interface LocalQueue {
 export interface QueueDependencies {
   readonly clock: LocalClock;
   readonly random: RandomSource;
-  /** Moves a message that was received too often. */
+  /** Moves a message that was received too often to its dead-letter queue. */
   readonly bury: (deadLetterQueue: string, message: QueuedMessage) => void;
   readonly changed: () => void;
 }
@@ -63,7 +66,7 @@ export interface QueueDependencies {
 const DEFAULT_VISIBILITY_SECONDS = 30;
 const DEFAULT_RETENTION_SECONDS = 4 * 24 * 3600;
 
-/** A standard queue: at least once, in rough order. */
+/** Emulates a standard SQS queue, which delivers at least once, in rough order. */
 export function createLocalQueue(name: string, options: QueueOptions, world: QueueDependencies): LocalQueue {
   const { clock, random } = world;
   const retentionMs = (options.retentionSeconds ?? DEFAULT_RETENTION_SECONDS) * 1000;

@@ -58,7 +58,7 @@ const workerFailed = (error: string): string =>
   `document process failed unexpectedly: ${error} , check [ssm-document-worker]/[ssm-session-worker] log for crash reason`;
 
 /**
- * What the agent may report when its root disk is full: nothing, because it collects a script's streams through files
+ * The messages that the agent may report when its root disk is full: none, because it collects a script's streams through files
  * (`iomodule/commandoutput.go`), or an error of the channel to its worker (`outofproc/master.go`).
  */
 const MESSAGES: Readonly<Record<AgentFailureMode, string>> = {
@@ -74,7 +74,7 @@ export const agentFailureResult = (report: AgentFailureMode): NodeCommandResult 
   agentMessage: MESSAGES[report],
 });
 
-/** The agent appends a line to the stderr of a script that ran and failed. */
+/** Appends the line that the agent adds to the stderr of a script that ran and failed. */
 export const withAgentFailureLine = (result: NodeCommandResult): NodeCommandResult =>
   result.exitCode === 0 || result.timedOut || result.agentMessage !== undefined
     ? result
@@ -119,8 +119,8 @@ export interface NodeCommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** The script was killed at its document's timeout. */
+  /** Whether the script was killed at its document's timeout. */
   readonly timedOut?: boolean;
-  /** The agent itself failed. Only the list of invocations shows this text. */
+  /** The message of the agent, if it has failed itself. Only the list of invocations shows this text. */
   readonly agentMessage?: string;
 }

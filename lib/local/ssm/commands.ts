@@ -27,7 +27,7 @@ export interface ManagedNode {
   readonly instanceId: string;
   readonly pingStatus: 'Online' | 'ConnectionLost' | 'Inactive';
   readonly lastPing?: Instant;
-  /** The instance is shutting down or terminated. It accepts no commands, though it may still be Online. */
+  /** Whether the instance is shutting down or terminated. It then accepts no commands, though it may still be Online. */
   readonly ended?: boolean;
 }
 
@@ -89,7 +89,10 @@ const MAX_INVOCATION_STDOUT_LENGTH = 24_000;
 const MAX_INVOCATION_STDERR_LENGTH = 8_000;
 /** The default of SendCommand's `TimeoutSeconds`, and of a document's `timeoutSeconds`. */
 const DEFAULT_TIMEOUT_SECONDS = 3_600;
-/** Commands are shown for 30 days; here an hour is enough, or `RESTORED_MS` after the end of a longer one. */
+/**
+ * How long a command stays listed. AWS shows commands for 30 days; here an hour is enough, or `RESTORED_MS` after the end of a
+ * longer one.
+ */
 const COMMAND_RETENTION_MS = 3_600_000;
 /** After a restart, older commands stay this long, since their senders could not read them. */
 const RESTORED_MS = 300_000;
@@ -199,7 +202,8 @@ export function localRunCommand(world: {
         .managed(new Set(ids))
         .map((node) => [node.instanceId, node]),
     );
-    // API reference, SendCommand, InvalidInstanceId: "Invalid states are: Shutting-down and Terminated."
+    // Whether a node accepts commands (API reference, SendCommand, InvalidInstanceId: "Invalid states are: Shutting-down and
+    // Terminated.").
     const takes = (node: ManagedNode | undefined) => node?.pingStatus === 'Online' && !node.ended;
     const strangers = ids.filter((id) => !takes(known.get(id)));
     if (strangers.length > 0) {
@@ -371,7 +375,7 @@ function deliver(
   sendBatch(0, allowed >= all.length ? all.length : 1);
 }
 
-/** The token is the number of items on earlier pages. */
+/** Returns one page of items. The token is the number of items on earlier pages. */
 function page<Item>(all: readonly Item[], token: string | undefined, size: number) {
   const from = Number(token ?? 0);
   const items = all.slice(from, from + size);

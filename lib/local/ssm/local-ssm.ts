@@ -11,7 +11,7 @@ import { localParameterStore } from './parameters.js';
 
 export interface LocalSsm extends PersistableState {
   readonly answer: SdkOperationHandler;
-  /** Puts machines behind it, instead of those before, and sends them the commands that a restart interrupted. */
+  /** Replaces the machines behind Systems Manager, and sends them the commands that a restart interrupted. */
   useNodes(nodes: SsmNodeBackend): void;
   /** Registers a document. Once any is registered, only registered documents may be sent. */
   putDocument(name: string, document: NodeDocument): void;
@@ -33,7 +33,7 @@ export interface SsmDependencies {
 
 const DEFAULT_PAGE_SIZE = 3;
 
-/** Parameter Store and Run Command. */
+/** Emulates Parameter Store and Run Command. */
 export function localSsm(world: SsmDependencies): LocalSsm {
   const { clock, random, openLog, pageSize = DEFAULT_PAGE_SIZE } = world;
   let nodes = emptyNodeBackend;

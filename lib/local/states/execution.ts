@@ -28,7 +28,7 @@ export interface ExecutionStartFacts {
 /** An execution that runs or has ended. */
 export interface LocalExecution {
   readonly started: ExecutionStartFacts;
-  /** Absent while it runs. */
+  /** How and when the execution ended; absent while it runs. */
   readonly end?: { readonly ending: ExecutionOutcome; readonly at: Instant };
   events(): readonly HistoryEvent[];
 }
@@ -47,7 +47,7 @@ export interface ExecutionDependencies extends Pick<ExecutionContext, 'clock' | 
   readonly onError: (error: unknown) => void;
 }
 
-/** Starts an execution; it keeps the definition that the machine has now. It runs from the clock's next turn on. */
+/** Starts an execution with the definition that the state machine has now. It runs from the clock's next turn on. */
 export function startExecution(
   machine: LocalStateMachine,
   started: ExecutionStartFacts,

@@ -8,8 +8,8 @@ export type JsonataBindings = Readonly<Record<string, unknown>>;
 const MARKED = /^\{%([\s\S]*)%\}$/;
 
 /**
- * Step Functions refuses `$eval`. The other functions are not deterministic, or are extensions that our state machines
- * do not need.
+ * The JSONata functions that a definition may not use. Step Functions refuses `$eval`. The others are not deterministic, or are
+ * extensions that our state machines do not need.
  */
 const REFUSED = ['eval', 'now', 'millis', 'random', 'uuid', 'hash', 'partition', 'range', 'parse'];
 
@@ -49,8 +49,8 @@ export function validateJsonataExpressions(path: string, value: unknown): void {
 }
 
 /**
- * A template with every expression replaced by its value. @throws {StateFailed} `States.QueryEvaluationError` when one
- * fails or yields nothing, as Step Functions has it.
+ * A template with every expression replaced by its value.
+ * @throws {StateFailedError} `States.QueryEvaluationError` when one fails or yields nothing, as Step Functions has it.
  */
 export async function evaluateJsonataTemplate(
   template: unknown,
@@ -83,7 +83,7 @@ async function run(source: string, bindings: JsonataBindings): Promise<unknown> 
   }
 }
 
-/** JSONata throws plain objects. */
+/** Returns an error's message. JSONata throws plain objects. */
 const describe = (error: unknown): string => {
   const message: unknown = Object(error).message;
   return typeof message === 'string' ? message : String(error);

@@ -25,7 +25,7 @@ export class DefinitionFieldReader {
     return Object.keys(this.values);
   }
 
-  /** `undefined` when absent. */
+  /** Reads a field of any type; `undefined` when it is absent. */
   any(name: string): unknown {
     this.unread.delete(name);
     return this.values[name];
@@ -53,7 +53,7 @@ export class DefinitionFieldReader {
     return this.refuse(name, 'is not a list of strings');
   }
 
-  /** Empty when absent. */
+  /** Reads a list of objects; empty when the field is absent. */
   list(name: string): readonly DefinitionFieldReader[] {
     const value = this.any(name) ?? [];
     if (!Array.isArray(value)) return this.refuse(name, 'is not a list');

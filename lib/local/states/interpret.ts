@@ -12,8 +12,9 @@ import {
 } from './visit.js';
 
 /**
- * Runs a state machine from its first state to its last. @returns the output of the last.
- * @throws {StateFailed} when a state failed and no catcher matched.
+ * Runs a state machine from its first state to its last.
+ * @returns the output of the last.
+ * @throws {StateFailedError} when a state failed and no catcher matched.
  * @throws {HistoryFullError}
  * @throws {InterruptedError}
  */

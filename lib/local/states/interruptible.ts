@@ -41,7 +41,10 @@ export function waitUnlessAborted<T>(
   );
 }
 
-/** @throws {InterruptedError} */
+/**
+ * Sleeps on the clock.
+ * @throws {InterruptedError} when the signal aborts.
+ */
 export const sleepUnlessAborted = (
   clock: LocalClock,
   signal: AbortSignal,

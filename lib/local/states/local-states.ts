@@ -22,7 +22,7 @@ export interface StateMachineInput {
   readonly name: string;
   /** The principal that its tasks call as. */
   readonly role: string;
-  /** Amazon States Language in JSONata mode, substitutions made. */
+  /** The definition in Amazon States Language, in JSONata mode, with its substitutions already made. */
   readonly definition: string;
 }
 
@@ -55,7 +55,7 @@ export const stateMachineArn = (name: string): string => localArnOf('states', `s
 
 const DEFAULT_PAGE_SIZE = 3;
 
-/** Standard workflows of Step Functions: state machines, and executions on the clock. */
+/** Emulates the standard workflows of Step Functions. Executions run on the local clock. */
 export function localStepFunctions(world: StepFunctionsDependencies): LocalStepFunctions {
   const { clock, random, emit, pageSize = DEFAULT_PAGE_SIZE, changed = () => {}, onError = () => {} } = world;
   const machines = new Map<string, LocalStateMachine>();

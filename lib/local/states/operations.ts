@@ -28,7 +28,7 @@ export interface StepFunctionsBackend {
   start(machine: LocalStateMachine, name: string, input: string): LocalExecution;
 }
 
-/** No white space, brackets, wildcards, control or special characters (API Reference, StartExecution). */
+/** Matches an execution's name: no white space, brackets, wildcards, control or special characters (API Reference, StartExecution). */
 const NAME = /^[^\s<>{}[\]?*"#%\\^|~`$&,;:/\p{Cc}]{1,80}$/u;
 const MAX_EXECUTION_INPUT_BYTES = 256 * 1024;
 const DEFAULT_RESULTS = 100;

@@ -13,7 +13,7 @@ import { evaluateStateResult, jsonataBindingsOf, type StateResult, type StateVis
 
 /**
  * Runs a task with its retriers, and then its catchers.
- * @throws {StateFailed}
+ * @throws {StateFailedError}
  */
 export async function runTaskState(state: TaskState, visit: StateVisit): Promise<StateResult> {
   const { clock, signal, tasks } = visit.world;

@@ -26,7 +26,7 @@ export const matchesErrorEquals = (wanted: readonly string[], error: string): bo
 /** The size limit of an input, a result or an output (Step Functions quotas). */
 const MAX_STATE_DATA_BYTES = 256 * 1024;
 
-/** @throws {StateFailed} when the value exceeds the size limit. */
+/** @throws {StateFailedError} when the value exceeds the size limit. */
 export function checkStateDataSize(what: string, value: unknown): void {
   const bytes = Buffer.byteLength(JSON.stringify(value) ?? '');
   if (bytes <= MAX_STATE_DATA_BYTES) return;

@@ -18,7 +18,10 @@ export interface TaskAttempt {
   submitted(answer: unknown, stop: () => Promise<void>): void;
 }
 
-/** @throws {StateFailed} with the error name that Step Functions has for it. */
+/**
+ * Runs the service integration of a Task state.
+ * @throws {StateFailedError} with the error name that Step Functions has for it.
+ */
 export type TaskIntegration = (
   given: Readonly<Record<string, unknown>>,
   world: TaskDependencies,

@@ -23,7 +23,7 @@ export interface StateVisit {
   readonly world: ExecutionContext;
   readonly input: unknown;
   readonly variables: JsonataBindings;
-  /** ISO 8601. */
+  /** When the state was entered, in ISO 8601. */
   readonly enteredTime: string;
 }
 

@@ -24,7 +24,7 @@ const CATCH_UP_STEP_MS = 250;
 /** The coarsest resolution of a file's time, which is FAT's. */
 const FILE_TIME_MS = 2_000;
 
-/** Where the clock of a folder begins: up to `behindMs` ago, and never before a time that the folder records. */
+/** Returns the start time of a folder's clock: up to `behindMs` ago, and never before a time that the folder records. */
 export function clockStartTimeOf(directory: string, behindMs = 0): Instant {
   const file = fileIn(directory);
   const { until } = Object(existsSync(file) ? readStateFile(file) : undefined);

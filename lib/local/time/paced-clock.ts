@@ -7,7 +7,7 @@ export interface AdjustableSpeedClock extends RealClock {
   readonly speed: number;
   /** Pending timers and sleeps follow the new speed at once. */
   setSpeed(speed: number): void;
-  /** Moves ahead at once. */
+  /** Moves the clock ahead at once. */
   skip(milliseconds: number): void;
 }
 

@@ -3,7 +3,7 @@ import { type DockerEngine, dockerFiltersQuery } from './engine.js';
 
 /** Marks the containers and networks of one local cloud. */
 export const OWNER_LABEL = 'holdfast.cloud';
-/** Holds a `Launch`. A label is written with the container, so no crash separates the two. */
+/** The label that holds a `ContainerLaunch`. A label is written with the container, so no crash separates the two. */
 export const LAUNCH_LABEL = 'holdfast.launch';
 
 const launchSchema = z.object({
@@ -16,11 +16,11 @@ const launchSchema = z.object({
 export type ContainerLaunch = z.infer<typeof launchSchema>;
 
 export interface DockerContainer {
-  /** The short form, as `docker ps` prints it. */
+  /** The container's short ID, as `docker ps` prints it. */
   readonly id: string;
   /** Docker's status: created, running, paused, restarting, exited, removing or dead. */
   readonly status: string;
-  /** Has a meaning only for the status `exited`. */
+  /** The exit code, which has a meaning only for the status `exited`. */
   readonly exitCode: number;
   readonly launch: ContainerLaunch;
   /** The networks that it is connected to by now. */
@@ -50,7 +50,10 @@ export async function listContainers(
   );
 }
 
-/** @throws when the container is not this local cloud's. */
+/**
+ * Finds a container by its ID or name.
+ * @throws when the container is not this local cloud's.
+ */
 export async function findContainer(
   engine: DockerEngine,
   owner: string,

@@ -26,7 +26,7 @@ import { dockerSchema } from './properties.js';
 
 /** How long a listing waits for a new agent, so that a restart of `holdfast up` does not show running containers as offline. */
 const CONNECT_MS = 2_000;
-/** From SIGTERM to SIGKILL; a call of `Destroy` has 20 seconds. */
+/** The time from SIGTERM to SIGKILL. It must fit into the 20 seconds of a `Destroy` call. */
 const STOP_SECONDS = 10;
 /**
  * The exit codes after `docker stop` or a restart of the engine: a clean end, SIGTERM, and Docker's code for a container that it has lost.
@@ -89,7 +89,10 @@ export function dockerProvider(parts: LocalProviderDependencies): LocalProvider 
   };
   const tidy = () => exclusively(() => removeUnusedNetworks(engine, owner()));
 
-  /** Also resumes what an earlier process left: a container that was never started, and the connection to one that runs. */
+  /**
+   * Describes a container. It also resumes an earlier process's work: it starts a container that was never started, and connects to
+   * one that runs.
+   */
   const observe = async (container: DockerContainer): Promise<ProviderInstance> => {
     const { id, status } = container;
     const soon = <T>(work: Promise<T>) => Promise.race([work, pause(CONNECT_MS, undefined, { ref: false })]);
@@ -155,7 +158,7 @@ export function dockerProvider(parts: LocalProviderDependencies): LocalProvider 
       if (container !== undefined) return instanceOf(container, agents.get(id));
       agents.delete(id);
       starts.delete(id);
-      // A container that the user removed is never destroyed by Holdfast.
+      // Unused networks are removed here too, because Holdfast never destroys a container that the user has removed.
       await tidy();
       return undefined;
     },
@@ -175,7 +178,10 @@ export function dockerProvider(parts: LocalProviderDependencies): LocalProvider 
   };
 }
 
-/** The exit codes of a program that is missing. `docker exec` also gives 126 for a container that has just stopped. */
+/**
+ * Whether the agent has exited because the guest lacks a program. The message is checked too, because `docker exec` also gives 126
+ * for a container that has just stopped.
+ */
 const lacksProgram = ({ exit }: GuestAgent): boolean =>
   [126, 127].includes(exit?.exitCode ?? 0) && /lacks|not found/.test(exit?.message ?? '');
 

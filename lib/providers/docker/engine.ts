@@ -3,7 +3,7 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 
-/** The engine has answered with an error. Any other error leaves open what it did. */
+/** An error response of the Docker engine. After any other error it is unknown what the engine did. */
 export class DockerEngineError extends Error {
   readonly status: number;
 
@@ -14,14 +14,14 @@ export class DockerEngineError extends Error {
 }
 
 export interface DockerEngine {
-  /** @throws {EngineError} for a status of 400 or more. */
+  /** @throws {DockerEngineError} for a status of 400 or more. */
   call<T = void>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<T>;
   /** A GET that gives `undefined` when the engine says that there is no such thing. */
   lookUp<T>(path: string): Promise<T | undefined>;
   close(): void;
 }
 
-/** Longer than any call of the control plane waits. */
+/** The timeout of a call to the engine. It is longer than any call of the control plane waits. */
 const CALL_MS = 60_000;
 /** Connections are replaced this often, so that they follow `docker context use` as `docker exec` does. */
 const POOL_MS = 10_000;
@@ -70,7 +70,7 @@ export function dockerEngine(env: NodeJS.ProcessEnv): DockerEngine {
   };
 }
 
-/** For `catch`: ignores these answers of the engine. */
+/** Returns a handler for `catch` that ignores the engine's errors with these HTTP statuses. */
 export const ignoreEngineStatus =
   (...statuses: readonly number[]) =>
   (error: unknown): undefined => {

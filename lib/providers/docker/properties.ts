@@ -2,7 +2,10 @@ import * as z from 'zod';
 
 const strings = z.array(z.string());
 
-/** The engine ignores a key that it does not know, so a misspelled one has to be found here. Docker Engine API, ContainerCreate. */
+/**
+ * Returns a schema's shape for keys that are passed on to the engine (Docker Engine API, ContainerCreate). The engine ignores a key
+ * that it does not know, so a misspelled one has to be found here.
+ */
 const passedOn = (keys: string) =>
   Object.fromEntries(keys.split(/\s+/).map((key) => [key, z.json().optional()]));
 

@@ -5,7 +5,7 @@ import { type GuestExec, type GuestProcess, startGuestProcess } from './guest-pr
 
 const COMMAND = shellFile(import.meta.url, './command.sh');
 
-/** An older result is read from its guest again. */
+/** The most command results that stay in memory. An older result is read from its guest again. */
 const MAX_CACHED_RESULTS = 500;
 
 type Command = Pick<RunRequest, 'id' | 'command'>;
@@ -20,7 +20,10 @@ export function guestCommandRunner(execOf: (id: string) => Promise<GuestExec>) {
   const open = new Set<GuestProcess>();
   let isClosed = false;
 
-  /** `undefined`: the script was sent and the connection broke, so only the guest knows the result. */
+  /**
+   * Starts or follows a command, and returns its result. Returns `undefined` if the script was sent and the connection broke, so
+   * that only the guest knows the result.
+   */
   const follow = async ({ id, command }: Command, start?: RunRequest): Promise<RunResult | undefined> => {
     const unreached = (reason: string): RunResult => ({
       state: 'failed',

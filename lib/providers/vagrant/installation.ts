@@ -38,7 +38,10 @@ export function providersWithBoxInstalled(
   return [...new Set(found)].filter((it) => Provider === undefined || it === Provider);
 }
 
-/** The advice names a URL because Vagrant's public registry closes (hashicorp/vagrant, issue 13836). */
+/**
+ * Returns the advice for a box that is not installed. It names a URL because Vagrant's public registry closes (hashicorp/vagrant,
+ * issue 13836).
+ */
 export function missingBoxMessage({ Box, BoxVersion, Provider }: VagrantProperties): string {
   const options = `${BoxVersion ? ` --box-version ${BoxVersion}` : ''}${Provider ? ` --provider ${Provider}` : ''}`;
   // Only a catalog has versions: Vagrant refuses --box-version for a box file.
@@ -49,7 +52,10 @@ export function missingBoxMessage({ Box, BoxVersion, Provider }: VagrantProperti
 const VIRTUALBOX_RANGE = '192.168.56.0/21';
 const VIRTUALBOX_RANGES_FILE = '/etc/vbox/networks.conf';
 
-/** VirtualBox allows one range unless a file names others (Vagrant's `plugins/providers/virtualbox/action/network.rb`). */
+/**
+ * Reports an address that VirtualBox refuses. It allows one range unless a file names others (Vagrant's
+ * `plugins/providers/virtualbox/action/network.rb`).
+ */
 export const virtualBoxMistakes = (addresses: readonly string[]): readonly string[] =>
   addresses
     .filter(
@@ -61,6 +67,6 @@ export const virtualBoxMistakes = (addresses: readonly string[]): readonly strin
         `VirtualBox allows only ${VIRTUALBOX_RANGE}, not ${it}; choose addresses there, or allow them in ${VIRTUALBOX_RANGES_FILE}`,
     );
 
-/** Whether an interface of the host leads to a hypervisor's private network, which an earlier member may have caused. */
+/** Whether an interface of the host leads to a hypervisor's private network, which may have been created for an earlier member. */
 export const isHypervisorInterface = (name: string): boolean =>
   /^(?:virbr|vboxnet|vmnet|vnic|bridge1\d\d)/.test(name);

@@ -46,7 +46,7 @@ export const isMachineName = (name: string): boolean => NAME.test(name);
 export const machineNames = (directory: string): readonly string[] =>
   existsSync(directory) ? readdirSync(directory).filter(isMachineName) : [];
 
-/** The folder appears at once with its tags, before anything is started. */
+/** Creates a machine's folder atomically, with its tags, before anything is started. */
 export function createMachineFolder(folder: string, settings: MachineSettings, launch: MachineLaunch): void {
   const draft = beside(folder, 'new');
   mkdirSync(draft, { recursive: true, mode: 0o700 });
@@ -70,7 +70,7 @@ export function readMachineLaunch(folder: string): MachineLaunch {
   }
 }
 
-/** The folder disappears at once, so that no listing sees a part of it. */
+/** Removes a machine's folder atomically, so that no listing sees a part of it. */
 export function removeMachineFolder(folder: string): void {
   if (!existsSync(folder)) return;
   const old = beside(folder, 'old');

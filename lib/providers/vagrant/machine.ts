@@ -27,7 +27,7 @@ export interface MachineDependencies
 
 export type VagrantMachine = ReturnType<typeof vagrantMachine>;
 
-/** One VM. Its folder says what is to be done, so a new process continues where the last one ended. */
+/** Manages one VM. Its folder records the pending work, so a new process continues where the last one ended. */
 export function vagrantMachine(
   folder: string,
   { env, parameterStore, say, timing, signal, inTurn }: MachineDependencies,
@@ -39,7 +39,7 @@ export function vagrantMachine(
   let agent: GuestAgent | undefined;
   /** The result of the last attempt to connect. */
   let found: Pick<ProviderInstance, 'state' | 'reason' | 'impaired'> = {};
-  /** Why Vagrant could not be asked, or could not destroy the VM. */
+  /** Why the last status query or the destruction of the VM has failed. */
   let trouble: string | undefined;
   let working: Promise<void> | undefined;
   let notBefore = 0;
@@ -115,7 +115,7 @@ export function vagrantMachine(
       return { ...base, state: 'running', ...found, online: isOnline() };
     },
     destroy: (): void => {
-      // Its turn has not come, so there is no VM.
+      // `vagrant up` has not started for this machine, so there is no VM.
       if (readVagrantUpState(folder).kind === 'waiting') {
         removeMachineFolder(folder);
         return;

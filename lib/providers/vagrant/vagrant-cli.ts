@@ -10,15 +10,15 @@ export type VagrantUpState =
   | { readonly kind: 'waiting' | 'running' | 'done' }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** Writes the outcome itself, so that it does not depend on the process that started it. */
+/** The shell command for `vagrant up`. It writes its outcome to a file, so that it does not depend on the process that started it. */
 const UP = 'vagrant up --no-provision "$@" >up.log 2>up.err; echo $? >up.new && mv up.new up.exit';
 
 const COMMAND_MS = 600_000;
 const SSH_OPTIONS = ['BatchMode=yes', 'ConnectTimeout=60', 'ServerAliveInterval=15', 'ServerAliveCountMax=6'];
 
-/** Vagrant and ssh for the machine in one folder. */
+/** Runs Vagrant and ssh for the machine in one folder. */
 export function vagrantCli(folder: string, given: NodeJS.ProcessEnv, signal: AbortSignal) {
-  // These would make all machines share one Vagrantfile or one VM.
+  // These two variables are dropped, because they would make all machines share one Vagrantfile or one VM.
   const { VAGRANT_VAGRANTFILE: _file, VAGRANT_DOTFILE_PATH: _state, ...inherited } = given;
   const options = {
     cwd: folder,
@@ -65,7 +65,7 @@ export function vagrantCli(folder: string, given: NodeJS.ProcessEnv, signal: Abo
   };
 }
 
-/** How far `vagrant up` is in a folder, whichever process started it. */
+/** Returns the progress of `vagrant up` in a folder, whichever process started it. */
 export function readVagrantUpState(folder: string): VagrantUpState {
   const read = (name: string) =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '';
@@ -90,7 +90,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Vagrant's errors are paragraphs, after the warnings of its libraries. */
+/** Reduces Vagrant's error output to one line. Its errors are paragraphs, which follow the warnings of its libraries. */
 const oneLine = (text: string): string =>
   text
     .split('\n')

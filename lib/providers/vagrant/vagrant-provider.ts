@@ -37,7 +37,10 @@ export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMIN
   const machines = new Map<string, VagrantMachine>();
   const queue = serialTaskRunner();
 
-  /** Providers of Vagrant race for ports and networks when machines of different folders start together. */
+  /**
+   * Starts one machine at a time, because Vagrant's providers race for ports and networks when machines of different folders start
+   * together.
+   */
   const inTurn = (task: () => Promise<void>) =>
     queue(async () => {
       while (
@@ -84,7 +87,7 @@ export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMIN
   };
 
   const handler = instances<unknown>({
-    // VMs start one at a time, and the last one's wait counts.
+    // VMs start one at a time, so this time includes the last one's wait for the others.
     promises: { ...GUEST_PROVIDER_PROMISES, provisionSeconds: 3_600 },
     validate: ({ properties, allocation }) => {
       const parsed = vagrantSchema.safeParse(properties);

@@ -35,8 +35,8 @@ export const isSameCluster = (runtime: Runtime, one: Revision, other: Revision):
 };
 
 /**
- * Refuses a commit that ends a cluster, because `group destroy` does that, with its question, `Protect` and a team's limits. No entry of
- * `Abandon` allows it. `group rollback` has no document to correct, so it asks, unless the group is protected.
+ * Refuses a commit that ends a cluster: only `group destroy` may, with its confirmation, `Protect` and a team's limits. No entry of
+ * `Abandon` allows it. `group rollback` has no document to correct, so it asks for confirmation, unless the group is protected.
  */
 export const checkCommitEndsCluster = (commit: CommitEffects, runtime: Runtime): CommitFindings => {
   const { current, origin } = commit;
@@ -74,7 +74,10 @@ const otherCluster = (
   };
 };
 
-/** A member returns on a volume that keeps its name, and expects its data at the same place on it. */
+/**
+ * Reports a change of the data folder on a volume that keeps its name. A member returns with that volume, and expects its data at
+ * the same place on it.
+ */
 const otherFolder = (
   runtime: Runtime,
   { revision }: CommitEffects,

@@ -86,7 +86,10 @@ interface ReturnToRolledBack {
 const returnText = ({ change, revision }: ReturnToRolledBack): string =>
   `Undoes ${change}: returns to the config of revision ${revision}`;
 
-/** @returns one entry for each author, or `undefined` if the last document is unknown. */
+/**
+ * Finds the later changes that the document overwrites.
+ * @returns one entry for each author, or `undefined` if the last document is unknown.
+ */
 const overwrittenValues = async (
   runtime: Runtime,
   record: GroupRecord,
@@ -127,7 +130,7 @@ const findConflicts = async (
   const found = overwrittenLiveValues({ last, live, written: written.properties, next: parsed.properties });
   const oldest = record.history.at(-1);
   if (found.length === 0 || oldest === undefined) return conflictsAmong(found, []);
-  // A kept allocation can be older than the last document, so the whole history is read unless it lacks that document.
+  // A preserved allocation can be older than the last document, so the whole history is read unless it lacks that document.
   const { revision: number, specHash } = applied;
   const isPruned = specHash !== undefined && !record.history.some((it) => it.number === number);
   const since = isPruned ? { number, specHash, configHash: configHashOf(properties) } : oldest;

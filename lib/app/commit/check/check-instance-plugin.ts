@@ -84,7 +84,7 @@ const launchesAlike = (one: GroupSpec, other: GroupSpec): boolean =>
 const launchHashOf = ({ instance, flavor }: GroupSpec): string =>
   contentHash([{ ...instance }, { ...flavor }]);
 
-/** A plugin may refuse a logical ID, such as an address that it cannot give. */
+/** Whether the spec adds a logical ID. The plugin must validate it, and may refuse it, such as an address that it cannot give. */
 const addsPets = ({ allocation: before }: GroupSpec, { allocation }: GroupSpec): boolean => {
   const known = new Set(before.kind === 'size' ? [] : before.logicalIds);
   return allocation.kind === 'logicalIds' && allocation.logicalIds.some((id) => !known.has(id));

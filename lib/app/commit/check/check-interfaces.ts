@@ -15,7 +15,7 @@ const MAX_DRY_RUNS = 10;
 
 interface MembersAndAdopted {
   readonly records: readonly InstanceRecord[];
-  /** About to be adopted. */
+  /** The instances that are about to be adopted. */
   readonly adopted: readonly InstanceId[];
 }
 
@@ -59,7 +59,7 @@ export const checkNetworkInterfaces = async (
   };
 };
 
-/** IAM authorizes each existing interface separately, so each needs its own dry run. */
+/** Makes a dry run for each pet's interface, because IAM authorizes each existing interface separately. */
 const dryRunIssues = async (
   runtime: Runtime,
   revision: Revision,

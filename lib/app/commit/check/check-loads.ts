@@ -93,7 +93,7 @@ const refusalOf = (source: LoadSource): string => {
   return `the control plane may not read this queue: add "${arn}" to its scalingQueues and deploy it`;
 };
 
-/** A misspelled name also shows as missing data. */
+/** Warns of a load source without data, which may also mean a misspelled name. */
 const noDataWarnings = ({ source, load }: LoadSourceNeed): readonly string[] =>
   load === undefined
     ? [

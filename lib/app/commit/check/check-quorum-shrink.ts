@@ -9,7 +9,10 @@ import type { CommitFindings } from '../findings.js';
 import { isGroupOrStackRollback } from '../origin.js';
 import { hasClusterData } from './check-cluster-end.js';
 
-/** Asks before a majority quorum shrinks below three members, because it then survives no failure. A rollback passes. */
+/**
+ * Requires confirmation before a majority quorum shrinks below three members, because it then survives no failure. A rollback needs
+ * none.
+ */
 export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime): Promise<CommitFindings> => {
   const { before, revision, origin } = commit;
   const [from, to] = [before?.quorum, revision.quorum];

@@ -29,7 +29,7 @@ export const checkUnownedInstances = async (
   const tag = `${GROUP_TAG}=${spec.id}`;
   if (typeof listing === 'string')
     return { warnings: [`not checked whether ${plugin} already has instances with ${tag}: ${listing}`] };
-  // A plugin may ignore the filter.
+  // The tags are compared again, because a plugin may ignore the filter.
   const ids = listing.descriptions
     .filter(({ Tags, State }) => Tags[GROUP_TAG] === spec.id && !Tags[STACK_TAG] && State !== 'ending')
     .map(({ ID }) => ID);

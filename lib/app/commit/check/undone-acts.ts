@@ -1,4 +1,7 @@
-/** Conflicts with an operator's acts that change no spec (docs/internals/protocol/rollouts.md#conflicts). */
+/**
+ * Finds a document's conflicts with an operator's actions that change no spec: an unwatch or a stopped update
+ * (docs/internals/protocol/rollouts.md#conflicts).
+ */
 
 import type { Json } from '../../../core/base/json.js';
 import { areEqualAtPath, changedPaths } from '../../../core/base/json-path.js';
@@ -19,7 +22,10 @@ export interface ConflictLine {
   readonly remedy: string;
 }
 
-/** A stack's Delete unwatches too, and a first file may then take the group over. */
+/**
+ * Reports a conflict if the document would watch a group that an operator has unwatched. A stack's Delete unwatches too, so a
+ * group's first file may take it over.
+ */
 export const unwatchConflicts = (record: GroupRecord): readonly ConflictLine[] =>
   record.watch === 'free' && (lastAppliedFile(record) !== undefined || record.restored)
     ? [
@@ -31,7 +37,10 @@ export const unwatchConflicts = (record: GroupRecord): readonly ConflictLine[] =
       ]
     : [];
 
-/** A document that differs in any of the stopped release's changes may be its fix, and is no conflict. */
+/**
+ * Reports a conflict if the document rolls out all changes of a release that an operator has stopped. A document that differs in
+ * any of them may be its fix, and is no conflict.
+ */
 export const stopUpdateConflicts = async (
   { store }: Pick<Runtime, 'store'>,
   { id, rollout, history, configHash }: GroupRecord,
@@ -61,7 +70,7 @@ export const stopUpdateConflicts = async (
   ];
 };
 
-/** A `Refresh` or a restart changes only the images behind the aliases. */
+/** Returns the config together with the images behind its aliases, since a `Refresh` or a restart changes only the images. */
 const launchedConfigAndImages = (spec: Pick<StoredSpec, 'properties' | 'pins'>): Json => ({
   ...hashedConfigParts(spec.properties),
   images: resolvedAliasesOf(spec),

@@ -64,9 +64,9 @@ export const volumeLosses = (
   }));
   // The read by tags may lag, or omit a volume that has lost a tag.
   const edit = { from, to, known: [...tagged, ...(record?.volumes ?? [])] };
-  // These pets never got the edit that this commit takes back.
+  // These pets lose nothing, because they never got the edit that this commit takes back.
   const untouched = records.filter((it) => isLiveMember(it) && it.configHash === to.spec.configHash);
-  // Cattle take the place of all pets.
+  // If the group changes to cattle, all its former pets are affected.
   const changed = petsOf(to.spec.allocation.kind === 'size' ? from : to).filter(
     (slot) => !untouched.some(({ logicalId }) => logicalId === slot),
   );
@@ -106,7 +106,7 @@ const slotsOf = (volumes: readonly PetVolume[]): readonly string[] =>
 
 const idsOf = (volumes: readonly PetVolume[]): readonly VolumeId[] => volumes.map(({ id }) => id);
 
-/** Pets that get another volume at the mount, or none. A volume is known by its name. */
+/** Returns the losses of pets that get another volume at the mount, or none. A volume is identified by its name. */
 const unmountedVolumeLosses = (
   old: DeclaredVolume,
   { from, to, known }: VolumeEdit,
@@ -138,8 +138,8 @@ const unmountedVolumeLosses = (
 };
 
 /**
- * A logical ID with a volume leaves, and another arrives. That needs no entry if the new one has a volume of its own, unless the leaving
- * one was restored later. A plain shrink leaves no pet without its data.
+ * Returns the losses when a logical ID with a volume is removed and another is added. That needs no `Abandon` entry if the new pet
+ * has a volume of its own, unless the removed one was restored later. A plain shrink leaves no pet without its data.
  */
 const exchangedPetLosses = (old: DeclaredVolume, { from, to, known }: VolumeEdit): readonly VolumeLoss[] => {
   const [were, pets] = [petsOf(from), petsOf(to)];
@@ -164,7 +164,7 @@ const exchangedPetLosses = (old: DeclaredVolume, { from, to, known }: VolumeEdit
   ];
 };
 
-/** A new mount hides the files that a remaining volume has below it. */
+/** Returns the loss when a new mount hides the files that a remaining volume has below it. */
 const hiddenFileLosses = (
   added: DeclaredVolume,
   { from, to, known }: VolumeEdit,

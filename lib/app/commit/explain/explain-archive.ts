@@ -11,7 +11,7 @@ import { declaredArchiveRestore, isSameRestore, restoreOfDestroyedGroup } from '
 
 /**
  * Says whether a commit's `Restore` founds the cluster, and refuses one that would bring a destroyed group back with other data.
- * `kept` has the volumes with the group's tags.
+ * `taggedVolumes` has the volumes with the group's tags.
  */
 export async function explainArchiveRestore(
   runtime: Runtime,
@@ -31,7 +31,7 @@ export async function explainArchiveRestore(
   const recordOf = ({ id }: VolumeDescription) => record?.volumes?.find((it) => it.id === id);
   const data = own.map(recordOf).find((it) => it !== undefined && dataRecencyOf(it) > 0);
   if (data !== undefined && !isLive && !isGroupOrStackRollback(origin)) {
-    // A drill has no backups of its own. Without a time, it asks for an end of the archive that has moved since.
+    // A restore drill has no backups of its own. Without a time, it requests the end of the archive, which has moved since.
     const isRepeatable = restore.time !== undefined || revision.spec.backup !== undefined;
     if (!isRepeatable || !isSameRestore(await restoreOfDestroyedGroup(runtime, commit), restore)) {
       const message = `Restore would restore nothing, because the group's volumes "${data.name}" have data. To restore, give the volume a new name. To return to that data, remove Restore`;

@@ -6,7 +6,10 @@ import type { CommitEffects } from '../commit-effects.js';
 import { explainAdoptedAsIs } from './explain-members.js';
 import { hasOnlyOneDataCopy } from './explain-quorum.js';
 
-/** Plan lines that InfraKit does not have. */
+/**
+ * Returns the plan's lines about adopted and unmanaged instances and about the keys that change, which InfraKit's plan does not
+ * have.
+ */
 export const explainChanges = (commit: CommitEffects): readonly string[] => {
   const { parsed, before, adoption, record, becomes: revision, members, beginsRollout, rollsAnew } = commit;
   const outdated = beginsRollout ? members.outdated : 0;
@@ -31,7 +34,10 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
   ].filter((line) => line !== '');
 };
 
-/** A surge alone keeps nothing running: the old instances are terminated as soon as the minimum available allows it. */
+/**
+ * Warns if a rollout may leave no instance running. A surge alone does not prevent that: the old instances are terminated as soon
+ * as the minimum available allows it.
+ */
 const explainOutage = (spec: GroupSpec): string => {
   const size = declaredSize(spec.allocation);
   const { floor, ceiling } = disruptionBudgetOf(spec);

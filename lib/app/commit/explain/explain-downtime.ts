@@ -4,7 +4,10 @@ import type { CommitEffects } from '../commit-effects.js';
 export const explainDowntime = (commit: CommitEffects): readonly string[] =>
   commit.beginsRollout ? [drainLine(commit)].filter((line) => line !== undefined) : [];
 
-/** A pet's successor is launched after its drain, and a draining target gets no new request (ELB User Guide, "Deregistration delay"). */
+/**
+ * Returns the line about the outage of an only pet behind a load balancer. Its successor is launched after its drain, and a
+ * draining target gets no new request (ELB User Guide, "Deregistration delay").
+ */
 const drainLine = ({ before, revision: { spec } }: CommitEffects): string | undefined => {
   const { allocation } = spec;
   if (allocation.kind === 'size' || allocation.logicalIds.length !== 1) return undefined;

@@ -18,7 +18,10 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { isRollbackOrigin } from '../origin.js';
 
-/** A commit without a quorum is accepted, and is not held: its work begins without a further command. */
+/**
+ * Returns the plan's lines for a commit to a cluster without a quorum. The commit is accepted, and its work begins without a
+ * further command.
+ */
 export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
   const { record, changed, rollsAnew } = commit;
   if (skipsCanary(commit))
@@ -40,7 +43,10 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
   ];
 };
 
-/** No rollout begins without an outdated member, because a canary could not become healthy alone. */
+/**
+ * Whether the revision starts on all volumes at once, because no member has an instance. No rollout begins without an outdated
+ * member, because a canary could not become healthy alone.
+ */
 export const skipsCanary = ({ record, revision, records, rollsAnew, origin }: CommitEffects): boolean =>
   record !== undefined &&
   rollsAnew &&

@@ -24,7 +24,10 @@ const explainTags = ({ current, revision, record, records, adoption }: CommitEff
   return `Updates the tags of ${plural(instances, 'instance')}${andVolumes} in place`;
 };
 
-/** With a leader, the targets' check passes only on the leader, and judges no member. */
+/**
+ * Warns that the health check of a new target group can replace members. That does not apply with a leader, where the check passes
+ * only on the leader and judges no member.
+ */
 const explainTargetGroups = ({ before, revision }: CommitEffects): string | undefined => {
   const added = (revision.targetGroups ?? []).filter((arn) => !before?.targetGroups?.includes(arn));
   if (added.length === 0 || revision.quorum?.leader || !revision.spec.repair.enabled) return undefined;
@@ -60,7 +63,7 @@ const hintToAvoidRollout = ({
 const hashWithout = (keys: readonly string[], { properties }: Revision): string =>
   configHashOf(keys.reduce((rest, key) => withoutJsonPath(rest, key.split('.')), properties));
 
-/** Objects on the path are created, so that an absent one equals an emptied one. */
+/** Returns the value without the key at this path. Objects on the path are created, so that an absent one equals an emptied one. */
 const withoutJsonPath = (value: Json | undefined, [key = '', ...path]: readonly string[]): Json => {
   if (Array.isArray(value)) return value;
   const { [key]: inner, ...rest } = isJsonObject(value) ? value : {};

@@ -30,7 +30,10 @@ export const planHeadline = (
 /** The maximum number of instances listed in one line. */
 const MAX_LISTED = 5;
 
-/** Adoption replaces no instance, so the plan tells the user how to apply the declared config. */
+/**
+ * Returns the plan's line about adopted instances with another config. Adoption replaces no instance, so the line says how to apply
+ * the declared config.
+ */
 export const explainAdoptedAsIs = ({ asAdopted: ids }: MemberComparison, { spec }: Revision): string => {
   if (ids.length === 0) return '';
   const { id, updating } = spec;

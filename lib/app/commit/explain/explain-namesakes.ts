@@ -14,7 +14,10 @@ const MAX_LISTED = 5;
 export const isOfAnotherControlPlane = ({ tags }: TaggedAwsResource, stack: string): boolean =>
   (tags[STACK_TAG] ?? stack) !== stack;
 
-/** Names what other control planes have under a new group's ID. After the rename of a stack, those are the user's running group. */
+/**
+ * Names the instances or volumes that other control planes have under a new group's ID. After the rename of a stack, they are the
+ * user's running group.
+ */
 export const explainSameIdElsewhere = (
   record: GroupRecord | undefined,
   noun: 'instance' | 'volume',

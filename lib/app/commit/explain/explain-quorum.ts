@@ -34,14 +34,17 @@ export const explainSmallQuorum = (commit: CommitEffects, runtime: Runtime): rea
   ].filter((line) => typeof line === 'string');
 };
 
-/** The group declares a cluster of one, whose data would not outlive its instance. */
+/** Whether the group declares a cluster of one, whose data would not outlive its instance. */
 export const hasOnlyOneDataCopy = ({ record, revision, before, records }: CommitEffects): boolean => {
   if (revision.quorum?.majorityOf !== 1 || (before && !before.quorum)) return false;
   if (record?.watch !== 'watched' || membersWithData(records).length === 0) return !revision.volumes?.length;
   return petsWithData(record, revision).size === 0;
 };
 
-/** A cluster with a leader launches the new address first. */
+/**
+ * Whether the commit gives the only member another logical ID. A cluster with a leader does not count, because it launches the new
+ * address first.
+ */
 const isMoved = ({
   revision: {
     quorum,

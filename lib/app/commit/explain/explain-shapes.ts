@@ -15,7 +15,10 @@ interface VolumeShapeChange {
   readonly to: VolumeShape;
 }
 
-/** Plan lines for the changes in place that cost money for good, or performance. `own` has no tagged copies: those never change. */
+/**
+ * Returns the plan's lines for in-place changes of volumes that raise the cost for good or lower the performance. `own` has no
+ * tagged copies, which never change.
+ */
 export const explainVolumeShapeChanges = (
   { record, before, revision }: CommitEffects,
   own: readonly VolumeDescription[],
@@ -58,7 +61,7 @@ const growthLine = (name: string, changes: readonly VolumeShapeChange[]): readon
   ];
 };
 
-/** A small gp2 volume has 128 MiB/s, and gp3 has 125. That is worth no line. */
+/** The loss of throughput, in MiB/s, that the plan does not mention: a small gp2 volume has 128 MiB/s, and gp3 has 125. */
 const NEGLIGIBLE_MIB = 3;
 
 const throughputLine = (name: string, changes: readonly VolumeShapeChange[]): readonly string[] => {
@@ -72,7 +75,10 @@ const throughputLine = (name: string, changes: readonly VolumeShapeChange[]): re
   ];
 };
 
-/** MiB a second, with burst credits and I/O of 256 KiB (EC2 User Guide, "Amazon EBS volume types"). `NaN` for an unknown type. */
+/**
+ * Returns a volume's peak throughput in MiB a second, with burst credits and I/O of 256 KiB (EC2 User Guide, "Amazon EBS volume
+ * types"). It is `NaN` for an unknown type.
+ */
 const peakOf = ({ type, sizeGib = 0, iops = 0, throughput = 125 }: VolumeShape): number => {
   const peaks: Readonly<Record<string, number>> = {
     gp3: throughput,

@@ -33,7 +33,7 @@ export const explainUndoneChanges = async (
   return { warnings: [...otherFile(commit), ...undone] };
 };
 
-/** A rollback is meant to undo the first release after its target, so only the other changes are named. */
+/** Names the changes that a rollback undoes, except the first release after its target, which it is meant to undo. */
 const undoneByRollback = async (
   runtime: Runtime,
   commit: CommitOfKnownGroup,
@@ -47,7 +47,10 @@ const undoneByRollback = async (
   return undoneLines(commit, steps, (step, path) => step !== release && !keepsItems(commit, step, path));
 };
 
-/** A merged list differs from the current one, and may still have everything that the step added and removed. */
+/**
+ * Whether the new list of target groups still has everything that the step added, and nothing that it removed. A merged list can
+ * differ from the current one and still do so.
+ */
 const keepsItems = (
   { parsed }: CommitOfKnownGroup,
   { before, after }: RevisionStep,
@@ -61,7 +64,10 @@ const keepsItems = (
 const itemsAt = (properties: Json, path: KeyPath): readonly Json[] =>
   [getAtPath(properties, path) ?? []].flat();
 
-/** A document's author knows the group as of the last document from the same source. A kept size can be older than that. */
+/**
+ * Names the changes that a document undoes. Its author knows the group as of the last document from the same source; a preserved
+ * size can be older than that.
+ */
 const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): Promise<readonly string[]> => {
   const { record, origin, applied, parsed, current } = commit;
   const history = record.history.filter(({ number }) => !isOfDestroyedGroup(record, number));
@@ -80,9 +86,9 @@ const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): P
     // An editor starts from the stored spec, so only the return of an earlier value undoes something.
     if (origin.fromEditor && !steps.some((it) => areEqualAtPath(it.before, parsed.properties, path)))
       return false;
-    // With `--changed`, `checkConflicts` reports everything but a new size.
+    // With `--changed`, `checkOperatorConflicts` reports everything but a new size.
     if (origin.mark !== undefined && !isSizePath(path)) return false;
-    // A fix after a rollback undoes nothing, and `checkConflicts` reports a return to the same config.
+    // A fix after a rollback undoes nothing, and `checkOperatorConflicts` reports a return to the same config.
     if (revisionOriginOf(entry) === 'rollback')
       return entry.number > known && !step.isRelease && areEqualAtPath(before, parsed.properties, path);
     if (path[0] !== 'Allocation') return entry.number > known;
@@ -93,7 +99,10 @@ const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): P
 const isManual = (entry: CommittedRevision): boolean =>
   entry.edited === true || ['scale', 'shrink'].includes(revisionOriginOf(entry));
 
-/** Further growth does not undo a scale-out, and a change of other pets does not undo a shrink. */
+/**
+ * Whether the next document reverses the step's change of the allocation. Further growth does not undo a scale-out, and a change of
+ * other pets does not undo a shrink.
+ */
 const reversesResize = ({ before, after }: RevisionStep, next: Json, path: KeyPath): boolean => {
   const [old, now, wanted] = [itemsAt(before, path), itemsAt(after, path), itemsAt(next, path)];
   if (path.at(-1) === 'Size') return !(Number(old) < Number(now) && Number(now) < Number(wanted));

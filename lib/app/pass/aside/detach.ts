@@ -97,7 +97,7 @@ const dropDetachedRecords = async (state: PassState): Promise<void> => {
   state.listed = state.listed.filter(({ id }) => !left.has(id));
 };
 
-/** A detached instance that still runs after its deadline is reported daily, until it is terminated or taken back. */
+/** Reports a detached instance that still runs after its deadline, daily, until it is terminated or taken back. */
 const reportOverdueDetached = async (state: PassState, now: number): Promise<void> => {
   const { aside = [], id } = state.group;
   const due = aside.filter(({ left, until }) => left && now >= until);
@@ -128,7 +128,10 @@ const reportOverdueDetached = async (state: PassState, now: number): Promise<voi
   await saveGroupRecord(state, { aside: next.length === 0 ? undefined : next }, true);
 };
 
-/** A forgotten instance can be adopted again, so its termination needs the same proof as a member's: one missed read is not enough. */
+/**
+ * Returns a detached instance's entry after an observation, or none once it is terminated. A forgotten instance can be adopted
+ * again, so its termination needs the same proof as a member's: one missed read is not enough.
+ */
 const detachedAfterObservation = (
   { unseen, ...entry }: SetAsideEntry,
   state: InstanceState | undefined,

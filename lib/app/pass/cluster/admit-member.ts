@@ -29,7 +29,7 @@ export const admitWaitingMember = async (state: PassState): Promise<void> => {
   });
 };
 
-/** Lets the held members start with their stale data, if they may. That changes no member list, so a freeze does not delay it. */
+/** Lets the members that wait with stale data start, if they may. That changes no member list, so a freeze does not delay it. */
 export const releaseStaleDataMembers = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster, quorum } = state;
   const waiting = membersHeldForStaleData(state.probed?.notes);
@@ -44,7 +44,7 @@ export const releaseStaleDataMembers = async (state: PassState): Promise<void> =
   const ending = terminatingInstances(group.orders);
   for (const instance of waiting) {
     if (ending.has(instance) || !(await sendAdmitCommand(state, instance, release.as))) continue;
-    // With a leader, this is a part of every replacement.
+    // No event is published while the member list is readable: with a leader, this is a part of every replacement.
     if (cluster?.kind === 'read') continue;
     await publishPassEvent(state, 'cluster.admitted', `it starts with stale data: ${release.why}`, {
       instance,
@@ -52,7 +52,10 @@ export const releaseStaleDataMembers = async (state: PassState): Promise<void> =
   }
 };
 
-/** @returns whether the member has got the command. */
+/**
+ * Runs the flavor's command that lets a member start.
+ * @returns whether the member has got the command.
+ */
 const sendAdmitCommand = async (
   state: PassState,
   instance: InstanceId,

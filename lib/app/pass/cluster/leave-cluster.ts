@@ -24,18 +24,22 @@ export const leaveClusterParameters = async (state: PassState, endedAt: Instant)
   if (await isAnyInstanceAlive(runtime, speakers)) return;
   const waiting = others.flatMap((it) => it.records);
   if (!waiting.some(isLiveMember)) return clusters.remove(path, endedAt);
-  // The waiting members have certificates of this CA. They found a new cluster if the old one has ended with this group.
+  // The waiting members have certificates of this cluster's CA, so the parameters stay. They found a new cluster if the old one has
+  // ended with this group.
   const { id, founder } = await clusters.claim(path);
   const wasOurs =
     hasGroupJoinedCluster({ group, revision, records }) || records.some((it) => it.id === founder);
   if (id !== undefined && wasOurs && !waiting.some((it) => it.id === founder)) await clusters.unfound(path);
 };
 
-/** A group that is down or unwatched is still in its cluster. A group that is being destroyed deletes the parameters itself. */
+/**
+ * Whether another group still needs the cluster's parameters. A group that is down or unwatched is still in its cluster. A group
+ * that is being destroyed deletes the parameters itself.
+ */
 const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<boolean> => {
   const { group, revision, records } = other;
   if (group.watch === 'destroying') return records.some(isLiveMember);
-  // If EC2 cannot be asked, this throws and the destroy tries again.
+  // If EC2 does not answer, this throws and the destroy tries again.
   if (group.watch !== 'watched') return !(await isVoterGroupAbandoned(runtime, other));
   return (
     hasGroupJoinedCluster(other) ||
@@ -43,6 +47,9 @@ const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<b
   );
 };
 
-/** A control plane that only observes deletes no parameters, so the destroy of a cluster waits until it may act. */
+/**
+ * Whether a destroy may update its cluster's parameters. A control plane that only observes deletes none, so the destroy of a
+ * cluster waits until it may act.
+ */
 export const mayLeaveCluster = ({ runtime, revision }: PassState): boolean =>
   !runtime.observes || foundedClusterPath(runtime, revision) === undefined;

@@ -47,7 +47,7 @@ const saveCurrent = async (state: PassState, listed: MembersWithCurrentData): Pr
   await saveGroupRecord(state, { status: { ...status, current }, ...(volumes && { volumes }) }, false);
 };
 
-/** A destroy terminates the leader too, which is no failover. */
+/** Publishes a change of leader, unless the group is being destroyed: a destroy terminates the leader too, which is no failover. */
 const publishLeaderChange = async (
   state: PassState,
   { leader, members }: MembersWithCurrentData,

@@ -21,15 +21,15 @@ import { runNodeTask } from '../drain/run-task.js';
 import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
 import { findTerminatedUnmanaged } from './terminated-unmanaged.js';
 
-/** Removing a dead member takes a cluster a second or two. */
+/** The longest wait for a command that changes the member list. Removing a dead member takes a cluster a second or two. */
 export const MAX_CLUSTER_TASK_WAIT_MS = 15_000;
-/** A reported problem ends with the next list, which is read this soon after the first removal that succeeds. */
+/** The delay before the member list is read again after the first successful removal. A reported problem ends with that list. */
 const CONFIRM_MS = 10_000;
 
 /**
  * Removes members whose instance is terminated from the cluster's member list, before planning, so that replacements join a clean
  * list. It spares a member that returns with its data or still answers, and does nothing in doubt or under a freeze. Members that
- * were not removed stay in `ghosts`.
+ * were not removed stay in `terminatedMembers`.
  */
 export const removeTerminatedFromList = async (state: PassState): Promise<void> => {
   const { runtime, revision, group } = state;
@@ -73,7 +73,7 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
     state.beforeTidy = list && { ...list, isTidied: true };
     dropFromView(state, silent);
     const known = formerMemberFinding(group.status);
-    // A removal without effect is repeated, and is no news.
+    // A removal without effect is repeated, and is not published again.
     if (formerMemberCause(known)?.wasRemoved && silent.every((member) => problemNamesMember(known, member)))
       return;
     if (known && !group.status.pending?.includes(known)) state.retryAt ??= runtime.clock.now() + CONFIRM_MS;
@@ -88,7 +88,7 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
     await publish('cluster.tidy-failed', `cannot remove ${names} from the member list yet: ${failure}`);
 };
 
-/** Why the command failed; `undefined` when it succeeded. */
+/** Runs a task on a node of the cluster, and returns why it failed; `undefined` when it succeeded. */
 export const whyClusterTaskFails = async (state: PassState, task: NodeTask): Promise<string | undefined> => {
   try {
     const answer = await runNodeTask(state, task, undefined, MAX_CLUSTER_TASK_WAIT_MS);

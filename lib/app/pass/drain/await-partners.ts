@@ -1,6 +1,7 @@
 /**
- * A group's only voter gives no member list once its hook has stopped the software, and without a list the planner orders no new drain.
- * So its order stays open until the cluster's other groups are healthy (docs/internals/protocol/clusters.md#clusters-of-one).
+ * Keeps the drain order of a group's only voter open until the cluster's other groups are healthy. That voter gives no member list
+ * once its hook has stopped the software, and without a list the planner orders no new drain
+ * (docs/internals/protocol/clusters.md#clusters-of-one).
  */
 
 import { membersWithData } from '../../../core/cluster/without-list.js';

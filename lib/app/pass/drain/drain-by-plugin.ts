@@ -5,7 +5,7 @@ import { isInconclusiveError } from '../../health/start-command.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
 import { failedDrainCallOf } from './refused-drain.js';
 
-/** A plugin that has not answered for this long has failed, so that an outage blocks no termination. */
+/** The time after which a plugin that does not answer has failed its drain, so that its outage blocks no termination. */
 const MAX_PLUGIN_SILENCE_MS = 60_000;
 /** The time for one call, plus what the pass needs after it. */
 const CALL_MS = 20_000;

@@ -3,7 +3,7 @@ import { interruptionAt } from '../../../core/member/hooks.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** A pass needs up to this long from one part of a drain to the next. A longer gap was a freeze or an outage. */
+/** The longest normal gap between two parts of a drain. A longer gap was a freeze or an outage. */
 const MAX_DRAIN_GAP_MS = 10_000;
 
 /** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol/rollouts.md#deadlines). */
@@ -16,7 +16,7 @@ export const withLateDrainStart = (state: PassState, order: DrainOrder): DrainOr
   return hasBegun || now - order.at <= MAX_DRAIN_GAP_MS ? order : withDrainTimeRestarted(state, order);
 };
 
-/** Gives the drain its whole time from now on. */
+/** Gives the drain its full time from now on. */
 export const withDrainTimeRestarted = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   return {
@@ -42,7 +42,7 @@ export const withFullDrainTimeout = (state: PassState, order: DrainOrder): Drain
     state.runtime.clock.now() + state.revision.spec.updating.drainTimeoutSeconds * 1000,
   );
 
-/** EC2's interruption waits for no drain. */
+/** Extends the order's deadline, but not beyond a Spot interruption, which waits for no drain. */
 const withExtendedDeadline = ({ records }: PassState, order: DrainOrder, deadline: Instant): DrainOrder => {
   const taken = interruptionAt(records.find(({ id }) => id === order.instance)) ?? deadline;
   return { ...order, deadline: Math.max(order.deadline, Math.min(deadline, taken)) };

@@ -2,7 +2,7 @@ import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** The order drains the leader of a cluster with `Quorum: leader`. Without a member list, the last health check decides. */
+/** Whether the order drains the leader of a cluster with `Quorum: leader`. Without a member list, the last health check decides. */
 export const isDrainOfLeader = (
   { revision, cluster, records }: PassState,
   { instance }: DrainOrder,

@@ -23,8 +23,9 @@ interface FailedDrainVerdict {
 }
 
 /**
- * As in InfraKit, a member stays when its failed drain ends the rolling update. It also stays if the rollout has kept it before, is
- * held by now, or did not order this drain and has yet to make its own attempt.
+ * Counts failed drains against the rollout, and decides which members stay. As in InfraKit, a member stays when its failed drain
+ * ends the rolling update. It also stays if the rollout has spared it before, is no longer running, or did not order this drain and
+ * has yet to make its own attempt.
  */
 export const judgeFailedDrains = (state: PassState, drains: readonly FailedDrain[]): FailedDrainVerdict => {
   const { rollout: before, watch } = state.group;

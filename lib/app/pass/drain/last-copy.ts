@@ -11,8 +11,9 @@ import { hasHealthyPartners } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * A drain can wait an hour for connections or a hook, so the member list that permitted it may be out of date. The member stays if no
- * member with data runs any more, the last other one has ended meanwhile, or the cluster has lost its ID.
+ * Whether the drained member may have the last copy of the data, and must stay: no member with data runs any more, the last other
+ * one was terminated meanwhile, or the cluster has lost its ID. A drain can wait an hour for connections or a hook, so the member
+ * list that permitted it may be out of date.
  */
 export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promise<boolean> => {
   const { instance, commandId, step, named } = order;
@@ -31,13 +32,16 @@ export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promis
   return identity?.conflict !== undefined || !members.some((it) => it.state === 'running');
 };
 
-/** A member of this group has ended without a drain since the order was given. */
+/** Whether a member of this group was terminated without a drain since the order was given. */
 export const hasLostPeer = ({ records }: PassState, { at }: DrainOrder): boolean =>
   records.some(
     (it) => wasEverHealthy(it) && !isLiveMember(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at,
   );
 
-/** The copies of other groups have no record in this one, so the member list shows their loss. A named member needs no copy. */
+/**
+ * Whether the member list shows no other reachable voter. The copies of other groups have no record in this one, so only the list
+ * shows their loss. A member that a user has named needs no copy.
+ */
 const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promise<boolean> => {
   const { group, cluster, identity } = state;
   if (cluster === undefined || !identity?.members.includes(member.id)) return false;

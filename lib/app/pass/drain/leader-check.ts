@@ -47,8 +47,8 @@ const withoutLeader = (state: PassState, member: InstanceRecord): TerminationRef
 };
 
 /**
- * Connection draining and hooks can take minutes. A replica is not stopped if the leader was lost meanwhile, nor the only member of a
- * cluster if it has become the leader.
+ * Returns why a member of a cluster with a leader must not be stopped now: the leader was lost, or the member is the only one and
+ * has become the leader. Connection draining and hooks can take minutes, so either may have happened since the order.
  */
 export const whyLeaderRulesBarStop = (state: PassState, order: DrainOrder): string | undefined => {
   const member = order.step === undefined ? guardedMember(state, order) : undefined;

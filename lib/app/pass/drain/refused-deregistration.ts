@@ -53,13 +53,16 @@ const deregistrationPause = (state: PassState): Problem | undefined => {
   return state.runtime.clock.now() < (problem?.cause?.retryAt ?? 0) ? problem : undefined;
 };
 
-/** The target group that has refused last comes first, so that a retry takes the member out of no other. */
+/** Returns the target groups with the one that refused last in front, so that a retry takes the member out of no other. */
 export const refusingTargetGroupFirst = (state: PassState, arns: readonly string[]): readonly string[] => {
   const last = causeResource(knownRefusal(state)?.cause);
   return [...arns.filter((arn) => arn === last), ...arns.filter((arn) => arn !== last)];
 };
 
-/** The members that are not terminated until the next attempt, with the reason. A refusal concerns all of them. */
+/**
+ * Returns the members that are not terminated until the next attempt to deregister, with the reason. A refusal concerns all of
+ * them.
+ */
 export const blockedByTargetGroup = (state: PassState): ReadonlyMap<InstanceId, string> => {
   const why = deregistrationPause(state)?.why;
   return new Map(
@@ -171,6 +174,6 @@ export const deregistrationProblem = (
   return paused ?? (isLasting ? problemOf(state, refusal) : undefined);
 };
 
-/** When the pause ends. */
+/** Returns when a deregistration that a target group has refused is tried again. */
 export const deregistrationRetryAt = (status: GroupStatus): Instant =>
   findingByName(status, DEREGISTRATION_PROBLEM)?.cause?.retryAt ?? FAR_FUTURE;

@@ -21,7 +21,7 @@ import {
 type DrainCallFailure = NonNullable<DrainOrder['callFailure']>;
 
 const DRAIN_REFUSED_PROBLEM = 'drain refused';
-/** Each order holds the text. The entry `call failing` has all of it. */
+/** The maximum length of a failure's text, which each order stores. The entry `call failing` has the full text. */
 const LONGEST_TEXT = 160;
 
 /** The failed call behind a drain's error; `undefined` if the node or a plugin's function is at fault. */
@@ -39,14 +39,14 @@ export const failedDrainCallOf = (
 
 const FIRST_RESEND_MS = 30_000;
 
-/** A command that may have run is sent again after a delay that doubles. A short `DrainTimeout` still allows a retry. */
+/** Returns when a command that may have run is sent again. The delay doubles, and a short `DrainTimeout` still allows a retry. */
 const resendAt = ({ runtime, revision }: PassState, { callFailure }: DrainOrder): Instant => {
   const now = runtime.clock.now();
   const first = Math.min(FIRST_RESEND_MS, (revision.spec.updating.drainTimeoutSeconds * 1000) / 4);
   return now + first + (callFailure?.mayHaveRun ? now - callFailure.since : 0);
 };
 
-/** The stored text stays as it is, so that a repeated refusal costs no write. */
+/** Returns the order with the failed call noted. The stored text stays as it is, so that a repeated refusal costs no write. */
 export const withDrainCallFailure = (
   state: PassState,
   order: DrainOrder,
@@ -120,7 +120,7 @@ export const withdrawUndeliveredDrains = async (
   });
 };
 
-/** When the pause ends. */
+/** Returns when a drain that AWS has refused is tried again. */
 export const drainRetryAt = (status: GroupStatus): Instant =>
   findingByName(status, DRAIN_REFUSED_PROBLEM)?.cause?.retryAt ?? FAR_FUTURE;
 

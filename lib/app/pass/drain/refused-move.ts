@@ -15,7 +15,10 @@ interface EndedStep {
 
 const LONGEST_TEXT = 300;
 
-/** Nothing requires a move, so it is undone if it can be. In a `combo`, an earlier step may have stopped other software for good. */
+/**
+ * Whether a failed drain undoes its member's move between zones. Nothing requires a move, so it is undone if it can be. In a
+ * `combo`, an earlier step may have stopped other software for good.
+ */
 export const failedDrainUndoesMove = (state: PassState, { order, failed }: EndedStep): boolean =>
   failed &&
   order.step === undefined &&

@@ -14,7 +14,7 @@ import { isUnusedStandIn } from '../../../core/member/stand-in.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** Neither EC2 nor a destroy waits for a user. */
+/** Whether the instance may be retained after its hook has failed. Neither a Spot interruption nor a destroy waits for a user. */
 const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainOrder): boolean => {
   const member = records.find(({ id }) => id === instance);
   return (

@@ -25,8 +25,8 @@ export const memberWithShards = (state: PassState, { instance }: DrainOrder): In
 };
 
 /**
- * A live member goes only after its `Leave` has succeeded. A failed one needs a new list that is complete without it, because the
- * list that permitted the drain may be an hour old.
+ * Returns why a drained member of a sharded store must stay. A live member is terminated only after its `Leave` has succeeded. A
+ * failed one needs a new list that is complete without it, because the list that permitted the drain may be an hour old.
  */
 export const whyShardsNeedMember = async (
   state: PassState,

@@ -12,7 +12,10 @@ import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../othe
 import type { Runtime } from '../../runtime.js';
 import type { PassState, RemainingPartnerMember } from '../pass-state.js';
 
-/** Call it before a drain is ordered or polled: a destroy can begin, in this group or in another, at any time of a pass. */
+/**
+ * Reads the running members of the cluster's other groups into `state.survivors`. Call it before a drain is ordered or polled: a
+ * destroy can begin, in this group or in another, at any time of a pass.
+ */
 export const readRemainingPartners = async (state: PassState): Promise<void> => {
   const { runtime, group, revision } = state;
   state.survivors = undefined;
@@ -35,7 +38,7 @@ export const readRemainingPartners = async (state: PassState): Promise<void> => 
   if (survivors.length > 0 && !isJoined) state.survivors = survivors;
 };
 
-/** A member that is not healthy counts too, because it may be about to vote. */
+/** Returns another group's running members. A member that is not healthy counts too, because it may be about to vote. */
 const runningIn = async (
   runtime: Runtime,
   { group, records }: VoterGroup,
@@ -49,7 +52,7 @@ const runningIn = async (
     .map(({ id, privateIp }) => ({ id, address: privateIp, isHealthy: false }));
 };
 
-/** The survivors that can best remove a member. */
+/** Returns the remaining members that can best remove a member: the healthy ones, if there are any. */
 export const partnersThatCanDrain = (survivors: readonly RemainingPartnerMember[]): readonly InstanceId[] => {
   const healthy = survivors.filter(({ isHealthy }) => isHealthy);
   return (healthy.length > 0 ? healthy : survivors).map(({ id }) => id).sort();

@@ -5,7 +5,10 @@ import type { PassState } from '../pass-state.js';
 import { withFullDrainTimeout } from './drain-clock.js';
 import { memberDrainSteps } from './drain-task.js';
 
-/** Each command leaves files on its node, so one that keeps failing is not sent every second. */
+/**
+ * The pause before a command that did not start is sent again. Each command leaves files on its node, so one that keeps failing is
+ * not sent every second.
+ */
 const RETRY_MS = 15_000;
 
 /** Notes that the order's command expired, or that the agent failed. The first retry is immediate, and gets its full time after a late command. */
@@ -29,7 +32,7 @@ export const withDrainRetry = ({ runtime }: PassState, order: DrainOrder, reason
   unstarted: { reason, retryAt: runtime.clock.now() + RETRY_MS },
 });
 
-/** A retry that has run for this long has got past the agent. */
+/** The running time after which a retried command counts as started by the node's agent. */
 const STARTED_MS = 60_000;
 
 /** The order of a command that still runs. Its agent is no longer to blame if it then takes too long. */

@@ -20,7 +20,7 @@ const mayWait = ({ group, records }: PassState, { instance }: DrainOrder): boole
 export const mustDrainStopWaiting = (state: PassState, order: DrainOrder): boolean =>
   order.waits === true && !mayWait(state, order);
 
-/** A step leaves half of the time to the steps after it. */
+/** Returns the time that the current step has. A step leaves half of the time to the steps after it. */
 const timeOf = (state: PassState, order: DrainOrder): DrainDeadline => {
   const now = state.runtime.clock.now();
   const timeoutSeconds = state.revision.spec.updating.drainTimeoutSeconds;
@@ -59,7 +59,10 @@ export const sendDrain = async (
   }
 };
 
-/** A script asks to be sent again while it has 90 s or more. With less than this left, a freeze or an outage came between. */
+/**
+ * The least time that a waiting drain should have left. A script asks to be sent again while it has 90 s or more, so with less than
+ * this, a freeze or an outage came between.
+ */
 const MIN_DRAIN_TIME_MS = 45_000;
 
 export const withTimeToFinish = (state: PassState, order: DrainOrder): DrainOrder =>

@@ -25,7 +25,10 @@ export const saveLaunchVerdict = async (
   if (launchCheck !== state.group.launchCheck) await saveGroupRecord(state, { launchCheck }, false);
 };
 
-/** A rollout repeats a refused check at each step, because a confirmed refusal is its failure. Other causes leave that to the sweep. */
+/**
+ * Whether a wait calls for a launch check in this pass. A rollout repeats a refused check at each step, because a confirmed refusal
+ * is its failure. Other causes leave that to the sweep.
+ */
 const needsCheck = ({ reason, work }: WaitingWork): boolean =>
   reason === 'launch-check' || (reason === 'launch-refused' && work.cause === 'rollout');
 

@@ -55,7 +55,7 @@ export const buildObservation = async (state: PassState): Promise<Observation> =
     ...(state.quorum === undefined ? {} : { quorum: state.quorum }),
     ...(revision.quorum && state.identity && { identity: state.identity }),
     ...(state.identityDoubt === undefined ? {} : { identityDoubt: state.identityDoubt }),
-    // Any worker can name a terminated manager's instance, which must not hold back the successor.
+    // A reachable worker is left out: any worker can name a terminated manager's instance, which must not delay the successor.
     terminatedMembers: state.terminatedMembers
       .filter(({ role, votes, reachable }) => role !== 'worker' || votes || !reachable)
       .map(({ name, instance, address }) => `${name} (${instance ?? address})`),
@@ -83,7 +83,10 @@ const longScript = (
 
 type LoadedGroupState = Pick<PassState, 'runtime' | 'group' | 'revision'>;
 
-/** The revision to heal from while a rollout is held; none when it is the declared one, or cannot be read any more. */
+/**
+ * Loads the revision that repairs launch from while a rollout is paused or stopped; `undefined` when it is the declared one, or
+ * cannot be read any more.
+ */
 export const loadSteadyRevision = async (state: LoadedGroupState): Promise<Revision | undefined> => {
   const { steady, specHash } = state.group;
   return steady === undefined || steady.specHash === specHash ? undefined : loadFormerRevision(state, steady);

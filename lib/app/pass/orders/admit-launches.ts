@@ -7,7 +7,7 @@ import type { PassState } from '../pass-state.js';
 
 type PacedLaunchAction = Extract<PlanAction, { kind: 'launch' }>;
 
-/** A group reserves at most one full order at a time, so that a large group takes turns with the others. */
+/** The most instances that a group reserves at a time: one full order, so that a large group takes turns with the others. */
 const MAX_RESERVED = 100;
 /** Credit that its group has not tried to use for this long lapses, so that groups cannot save it up for one burst. */
 const CREDIT_LASTS_MS = 600_000;
@@ -32,7 +32,8 @@ export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admit
   const turns: Instant[] = [];
   for (const launch of launches) {
     const queues = turns.length === 0 && launch.slot === undefined;
-    // For one instance the call is the tighter limit. Groups that queued with a reservation would keep it from those that have a turn.
+    // A launch of one instance takes its turn first, because the limit on calls is the tighter one. Groups that queued with a
+    // reservation would withhold it from groups that have a turn.
     const isTurnFirst = queues && wanted === 1 && launchCreditOf(state).instances === 0;
     const early = isTurnFirst ? await takeTurn(state, pacer, queues) : undefined;
     if (isTurnFirst && early === undefined) break;
@@ -54,7 +55,10 @@ export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admit
   return { plan: { ...plan, actions }, turns };
 };
 
-/** With `queues`, a group that gets no turn is given a time to ask again. Otherwise it polls, with a pass and its reads each time. */
+/**
+ * Takes a turn to call RunInstances. With `queues`, a group that gets no turn is given a time to try again. Otherwise it polls,
+ * with a pass and its reads each time.
+ */
 const takeTurn = async (
   state: PassState,
   pacer: LaunchPacer,
@@ -101,7 +105,7 @@ export const launchCreditOf = ({ credit, group, runtime }: PassState): LaunchCre
     : known;
 };
 
-/** Instances that EC2 did not launch have not used its limit, so the group's next order has their credit. */
+/** Returns the credit of instances that EC2 did not launch to the group's next order. They have not used EC2's rate limit. */
 export const returnLaunchCredit = (state: PassState, instances: number): void => {
   if (instances <= 0 || state.runtime.instances.pacer === undefined) return;
   const credit = launchCreditOf(state);

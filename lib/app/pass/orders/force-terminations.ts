@@ -32,7 +32,10 @@ export const forceTerminations = async (state: PassState): Promise<void> => {
   await markForced(state, refused);
 };
 
-/** @returns the instances for which EC2 has refused the call. The next pass repeats a throttled or unanswered one. */
+/**
+ * Repeats the termination, with force or by cutting the power.
+ * @returns the instances for which EC2 has refused the call. The next pass repeats a throttled or unanswered one.
+ */
 const terminateAgain = async (
   state: PassState,
   ids: readonly InstanceId[],

@@ -27,7 +27,10 @@ export const noteOpenOrderError = (
   state.openErrors = new Map(state.openErrors).set(order, { text, call: CALL_BY_ORDER_KIND[action] });
 };
 
-/** The status's lines, after one for the orders that an error keeps open. It comes first, because short views show only that line. */
+/**
+ * Returns the status's lines with one more for the orders that an error keeps open. That line comes first, because short views show
+ * only one.
+ */
 export const withOpenOrderErrors = (
   { group, openErrors }: Pick<PassState, 'group' | 'openErrors'>,
   { reasons, reasonTags = [] }: StatusReport,

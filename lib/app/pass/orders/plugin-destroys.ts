@@ -7,7 +7,7 @@ import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
 import type { TerminateOutcome } from '../../../ports/instance-provider.js';
 import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
-/** The calls start within four seconds, and each may take twenty. */
+/** The time that a pass needs for `Destroy` calls: they start within four seconds, and each may take twenty. */
 const DESTROY_CALLS_MS = 25_000;
 /** An accepted `Destroy` is repeated at this interval while the instance is listed. */
 const REPEAT_MS = 60_000;
@@ -22,7 +22,8 @@ export const destroyByPlugin = async (
   capabilities: PluginCapabilities,
 ): Promise<void> => {
   const now = state.runtime.clock.now();
-  // A token stops a second instance only while the first exists.
+  // An instance whose launch order is still open is not destroyed: its token prevents a second instance only while the first
+  // exists.
   const launching = new Set(
     state.group.orders.flatMap(({ kind, id }) => (kind === 'launch' ? memberIdOfOrderToken(id) : [])),
   );

@@ -76,7 +76,10 @@ const answerToFirstCall = async (
   return staysOpen(error);
 };
 
-/** A list that lacks a member proves nothing about an order either. */
+/**
+ * Decides an order whose call may have created an instance. It stays open while the plugin's list lacks a member, since such a list
+ * proves nothing about an order either.
+ */
 const settleUnansweredLaunch = async (
   state: PassState,
   order: LaunchOrder,

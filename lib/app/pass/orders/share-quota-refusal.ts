@@ -4,8 +4,8 @@ import type { LaunchOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * Records for all groups that EC2 has refused an order for this quota, unless its instances are extras themselves. The next refusal
- * restores an entry that is lost to a concurrent write or to an error.
+ * Records for all groups that EC2 has refused an order for this quota, unless the order is for stand-ins or warm instances. The
+ * next refusal restores an entry that is lost to a concurrent write or to an error.
  */
 export const shareQuotaRefusal = async (
   state: PassState,

@@ -6,7 +6,10 @@ import { restoreSecondsIn } from '../../health/restore-notes.js';
 import type { PassState } from '../pass-state.js';
 import { membersMovingShards } from './shard-problems.js';
 
-/** A destroy resets `current`, but keeps the record of which volumes have had data. */
+/**
+ * Returns whether the cluster is new, being restored or founded. A destroy resets `current`, but keeps the record of which volumes
+ * have had data.
+ */
 const stageOf = (
   { group, revision }: PassState,
   { restore }: LogArchive,
@@ -18,7 +21,7 @@ const stageOf = (
   return restore === undefined ? 'new' : 'restoring';
 };
 
-/** `undefined` if the members form no cluster. */
+/** Returns the cluster's properties that advice depends on; `undefined` if the members form no cluster. */
 export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
   const { runtime, revision } = state;
   const { plugin, properties } = revision.spec.flavor;

@@ -21,7 +21,10 @@ export const withFailedMembers = (state: PassState, cause: Cause): Cause => {
   };
 };
 
-/** A freeze launches no successor. A rollout decides which revision a successor gets, so its outage has other steps. */
+/**
+ * Whether the dead servers' successors would resume their data. A freeze launches no successor. A rollout decides which revision a
+ * successor gets, so its outage has other steps.
+ */
 const canResume = (state: PassState, dead: readonly string[]): boolean => {
   const { runtime, group, revision, records, volumes } = state;
   const { plugin, properties } = revision.spec.flavor;

@@ -6,7 +6,7 @@ import type { StatusChecks } from '../../../ports/instance-provider.js';
 import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 
-/** One call reads this many instances (EC2 API Reference, "DescribeInstanceStatus"). */
+/** The maximum number of instances that one call reads (EC2 API Reference, "DescribeInstanceStatus"). */
 const MAX_STATUS_CHECK_IDS = 100;
 
 /** The members for which one of these status checks of EC2 fails. Without an answer there are none. */
@@ -24,7 +24,10 @@ export const membersFailingStatusChecks = async (
   return ids.filter((id) => checks.some((check) => found?.get(id)?.[check] === 'impaired'));
 };
 
-/** For an open breaker. Failed hosts share no cause that a user could fix, and most clusters' checks do not show them. */
+/**
+ * Names the members whose hosts EC2 reports as impaired, while the breaker is open. Failed hosts share no cause that a user could
+ * fix, and most clusters' checks do not show them.
+ */
 export const impairedHostsNote = async (state: PassState): Promise<{ readonly why: string } | undefined> => {
   const { group, records, revision } = state;
   if (group.watch !== 'watched' || group.breaker.openSince === undefined) return undefined;

@@ -28,7 +28,7 @@ export const leaderProblems = async (
   await noHealthyTarget(state),
 ];
 
-/** A pass without a health check keeps the last finding. */
+/** Returns the problems that would prevent a failover. A pass without a health check keeps the last finding. */
 const failoverProblems = ({ cluster, group, records }: PassState): readonly (Problem | undefined)[] => {
   if (!records.some(isLiveMember)) return [];
   return cluster
@@ -36,7 +36,10 @@ const failoverProblems = ({ cluster, group, records }: PassState): readonly (Pro
     : FAILOVER_PROBLEMS.map((name) => findingByName(group.status, name));
 };
 
-/** If several replicas have fallen behind and none is current, replacing one does not help. */
+/**
+ * Gives a slow copy the cause `one-copy` if several replicas have fallen behind and none is current. Replacing one of them does not
+ * help then.
+ */
 const withSharedCause = ({ group, records }: PassState, problem: Problem): Problem => {
   const since = group.status.current?.aloneSince;
   const behind = records.filter(
@@ -47,7 +50,10 @@ const withSharedCause = ({ group, records }: PassState, problem: Problem): Probl
     : problem;
 };
 
-/** Target groups do not decide the health of a cluster with a leader, so nothing else shows that clients cannot reach it. */
+/**
+ * Reports a target group without a healthy target. Target groups do not decide the health of a cluster with a leader, so nothing
+ * else shows that clients cannot reach it.
+ */
 const noHealthyTarget = async ({
   runtime,
   revision,

@@ -3,8 +3,9 @@ import type { Cause } from '../../../core/problem/cause.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * The members of a cluster that has never worked turn themselves off, on volumes that they may not format. An earlier group may have left
- * those empty, if its first attachment failed. Lost data looks the same, so only a user may replace them.
+ * Returns the cause when the members of a cluster that has never worked turn themselves off, on volumes that they may not format.
+ * An earlier group may have left the volumes empty, if its first attachment failed. Lost data looks the same, so only a user may
+ * replace them.
  */
 export const neverFormattedCause = ({ group, revision, records }: PassState): Cause | undefined => {
   const declared = (group.volumes ?? []).filter(({ name }) =>

@@ -6,9 +6,12 @@ import type { GroupStatus } from '../../../core/group/group-status.js';
 import { isLiveMember, isPendingOrRunning } from '../../../core/member/instance.js';
 import type { PassState } from '../pass-state.js';
 
-/** Shorter than the time between two sweeps, so that the pass sends its own timer. */
+/**
+ * The delay before a cluster in trouble is checked again. It is shorter than the time between two sweeps, so that the pass sends
+ * its own timer.
+ */
 export const CLUSTER_RECHECK_MS = 55_000;
-/** For a state that may last for good, such as the stopped manager of another group. */
+/** The delay before a recheck of a state that may last for good, such as the stopped manager of another group. */
 const SLOW_RECHECK_MS = 5 * 60_000;
 
 /**

@@ -37,8 +37,8 @@ export const membersMovingShards = (state: PassState): readonly InstanceId[] => 
 };
 
 /**
- * A member's `Leave` does not succeed, and the member list shows no move. The problem lasts through the next attempt. A declared member
- * that only refuses need not be `Copying`, and `rolloutMoveSlow` reports it in a rollout.
+ * Reports a member whose `Leave` does not succeed while the member list shows no move. The problem lasts through the next attempt.
+ * A declared member that only refuses need not be `Copying`, and `slowShardMoveProblem` reports it in a rollout.
  */
 export const shardMoveStuckProblem = (state: PassState): Problem | undefined => {
   const { group, revision, refusedMembers, failedLeaves } = state;
@@ -70,7 +70,10 @@ export const memberMovingInRollout = (state: PassState): InstanceRecord | undefi
       isOutdated(member, state.group),
   );
 
-/** Times a move that the member list does not show from the rollout's last progress. The problem lasts through the next attempt. */
+/**
+ * Reports a slow move that the member list does not show, timed from the rollout's last progress. The problem lasts through the
+ * next attempt.
+ */
 export const slowShardMoveProblem = (state: PassState, now: Instant): Problem | undefined => {
   const { group, revision } = state;
   if (!isRolloutRunning(group.rollout)) return undefined;

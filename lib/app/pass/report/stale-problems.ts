@@ -83,7 +83,7 @@ export const lostQuorumCauseOf = (state: PassState): Cause => {
     return { ...cause, ...(unit && { unit }) };
   }
   const resource = causeResource(cause);
-  // The successor of a waiting member would wait too.
+  // A stale member is not named for replacement, because its successor would wait too.
   return resource === undefined || stale.some(({ id }) => id === resource) ? withoutResource(cause) : cause;
 };
 

@@ -1,4 +1,7 @@
-/** A fix for a cluster that is down (docs/internals/protocol/clusters.md#a-fix-for-a-cluster-that-is-down). */
+/**
+ * Diagnoses whether the declared revision can fix a cluster that is down
+ * (docs/internals/protocol/clusters.md#a-fix-for-a-cluster-that-is-down).
+ */
 
 import type { Instant } from '../../../core/base/ids.js';
 import { mayClusterBeDown } from '../../../core/cluster/servers-down.js';
@@ -101,7 +104,10 @@ const deadMembers = async (
   return dead;
 };
 
-/** With `Strategy: opportunistic` a commit begins no rollout, and the termination of all members completes the fix. */
+/**
+ * Returns the dead members of a cluster that is down and has no rollout. With `Strategy: opportunistic` a commit begins none, and
+ * the termination of all members completes the fix.
+ */
 const deadWithoutRollout = async (state: PassState, now: Instant): Promise<string[]> => {
   const { rollout } = state.group;
   const isDown = mayClusterBeDown(state) || state.cluster?.kind === 'lost';
@@ -110,7 +116,7 @@ const deadWithoutRollout = async (state: PassState, now: Instant): Promise<strin
     : [];
 };
 
-/** Another revision may end these waits. A volume or an address blocks every revision. */
+/** The waits that another revision may end. A volume or an address blocks every revision. */
 const REVISION_WAIT_REASONS: readonly WaitReason[] = [
   'rollout',
   'capacity',
@@ -120,7 +126,7 @@ const REVISION_WAIT_REASONS: readonly WaitReason[] = [
   'zone',
 ];
 
-/** A place stays empty because of the steady revision, and the declared one has its canary or is held. */
+/** Whether a place stays empty because of the steady revision, while the declared one has its canary or its rollout is not running. */
 const lacksFallback = ({ group, revision, records }: PassState, { waits = [] }: GroupStatus): boolean => {
   const present = records.filter(isLiveMember);
   const isFull = isRolloutSuspended(group.rollout) || present.some((it) => !differsFromDeclared(it, group));

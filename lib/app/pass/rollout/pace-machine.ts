@@ -62,7 +62,10 @@ export const paceRolloutMachine = (
 export const didCheckReturnEarly = ({ told, beatBy }: Rollout, now: number): boolean =>
   told === 'check' && now < beatBy - MARGIN_MS - MAX_CHECK_LOOP_MS;
 
-/** Deterministic: the same execution is never started twice (names are unique for 90 days, 80 characters). */
+/**
+ * Returns a deterministic name, so that the same execution is never started twice. Names are unique for 90 days, and have at most
+ * 80 characters.
+ */
 export const rolloutExecutionName = (stack: string, group: string, rollout: Rollout, about = ''): string =>
   `${contentHash([stack, group, rollout.id, about]).slice(0, 48)}-${rollout.execution}`;
 

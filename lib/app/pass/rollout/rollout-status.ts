@@ -42,7 +42,10 @@ export const rolloutStatus = (
   };
 };
 
-/** A new attempt has no error yet, so the obstacle of the last one stays while drains are retried. */
+/**
+ * Returns how drains hold up the rollout. A new attempt has no error yet, so the obstacle of the last one stays while drains are
+ * retried.
+ */
 const drainObstacle = (
   { group, refusedMembers }: PassState,
   known: RolloutObstacle | undefined,

@@ -41,7 +41,10 @@ export const saveRollout = async (state: PassState, plan: Plan): Promise<void> =
 
 const isOver = (rollout: Rollout): boolean => rollout.endedAt !== undefined;
 
-/** Ignores the fields that change with every pass, such as the wait and the next heartbeat: the pass's last write stores them. */
+/**
+ * Whether the rollout is unchanged, apart from the fields that change with every pass, such as the wait and the next heartbeat: the
+ * pass's last write stores them.
+ */
 const isSame = (before: Rollout | undefined, after: Rollout): boolean =>
   before !== undefined &&
   JSON.stringify(withoutVolatileFields(before)) === JSON.stringify(withoutVolatileFields(after));

@@ -25,7 +25,10 @@ export const withBootScriptWatch = async (state: PassState, plan: Plan): Promise
   return watchesBoot && hasSilentSuccessor(rollout, state.records) ? { ...plan, rollout: unwatched } : plan;
 };
 
-/** A script that has always failed, or never ends, says nothing about a release. */
+/**
+ * Whether the boot script has worked on the old members. A script that has always failed, or never ends, says nothing about a
+ * release.
+ */
 const hasWorkingScript = async (state: PassState, rollout: Rollout): Promise<boolean> => {
   const { runtime, revision, records, group } = state;
   const command = firstBootCommand(runtime, revision);
@@ -35,7 +38,7 @@ const hasWorkingScript = async (state: PassState, rollout: Rollout): Promise<boo
     .sort((one, other) => other.launchedAt - one.launchedAt)
     .slice(0, MAX_QUERIED_NODES);
   const { boots, isThrottled } = await readBootScriptResults(runtime, command, old);
-  // A needless stop costs one member, and a missing watch all of them.
+  // If the read is throttled, the script is watched: a needless stop costs one member, and a missing watch all of them.
   return isThrottled || [...boots.values()].some((boot) => bootSucceededInTime(boot, revision.spec.updating));
 };
 

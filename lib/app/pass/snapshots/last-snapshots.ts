@@ -8,11 +8,15 @@ import {
   saveMemberSnapshots,
 } from './member-sets.js';
 
-/** EC2 can refuse a termination for days, while the member keeps writing. */
+/**
+ * The age at which a member's last snapshot set is taken again. EC2 can refuse a termination for days, while the member keeps
+ * writing.
+ */
 const RETAKEN_AFTER_MS = 3_600_000;
 
 /**
- * Tries one set of each member, and waits for none. After a throttle or a timeout the others get none, so that costs one call's time.
+ * Tries one snapshot set of each member before its termination, and waits for none. After a throttle or a timeout the others get
+ * none, so that costs one call's time.
  * @param reserveMs the time that the terminations need.
  * @returns the members that may be terminated now. The next pass has time for the others.
  */

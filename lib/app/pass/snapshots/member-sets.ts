@@ -1,4 +1,4 @@
-/** The facts and the one call that all sets of a pass share. */
+/** The facts and the EC2 call that all snapshot sets of a pass share. */
 
 import { contentHash } from '../../../core/base/content-hash.js';
 import type { InstanceId } from '../../../core/base/ids.js';
@@ -18,7 +18,7 @@ import { applyMemberEvents, type PassState } from '../pass-state.js';
 export const SNAPSHOT_CALL_MS = 15_000;
 const LONGEST_FAILURE = 300;
 
-/** The schedule in force. It also covers the terminations of a destroy. */
+/** Returns the snapshot schedule in force. It also covers the terminations of a destroy. */
 export const activeSnapshotPolicy = ({ runtime, revision }: PassState): SnapshotPolicy | undefined =>
   runtime.observes ? undefined : revision.spec.snapshots;
 
@@ -31,7 +31,7 @@ export const saveMemberSnapshots = (
 const persistentVolumeIds = ({ group, volumes = [] }: PassState) =>
   new Set([...(group.volumes ?? []), ...volumes].map(({ id }) => id));
 
-/** Records which members get sets, and which would lose a disk. It precedes each plan, and makes no call to EC2. */
+/** Records which members get snapshot sets, and which would lose a disk. It precedes each plan, and makes no call to EC2. */
 export const markSnapshotCoverage = async (state: PassState): Promise<void> => {
   const isOn = activeSnapshotPolicy(state) !== undefined;
   const now = state.runtime.clock.now();
@@ -49,7 +49,7 @@ export const markSnapshotCoverage = async (state: PassState): Promise<void> => {
   });
 };
 
-/** Requests one set of a member. A set gets the name of its request, or else one from its instance and time. */
+/** Requests one snapshot set of a member. A set gets the name of its request, or else one from its instance and time. */
 export const requestSnapshotSet = async (
   state: PassState,
   member: InstanceRecord,

@@ -1,4 +1,7 @@
-/** Steps 2, 4 and 5 of a restore. Each follows from the record and one read (docs/internals/protocol/snapshots.md#restores). */
+/**
+ * Runs steps 2, 4 and 5 of the restore of a pet's volumes. Each follows from the record and one read
+ * (docs/internals/protocol/snapshots.md#restores).
+ */
 
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { NO_BACKOFF } from '../../../core/group/group-record.js';
@@ -17,7 +20,7 @@ import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../
 import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 const CALL_MS = 15_000;
-/** No event reports that a volume is available. */
+/** The shortest interval at which a restored volume is polled. No event reports that a volume is available. */
 const RESTORE_POLL_MS = 3_000;
 /** A restore whose volumes are not available within this time ends, so that repairs go on. */
 const LONGEST_WAIT_MS = 2 * MAX_READ_LAG_MS;
@@ -52,7 +55,10 @@ const abandonPetRestore = async (state: PassState, restore: PetRestore, why: str
   await publishPassEvent(state, 'volume.not-restored', text, { what: `restore-${slot}-${at}` });
 };
 
-/** The rollback of an upgrade leaves a restore to a reconciler that ignores it. It must not surprise the pet at the next upgrade. */
+/**
+ * Ends the restores that were ignored while they were due, as a reconciler does after the rollback of an upgrade. They must not
+ * surprise the pet at the next upgrade.
+ */
 const endIgnored = async (state: PassState): Promise<void> => {
   if (state.group.status.snapshots !== undefined) return;
   for (const restore of state.group.restores ?? [])
@@ -152,7 +158,10 @@ const swapInRestoredVolumes = async (
   await publishPassEvent(state, 'volume.restored', text, { what: `restore-${slot}-${at}` });
 };
 
-/** One call tags all volumes of a pet. With two, the loss of the table between them would mix restored and replaced volumes. */
+/**
+ * Tags restored volumes with their rank, in one call for each pet. With two calls, the loss of the table between them would mix
+ * restored and replaced volumes.
+ */
 const rankVolumes = async (state: PassState): Promise<void> => {
   const unranked = (state.group.volumes ?? []).filter((it) => it.unranked);
   for (const slot of new Set(unranked.map((it) => it.slot))) {

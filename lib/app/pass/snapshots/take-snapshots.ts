@@ -24,12 +24,12 @@ import {
 } from './member-sets.js';
 
 const MAX_SETS = 20;
-/** Hardly any set completes sooner, so the passes that follow a launch list none. */
+/** The age at which a snapshot set is first listed. Hardly any set completes sooner, so the passes that follow a launch list none. */
 const FIRST_LISTING_MS = 10_000;
-/** The delay before the sets that a pass had no room or time for. */
+/** The delay before the snapshot sets that exceeded a pass's limit or its time. */
 const NEXT_SETS_MS = 15_000;
 
-/** `status` names a call only while it fails at shorter intervals than `FAILURE_LAPSES_MS`. */
+/** `status` names a call only while it fails at shorter intervals than `FAILURE_SERIES_TTL_MS`. */
 const EXPIRY_RETRY_MS = 3 * 60_000;
 
 const wasDenied = ({ runtime }: PassState, call: string): boolean =>
@@ -40,7 +40,7 @@ const takesSets = ({ group, runtime }: PassState): boolean => group.watch === 'w
 const awaitedBy = ({ waits }: Plan): ReadonlySet<InstanceId> =>
   new Set(waits.flatMap(({ reason, work }) => (reason === 'snapshot' && work.instances) || []));
 
-/** The next set of each member. A user or a removal waits for the first ones. */
+/** Returns the next snapshot set of each member. The sets that a user or a removal waits for come first. */
 const nextSets = (
   state: PassState,
   plan: Plan,
@@ -59,7 +59,10 @@ const nextSets = (
     .sort((a, b) => Number(a.reason === 'scheduled') - Number(b.reason === 'scheduled') || a.at - b.at);
 };
 
-/** Follows the pending sets, takes those that are due, and expires old ones. It follows the plan, so a call that hangs delays no repair. */
+/**
+ * Follows the pending snapshot sets, takes the sets that are due, and expires old ones. It runs after the plan, so a call that
+ * hangs delays no repair.
+ */
 export const takeSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
   if (!takesSets(state)) return;
   const listing = await unlessCallFails(state, followPending(state));
@@ -70,7 +73,10 @@ export const takeSnapshots = async (state: PassState, plan: Plan): Promise<void>
   if (listing !== undefined) await expireSets(state, listing);
 };
 
-/** @returns `false` if EC2 throttles or does not answer. */
+/**
+ * Requests one snapshot set and records the answer.
+ * @returns `false` if EC2 throttles or does not answer.
+ */
 const takeSet = async (
   state: PassState,
   member: InstanceRecord,
@@ -193,7 +199,7 @@ const deleteExpired = async (
   }
 };
 
-/** When a set is due, or a pending one has to be listed again. */
+/** Returns when a snapshot set is due, or a pending one has to be listed again. */
 export const snapshotPassDueAt = (state: PassState, plan: Plan, now: Instant): Instant => {
   if (!takesSets(state)) return FAR_FUTURE;
   const awaited = awaitedBy(plan);

@@ -61,8 +61,8 @@ export const recordAcceptedTags = async (
 };
 
 /**
- * Whether a refusal is put down to the order's tags. It then holds nothing back, and the next order has another set. EC2's errors do
- * not show whether a policy objects to a tag, so only that order can tell.
+ * Whether a refusal is attributed to the order's tags. It then delays no launch, and the next order has another tag set. EC2's
+ * errors do not show whether a policy objects to a tag, so only that order can show it.
  */
 export const attributeRefusalToTags = async (
   state: PassState,

@@ -3,7 +3,10 @@ import type { TagBatch, TagChange } from '../../../core/tags/tag-changes.js';
 import type { TagOutcome } from '../../../ports/instance-provider.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
 
-/** Half the limit of a call. AWS recommends smaller batches than the limit (EC2 API Reference, CreateTags). */
+/**
+ * The number of resources in one call: half the limit. AWS recommends smaller batches than the limit (EC2 API Reference,
+ * CreateTags).
+ */
 const TAGGED_RESOURCES_PER_CALL = 500;
 const CALL_MS = 15_000;
 /** The calls that one pass spends on finding the resources that fail their batch. */
@@ -63,7 +66,10 @@ export const sendTagBatches = async (
       for (const half of splitIntoChunks(ids, Math.ceil(ids.length / 2))) await bisect(half, change);
   };
 
-  /** @returns EC2's reason if it refuses the change itself. */
+  /**
+   * Searches a failed batch for the resources that EC2 refuses.
+   * @returns EC2's reason if it refuses the change itself.
+   */
   const search = async (ids: readonly string[], change: TagChange): Promise<string | undefined> => {
     // Each pass begins elsewhere, so that the same bad resources do not always hide the others.
     const start = Math.floor(random.fraction() * ids.length);

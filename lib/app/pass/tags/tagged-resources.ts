@@ -34,7 +34,10 @@ export const taggedResources = async (
   return { resources, missed };
 };
 
-/** An outdated member gets back the values that it was launched with, if the history still has its config. */
+/**
+ * Returns the tags that `Instance` and `Flavor` give a member. An outdated member gets back the values that it was launched with,
+ * if the history still has its config.
+ */
 const baseOf = async (state: PassState, { configHash, logicalId }: InstanceRecord): Promise<ResourceTags> => {
   const { group, revision, runtime } = state;
   const isDeclared = configHash === revision.spec.configHash;

@@ -71,14 +71,17 @@ export const updateMemberTags = async (state: PassState): Promise<void> => {
     state.tagsDueAt = (tagging.sentAt ?? now) + MAX_READ_LAG_MS;
 };
 
-/** A revision that the pass has not loaded yet is left to its next observation. */
+/** Whether this pass may update tags. A revision that the pass has not loaded yet is left to its next observation. */
 const isTaggingActive = ({ group, revision }: PassState, now: Instant): boolean =>
   group.watch === 'watched' &&
   group.specHash === revision.specHash &&
   revision.pins.capabilities === undefined &&
   freezeInForce(group, now) === undefined;
 
-/** An open order, an instance that appears late, or a detached one that is taken back can still bring the keys of an earlier set. */
+/**
+ * Whether the keys of an earlier tag set can still appear: through an open order, an instance that appears late, or a detached one
+ * that is taken back.
+ */
 const expectsEarlierTags = (group: GroupRecord, { sets: [declared] }: TaggingState, now: Instant): boolean =>
   [...group.orders.filter((order) => order.kind === 'launch'), ...(group.volumeOrders ?? [])].some(
     ({ tags = EMPTY_TAG_SET.id }) => tags !== declared?.id,
@@ -87,7 +90,7 @@ const expectsEarlierTags = (group: GroupRecord, { sets: [declared] }: TaggingSta
   group.closedTokens.some(({ at }) => now - at < CLOSED_TOKEN_TTL_MS) ||
   (group.aside ?? []).some(({ left }) => left);
 
-/** A refusal is no problem for a resource that has the right tags anyway. */
+/** Returns EC2's refusal to change tags. A refusal is no problem for a resource that has the right tags anyway. */
 const refusalOf = (
   { differing, full }: PlannedTagChanges,
   { refused, refusedAll, hasSet }: TagBatchResult,
@@ -107,7 +110,7 @@ const resourcesText = (ids: readonly string[]): string => {
   return `${plural(ids.length - volumes, 'instance')}${volumes === 0 ? '' : ` and ${plural(volumes, 'volume')}`}`;
 };
 
-/** When a pass has to look at the tags again. */
+/** Returns when a pass has to check the tags again. */
 export const tagUpdateDueAt = (state: PassState, now: Instant): Instant => {
   const { refusal, launchRefusal } = (isTaggingActive(state, now) && state.group.tagging) || {};
   const due = Math.min(
@@ -116,7 +119,7 @@ export const tagUpdateDueAt = (state: PassState, now: Instant): Instant => {
   return due > now ? due : now + TAG_RETRY_MS;
 };
 
-/** The update that a freeze holds back, as text. */
+/** Describes the tag update that a freeze blocks, if there is one. */
 export const tagUpdateBlockedByFreeze = (
   { group, revision, records }: PassState,
   now: Instant,

@@ -4,7 +4,7 @@ import { storedImpairedVolumeMembers } from '../../../core/volumes/impaired-volu
 import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 
-/** The members that the sweep finds too. */
+/** Returns the running, tagged members, which the sweep finds too. */
 const runningIds = ({ records }: PassState): readonly InstanceId[] =>
   records.flatMap((it) => (isLiveMember(it) && it.state === 'running' && !it.untagged ? it.id : []));
 
@@ -15,7 +15,7 @@ export const readImpairedVolumes = async (state: PassState): Promise<void> => {
   if (found !== undefined) state.impairedVolumes = storedImpairedVolumeMembers([...found]);
 };
 
-/** The result of the last read, without the members that have ended since. */
+/** Returns the members whose volumes the last read showed as impaired, without members that no longer run. */
 export const membersWithImpairedVolumes = (state: PassState): readonly InstanceId[] =>
   (state.impairedVolumes ?? state.group.status.impairedVolumes ?? []).filter((id) =>
     runningIds(state).includes(id),

@@ -9,7 +9,7 @@ import { NextSteps } from './next-steps.js';
 import { ProblemText } from './problem-text.js';
 import { StatusLabel } from './status.js';
 
-/** A longer list shows this many items until the reader asks for all. */
+/** The number of items that a list shows until the reader asks for all. */
 const FIRST_ITEMS = 6;
 
 /** The entries of `holdfast status`, one card for each cause, worst first. */

@@ -125,7 +125,7 @@ const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenPro
   </section>
 );
 
-/** The fleet of a group is that of its stack. */
+/** Returns the stack of a group, which selects the fleet that an action applies to. */
 const ofStack = (group: string) => {
   const stack = stackOfGroup(group);
   return stack === undefined ? {} : { stack };

@@ -14,7 +14,7 @@ import { openCellKey } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 import { hideTooltip, showTooltip } from './tip.js';
 
-/** Every place of a group by zone. One stop for the Tab key; arrow keys move inside. */
+/** Draws a group's squares by zone. The grid is one stop for the Tab key, and the arrow keys move inside it. */
 export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: GroupDetail }) => {
   const root = useRef<HTMLDivElement>(null);
   const at = useSignal('');
@@ -90,7 +90,7 @@ interface CellButtonProps {
   readonly isStop: boolean;
 }
 
-/** Reads a signal, so it is drawn again only when that or one of its props changes. */
+/** The button of one square. It reads a signal, so it is drawn again only when that signal or one of its props changes. */
 const CellButton = ({ name, cell, beside, isStop }: CellButtonProps) => {
   const isOpen = openCellKey.value === name;
   const marks = `${cell.spot ? ' is-spot' : ''}${cell.leader ? ' leads' : ''}${cell.proving ? ' is-proving' : ''}${beside === undefined ? '' : ` is-shared with-${beside.bucket}`}`;

@@ -2,7 +2,7 @@ import { twoUnitDurationText } from '../format/time.js';
 import { pageTime, receivedState, staleReason, streamConnection } from '../state/store.js';
 import { StatusLabel } from './status.js';
 
-/** Whether what is shown is live. */
+/** Shows whether the page's data is live. */
 export const ConnectionBadge = () => (
   <span class="connection" role="status">
     <Badge />

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { openPlanDialog } from '../state/draft.js';
 import { showNotification } from '../state/notes.js';
 
-/** A larger file is not a config. */
+/** The size limit of a dropped file. A larger file is assumed not to be a config. */
 const LARGEST_BYTES = 1_000_000;
 
 /** Shows the plan of a config file that is dropped anywhere on the page. It commits nothing. */
@@ -41,7 +41,7 @@ export const ConfigDropTarget = () => {
   return isOver.value ? <Hint /> : null;
 };
 
-/** A popover, so that it also covers an open dialog. */
+/** The hint that is shown while a file is dragged. It is a popover, so that it also covers an open dialog. */
 const Hint = () => {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => box.current?.showPopover(), []);

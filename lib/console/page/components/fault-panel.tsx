@@ -24,7 +24,7 @@ const THROTTLE_SECONDS = 60;
 export const FaultPanel = () => {
   const view = activeFaults.value;
   const panel = useRef<HTMLElement>(null);
-  // Its button stays in view when the page is scrolled.
+  // Scrolls the panel into view, because its button can be pressed while the page is scrolled down.
   useEffect(() => {
     panel.current?.scrollIntoView({ block: 'start' });
   }, [isFaultPanelShown.value]);

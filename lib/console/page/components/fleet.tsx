@@ -52,7 +52,7 @@ const FewGroups = ({ groups }: { readonly groups: readonly GroupSummary[] }) => 
   </ul>
 );
 
-/** Groups that need attention or are progressing get a row each; the others are tiles. */
+/** The list of a large fleet. Groups that need attention or are progressing get a row each; the others are tiles. */
 const ManyGroups = () => {
   const shown = shownGroups.value;
   const troubled = shown.filter(needsAttention);

@@ -50,7 +50,7 @@ export const GroupPage = () => {
   );
 };
 
-/** Whether the rollout's problem is the one that names the group's state. */
+/** Whether the rollout's problem is the group's worst, and so gives its state its name. */
 const isWorst = ({ rollout, state }: GroupDetail): boolean => rollout?.problem?.name === state.name;
 
 const Head = ({ group }: { readonly group: GroupDetail }) => (

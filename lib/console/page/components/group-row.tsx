@@ -13,7 +13,7 @@ interface GroupProps {
   readonly group: GroupSummary;
 }
 
-/** A group in a small fleet, with all its squares. The status above it has the cause of a problem. */
+/** The row of a group in a small fleet, with all its squares. The status list above it has the cause of a problem. */
 export const SmallFleetGroupRow = ({ group }: GroupProps) => (
   <a class="band" href={hashOfRoute({ group: group.id })}>
     <span class="band-name">
@@ -33,7 +33,7 @@ export const SmallFleetGroupRow = ({ group }: GroupProps) => (
   </a>
 );
 
-/** A group in a large fleet that is not converged. */
+/** The row of a group that is not converged, in a large fleet. */
 export const GroupRow = ({ group }: GroupProps) => (
   <a class="row" href={hashOfRoute({ group: group.id })}>
     <strong>{group.id}</strong>
@@ -51,7 +51,7 @@ export const GroupRow = ({ group }: GroupProps) => (
   </a>
 );
 
-/** A group in a large fleet that needs nothing. */
+/** The tile of a group that needs no attention, in a large fleet. */
 export const GroupTile = ({ group }: GroupProps) => {
   const { sign, tone, word } = groupStatusBadge(group);
   return (

@@ -2,7 +2,10 @@ import type { GroupSummary } from '../../protocol.js';
 import { groupStatusBadge } from '../format/group-status.js';
 import { StatusLabel } from './status.js';
 
-/** The name of a group's state. An outage replaces that name, and a freeze that holds nothing back does not, so both add a chip. */
+/**
+ * Shows a group's state. During an outage, the outage is the label and the state is a chip. A freeze that blocks nothing does not
+ * change the state, and gets a chip too.
+ */
 export const GroupStateLabel = ({ group }: { readonly group: GroupSummary }) => (
   <span class="group-state">
     <StatusLabel {...groupStatusBadge(group)} />

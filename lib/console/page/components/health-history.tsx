@@ -6,7 +6,7 @@ import { controlPlaneTime, openGroupEvents, selectedGroupId } from '../state/sto
 import { MessageText } from './message-text.js';
 import { TimeAxis } from './time-axis.js';
 
-/** The newest changes are listed with their reasons. */
+/** The number of recent changes that are listed with their reasons. */
 const MAX_LISTED_HEALTH_CHANGES = 5;
 
 interface HealthHistoryProps {

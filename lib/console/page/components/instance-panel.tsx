@@ -33,7 +33,7 @@ const ASIDE_WORDS: Readonly<Record<SetAsideMode, string>> = {
 export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
   const key = openCellKey.value;
   const panel = useRef<HTMLElement>(null);
-  // A row of the table can be far below the panel.
+  // Scrolls the panel into view, because the table row that opened it can be far below.
   useEffect(() => {
     panel.current?.scrollIntoView({ block: 'nearest' });
   }, [key]);
@@ -86,7 +86,7 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
   );
 };
 
-/** The other instance at the same place, while one takes over from the other. */
+/** Names the other instance in the same square, while one replaces the other. */
 const Beside = ({ cell }: { readonly cell: InstanceCell }) => (
   <p class="soft">
     Shares its square with{' '}
@@ -216,7 +216,7 @@ const FAULTS = {
   terminate: 'Terminate',
 } as const;
 
-/** Faults that bypass the control plane. */
+/** The buttons that inject a fault into an instance, bypassing the control plane. */
 const Break = ({ instance, cell }: Omit<ActionsProps, 'group'>) => {
   const isCutOff = activeFaults.value?.cutOff.includes(instance) ?? false;
   const kinds: readonly (keyof typeof FAULTS)[] =

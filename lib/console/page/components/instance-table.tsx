@@ -22,10 +22,10 @@ const HEADINGS: readonly (readonly [InstanceSortColumn, string])[] = [
   ['age', 'Age'],
 ];
 
-/** A larger group shows this many rows until the reader asks for all. */
+/** The number of rows that the table shows until the reader asks for all. */
 const FIRST_ROWS = 15;
 
-/** The order stays when the reader opens another group. */
+/** The table's sort order, which stays when the reader opens another group. */
 const order = signal<InstanceOrder>({ by: 'health', isDescending: false });
 
 /** The instances of a group as a sortable table. An id opens the instance's panel. */
@@ -107,7 +107,7 @@ const Row = ({ cell, hasNames }: { readonly cell: OccupiedCell; readonly hasName
   );
 };
 
-/** Renders a signal, so the clock updates only the texts that change. */
+/** Shows an instance's age. It renders a signal, so the clock updates only the texts that change. */
 const Age = ({ launchedAt }: { readonly launchedAt: number }) => {
   const text = useComputed(() => oneUnitDurationText(controlPlaneTime.value - launchedAt));
   return <span title={`Launched ${dateAndTimeText(launchedAt)}`}>{text}</span>;

@@ -135,7 +135,7 @@ interface GaugeProps {
   readonly healthy: number;
 }
 
-/** Healthy instances on a scale up to the ceiling, with the floor marked. */
+/** A gauge of the healthy instances, up to the maximum size, with the minimum available marked. */
 const Gauge = ({ floor, ceiling, healthy }: GaugeProps) => {
   const share = (count: number) => `${(100 * Math.min(count, ceiling)) / Math.max(1, ceiling)}%`;
   return (

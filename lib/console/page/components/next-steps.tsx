@@ -38,7 +38,7 @@ const VERBS = { start: 'Start', stop: 'Stop', terminate: 'Terminate' } as const;
 
 type CloudButtonProps = NonNullable<ProblemCard['next'][number]['inCloud']> & { readonly does: string };
 
-/** Takes a step in the local cloud that needs the AWS CLI elsewhere. */
+/** A button that performs a step in the local cloud, for which AWS needs the AWS CLI. */
 const CloudButton = ({ kind, instances, does }: CloudButtonProps) => {
   const verb = VERBS[kind];
   const title = `${verb} ${plural(instances.length, 'instance')}`;

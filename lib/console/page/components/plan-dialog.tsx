@@ -30,7 +30,7 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
   }, []);
   const plans = plansInAnswer(answer.value);
   const isEdited = draftText.value !== draftSubject.value.base;
-  // The plan is below the editor.
+  // Scrolls to the plan, which is below the editor.
   useEffect(() => {
     if (answer.value !== undefined && isEdited) buttons.current?.scrollIntoView({ block: 'start' });
   }, [answer.value]);
@@ -114,7 +114,7 @@ const documentOf = ({ text, stack: of }: Asked) => ({
 const isStackChosen = (): boolean =>
   serverHello.value?.stacks === undefined || draftStack.value !== undefined;
 
-/** Which of several stacks the document is for. */
+/** Lets the user choose which of several stacks the document is for. */
 const StackChoice = ({ onChoose }: { readonly onChoose: () => Promise<void> }) => {
   const stacks = serverHello.value?.stacks;
   if (stacks === undefined) return null;

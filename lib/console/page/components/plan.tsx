@@ -4,7 +4,7 @@ import type { PlanView } from '../../protocol.js';
 import { MessageText } from './message-text.js';
 import { StatusLabel } from './status.js';
 
-/** The plan of one group: the control plane's words, then the difference of the spec. */
+/** Shows one group's plan: the control plane's text, then the diff of the spec. */
 export const PlanSection = ({
   plan: { group, plan, changed, destroys, warnings, before = '', after = '' },
 }: {
@@ -50,7 +50,7 @@ export const PlanSection = ({
 const SIGNS = { same: ' ', added: '+', removed: '−' } as const;
 const WORDS = { same: '', added: 'added: ', removed: 'removed: ' } as const;
 
-/** Lines that were removed, added, and those around them. */
+/** Shows a diff: the removed and added lines, with their context. */
 export const LineDiff = ({ lines }: { readonly lines: readonly DiffLine[] }) => (
   <ol class="diff code">
     {numbered(lines).map(({ line, number }) =>

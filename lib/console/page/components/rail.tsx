@@ -7,7 +7,7 @@ import { GroupFilter } from './group-filter.js';
 import { GroupName } from './group-name.js';
 import { CompactCellGrid } from './small-picture.js';
 
-/** Scrolls the list alone; `scrollIntoView` would also scroll the page. */
+/** Scrolls the sidebar to the open group. `scrollIntoView` would also scroll the page. */
 const showCurrent = (rail: HTMLElement | null): void => {
   const current = rail?.querySelector<HTMLElement>('[aria-current]');
   if (!rail || !current) return;

@@ -20,7 +20,7 @@ import { NextSteps } from './next-steps.js';
 import { RolloutSteps } from './rollout-steps.js';
 import { StatusLabel } from './status.js';
 
-/** A rollout that needs a decision is shown above the squares. */
+/** Whether the group's rollout needs a decision. Its panel is then shown above the squares. */
 export const rolloutNeedsDecision = ({ rollout }: GroupDetail): boolean => rollout?.problem !== undefined;
 
 /** The current rollout, or the outcome of the last one. */
@@ -106,7 +106,7 @@ interface ControlsProps {
   readonly rollout: RolloutView;
 }
 
-/** The main button is the recommended step: a rollback after a failure, an approval at a checkpoint. */
+/** The buttons of a rollout. The main one is the recommended step: a rollback after a failure, an approval at a checkpoint. */
 const Controls = ({ group: id, rollout }: ControlsProps) => {
   const isOff = readOnlyReason.value !== undefined;
   const { approvable, resumable, stoppable, canRollBack, problem } = rollout;

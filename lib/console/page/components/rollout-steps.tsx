@@ -5,7 +5,7 @@ import { Glyph } from './glyph.js';
 
 interface RolloutStepsProps {
   readonly rollout: RolloutView;
-  /** The current step has the rollout's tone and sign. */
+  /** The rollout's colour and icon, which the current step gets. */
   readonly look: StatusBadge;
 }
 

@@ -54,7 +54,7 @@ const fleetZones = computed(() =>
   ].sort(),
 );
 
-/** The zones of a region have the same column in every group. */
+/** Returns a zone's grid column. The zones of a region have the same column in every group. */
 const columnOf = (zone: string): string => {
   const inRegion = fleetZones.value.filter((it) => it.slice(0, -1) === zone.slice(0, -1));
   return zone === '' ? 'auto' : String(inRegion.indexOf(zone) + 1);
@@ -63,10 +63,10 @@ const columnOf = (zone: string): string => {
 /** The smallest count for which `cellSize` is not `huge`. */
 const FEWEST_SHOWN = 13;
 
-/** In a narrow list, a larger group is drawn as a bar. */
+/** The most cells that are drawn in a narrow list. A larger group is drawn as a bar. */
 const MAX_COMPACT_CELLS = 64;
 
-/** How much of a group is in each bucket. */
+/** A bar that shows each bucket's share of a group. */
 const Shares = ({ cells }: { readonly cells: readonly CellBucket[] }) => {
   const counts = countBuckets(cells);
   return (
@@ -78,6 +78,6 @@ const Shares = ({ cells }: { readonly cells: readonly CellBucket[] }) => {
   );
 };
 
-/** These cells have no ids, so their positions are their keys. */
+/** Gives each cell its position, which is its key, because these cells have no IDs. */
 const placed = (cells: readonly CellBucket[], spot: ReadonlySet<number>) =>
   cells.map((bucket, position) => ({ bucket, position, isSpot: spot.has(position) }));

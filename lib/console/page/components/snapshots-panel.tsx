@@ -9,7 +9,7 @@ import { StatusLabel } from './status.js';
 
 type Snapshots = NonNullable<GroupDetail['snapshots']>;
 
-/** A longer list shows this many sets until the reader asks for all. */
+/** The number of snapshot sets that are shown until the reader asks for all. */
 const FIRST_SETS = 5;
 
 /** The snapshots of a group's pets, newest first, and its open restores. */
@@ -79,7 +79,7 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
   );
 };
 
-/** Returns each restored pet to the volumes that it had before. */
+/** The buttons that return each restored pet to the volumes that it had before. */
 const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDetail }) => {
   const former = volumes.filter(({ isFormer }) => isFormer);
   return (
@@ -105,7 +105,7 @@ const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDet
 const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Snapshots['sets'][number] }) => {
   const { LogicalID, Time, Reason, State, Snapshots: disks } = set;
   const time = timeOrDateText(Date.parse(Time), controlPlaneTime.peek());
-  // Only a volume can be restored in place, and one snapshot brings its set.
+  // Only a volume can be restored in place, and restoring one snapshot restores its whole set.
   const source = disks.find(({ Name }) => Name !== undefined)?.ID;
   return (
     <li>

@@ -9,7 +9,7 @@ interface StatusProps {
   readonly word: ComponentChildren;
 }
 
-/** A word with its sign, both in its tone. */
+/** A status word with its icon, both in the colour of `tone`. */
 export const StatusLabel = ({ sign, tone, word }: StatusProps) => (
   <span class={`status ${tone}`}>
     <Glyph sign={sign} />

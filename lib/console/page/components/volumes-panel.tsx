@@ -13,7 +13,7 @@ const STATES = {
   unused: { sign: 'question', tone: 'doubt', word: 'unused' },
 } as const;
 
-/** A group's kept volumes, with their instances, prices and any required action. */
+/** A group's persistent volumes, with their instances, prices and any required action. */
 export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDetail }) => {
   if (volumes === undefined) return null;
   const price = volumes.reduce((sum, { monthly = 0 }) => sum + monthly, 0);

@@ -3,7 +3,7 @@ import { timeOrDateText, timeUntilText } from '../format/time.js';
 import { controlPlaneTime } from '../state/store.js';
 import { MessageText } from './message-text.js';
 
-/** The work that waits, why, and until when. */
+/** Lists the work that is waiting, with its reason and end time. */
 export const PendingWorkList = ({ waits = [] }: Pick<GroupDetail, 'waits'>) =>
   waits.length === 0 ? null : (
     <ul class="reasons" aria-label="Waiting">

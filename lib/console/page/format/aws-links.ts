@@ -13,7 +13,7 @@ const DOMAINS = [
   { begins: 'us-gov-', domain: 'amazonaws-us-gov.com' },
 ] as const;
 
-/** Returns `undefined` for a cell without an instance or a known region. */
+/** Returns an instance's links in the AWS console, or `undefined` for a cell without an instance or a known region. */
 export const awsLinks = ({ instance, zone = '' }: InstanceCell): AwsLinks | undefined => {
   // A zone's name begins with its region's, also that of a local zone: us-west-2-lax-1a.
   const region = /^[a-z]{2}(?:-[a-z]+)+-\d+/.exec(zone)?.[0];

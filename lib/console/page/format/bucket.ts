@@ -10,7 +10,7 @@ interface BucketLook {
   readonly partOf?: CellBucket;
 }
 
-/** In the order in which they are listed, from the least to the most severe. */
+/** The label and colour of each bucket, in the order in which they are listed: from the least to the most severe. */
 export const BUCKET_STYLES: Readonly<Record<CellBucket, BucketLook>> = {
   healthy: { word: 'healthy', tone: 'good' },
   outdated: { word: 'outdated', tone: 'good', partOf: 'healthy' },
@@ -34,10 +34,10 @@ export const BUCKET_STYLES: Readonly<Record<CellBucket, BucketLook>> = {
 
 const ORDER = Object.keys(BUCKET_STYLES) as readonly CellBucket[];
 
-/** Higher for the bucket of an instance that an operator should look at sooner. */
+/** Returns a bucket's severity, which is higher the sooner an operator should look at its instances. */
 export const bucketSeverityOf = (bucket: CellBucket): number => ORDER.indexOf(bucket);
 
-/** `booting`, or for a part of another bucket `healthy, outdated`. */
+/** Returns a bucket's label, such as `booting`, or `healthy, outdated` for a part of another bucket. */
 export const bucketText = (bucket: CellBucket): string => {
   const { word, partOf } = BUCKET_STYLES[bucket];
   return partOf === undefined ? word : `${BUCKET_STYLES[partOf].word}, ${word}`;
@@ -50,7 +50,7 @@ export const nonEmptyBuckets = (counts: BucketCounts): readonly (readonly [CellB
     return count === 0 ? [] : [[bucket, count] as const];
   });
 
-/** `3 healthy (2 outdated), 1 booting`, with the totals that `group describe` shows. */
+/** Formats counts as `3 healthy (2 outdated), 1 booting`, with the totals that `group describe` shows. */
 export const bucketCountsText = (counts: BucketCounts): string => {
   const filled = nonEmptyBuckets(counts);
   const texts = ORDER.flatMap((bucket) => {

@@ -13,7 +13,7 @@ export const listedMembers = (
   return { listed, others: members.length - listed.length };
 };
 
-/** The leader in one word. */
+/** Returns the word for a cluster's leader: `primary` if that is its role, and otherwise `leader`. */
 export const leaderLabel = (role: string | undefined): string => (role === 'primary' ? role : 'leader');
 
 /** The leader's role, such as `manager, leader`. */

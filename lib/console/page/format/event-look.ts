@@ -8,7 +8,7 @@ interface EventStyle {
 
 const look = (tone: ColorTone, sign: IconName): EventStyle => ({ tone, sign });
 
-/** Keyed by the part of an event's name after the dot. */
+/** The colour and icon of each event, by the part of its name after the dot. */
 const LOOKS: Readonly<Record<string, EventStyle>> = {
   converged: look('good', 'check'),
   healthy: look('good', 'check'),
@@ -76,6 +76,6 @@ const LOOKS: Readonly<Record<string, EventStyle>> = {
   finished: look('still', 'dash'),
 };
 
-/** An event's tone and sign. An unknown event gets a neutral dot. */
+/** Returns an event's colour and icon. An unknown event gets a neutral dot. */
 export const eventStyleOf = (event: string): EventStyle =>
   LOOKS[event.slice(event.indexOf('.') + 1)] ?? look('still', 'dot');

@@ -2,11 +2,11 @@ import type { TimelineEvent } from '../../protocol.js';
 
 /** One entry of the event list: a single event, or several that belong together. */
 export interface FoldedEvents {
-  /** Stays the same while newer events join. */
+  /** The entry's key, which stays the same while newer events join it. */
   readonly key: string;
   /** The event that gives the entry its time. */
   readonly newest: TimelineEvent;
-  /** Newest first. */
+  /** The entry's events, newest first. */
   readonly events: readonly TimelineEvent[];
 }
 
@@ -14,14 +14,14 @@ export interface FoldedEvents {
 const FEWEST = 4;
 /** The longest gap within a run of events. */
 const GAP_MS = 5 * 60_000;
-/** A failed launch is retried after up to 15 minutes. */
+/** The longest gap after a failed launch, which is retried after up to 15 minutes. */
 const RETRY_GAP_MS = 20 * 60_000;
 
 const LAUNCH: readonly string[] = ['launch.ordered', 'launch.waiting', 'launch.failed', 'instance.launched'];
-/** These belong to the launch of their instance, if that is in the list. */
+/** The events that belong to the launch of their instance, if that is in the list. */
 const BOOT: readonly string[] = ['instance.registered', 'instance.healthy'];
 const TERMINATION: readonly string[] = ['instance.draining', 'instance.deregistered', 'instance.destroyed'];
-/** No run continues across these. */
+/** The events that end every open run. */
 const BOUNDARIES: readonly string[] = ['group.committed', 'group.converged'];
 
 /**
@@ -53,7 +53,10 @@ export const foldEvents = (events: readonly TimelineEvent[]): readonly FoldedEve
     .sort((a, b) => (position.get(a.newest) ?? 0) - (position.get(b.newest) ?? 0));
 };
 
-/** Events of the same millisecond are in no particular order, so a boundary does not separate them. */
+/**
+ * Closes the open runs at a boundary event. Events of the same millisecond are in no particular order, so a boundary does not
+ * separate them.
+ */
 const closeBefore = (open: Map<string, TimelineEvent[]>, time: number): void => {
   for (const [family, run] of open) if (run.at(-1)?.time !== time) open.delete(family);
 };

@@ -1,7 +1,7 @@
 import type { GroupStateSummary, GroupSummary } from '../../protocol.js';
 import type { ColorTone } from './bucket.js';
 
-/** One sign of the page, drawn by `Glyph`. */
+/** The name of an icon that `Glyph` draws. */
 export type IconName =
   | 'check'
   | 'turn'
@@ -34,7 +34,7 @@ const BY_CONDITION: Readonly<Record<GroupStateSummary['condition'] | 'notice', L
   inactive: { tone: 'still', sign: 'dash' },
 };
 
-/** States that need a person although nothing has failed, and notices. */
+/** The colours and icons of notices, and of states that need a person although nothing has failed. */
 const BY_NAME: ReadonlyMap<string, Look> = new Map([
   ['awaiting approval', { tone: 'doubt', sign: 'pause' }],
   ['rollout stopped', { tone: 'doubt', sign: 'pause' }],
@@ -45,13 +45,13 @@ const BY_NAME: ReadonlyMap<string, Look> = new Map([
   ['evacuation', { tone: 'doubt', sign: 'alert' }],
 ]);
 
-/** Chooses the colour and the sign of a state or a problem. Its name is shown as the API reports it. */
+/** Chooses the colour and the icon of a state or a problem. Its name is shown as the API reports it. */
 export const statusBadgeOf = (name: string, condition: keyof typeof BY_CONDITION): StatusBadge => ({
   word: name,
   ...(BY_NAME.get(name) ?? BY_CONDITION[condition]),
 });
 
-/** An outage or a failover says more than the group's activity. */
+/** Returns a group's status label, colour and icon. An outage or a failover takes precedence over the group's activity. */
 export const groupStatusBadge = ({ state }: Pick<GroupSummary, 'state'>): StatusBadge => {
   if (state.hasNoPrimary)
     return statusBadgeOf('no primary', state.condition === 'blocked' ? 'blocked' : 'warning');
@@ -76,7 +76,7 @@ const ORDER: readonly GroupStateSummary['condition'][] = [
   'inactive',
 ];
 
-/** Groups that are down come first. Then by condition, then by the worst problem, then by name. */
+/** Sorts groups: those that are down first, then by condition, then by the worst problem, then by name. */
 export const sortGroupsByAttention = (groups: readonly GroupSummary[]): readonly GroupSummary[] =>
   [...groups].sort(
     (a, b) =>

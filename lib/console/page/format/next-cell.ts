@@ -4,8 +4,8 @@ interface Point {
 }
 
 /**
- * The cell that a key leads to from `at`, by where the cells are drawn: left and right in their order, up and down to
- * the nearest column of the nearest row, Home and End to the ends. `undefined` for other keys and at the edge.
+ * Returns the index of the cell that a key moves the focus to. Left and right follow the cells' order, up and down go to the
+ * nearest column of the nearest row, and Home and End to the ends. It returns `undefined` for other keys and at the edge.
  */
 export const cellForArrowKey = (cells: readonly Point[], at: number, key: string): number | undefined => {
   const to = targetOf(cells, at, key);

@@ -25,7 +25,7 @@ export const rolloutBadgeOf = (
 export const rolloutReasonText = (status: string, reason: string): string =>
   withoutLabel(reason, rolloutBadgeOf(status).word);
 
-/** For example `rollback · 2 in health checks · 1 failure`. */
+/** Formats a rollout's details, such as `rollback · 2 in health checks · 1 failure`. */
 export const rolloutFactsText = ({ batch, failures, isRollback }: RolloutView): string =>
   [
     ...(isRollback ? ['rollback'] : []),

@@ -33,7 +33,7 @@ export const sizesSinceCreation = (view: SizesView): SizesView => {
   };
 };
 
-/** The future gets a quarter of the chart, or more to show the next growth. */
+/** Returns the time at the chart's right edge. The future gets a quarter of the chart, or more to show the next growth. */
 const endOf = ({ from, until, expected }: SizesView, growth: PlannedGrowth | undefined): number => {
   if (expected === undefined) return until;
   const known = from + expected.instances.length * expected.everyMs;
@@ -41,7 +41,10 @@ const endOf = ({ from, until, expected }: SizesView, growth: PlannedGrowth | und
   return Math.max(until, Math.min(known, until + wanted));
 };
 
-/** The scale fits the sizes and needs. Limits far above them are cut off, because they would flatten the lines. */
+/**
+ * Computes the chart's SVG paths. The scale fits the sizes and needs. Limits far above them are cut off, because they would flatten
+ * the lines.
+ */
 export const buildSizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart => {
   const { from, until, sizes, running = [], limits, needs } = view;
   const end = endOf(view, growth);
@@ -88,7 +91,7 @@ interface Scale {
   readonly until: number;
 }
 
-/** Leaves a gap where there is no data. */
+/** Returns the SVG path of the needed sizes, with a gap where there is no data. */
 const needPath = (needs: SizesView['needs'], { x, y, from, until }: Scale): string =>
   (needs?.instances ?? [])
     .map((need, index, all) => {

@@ -19,7 +19,7 @@ export const defaultHistorySpan = (marks: readonly HistoryMark[], now: number): 
 
 export interface PositionedMark {
   readonly mark: HistoryMark;
-  /** Share of the width, 0 to 1: where it begins, and how long it is. */
+  /** The mark's start and length, as shares of the chart's width from 0 to 1. */
   readonly left: number;
   readonly width: number;
 }

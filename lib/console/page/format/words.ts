@@ -9,7 +9,7 @@ export interface SentencePart {
 const ID = /^i-x?[0-9a-f]{8,17}$/;
 const SPECIAL = /(\bi-x?[0-9a-f]{8,17}\b|\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/;
 
-/** A user's text can look like a time without being one. */
+/** Classifies a matched word. A user's text can look like a time without being one. */
 const kindOf = (word: string): SentencePart['kind'] => {
   if (ID.test(word)) return 'id';
   return Number.isNaN(Date.parse(word)) ? 'text' : 'time';

@@ -4,7 +4,7 @@ import { bucketText } from './bucket.js';
 import { leaderLabel } from './cluster.js';
 
 export interface ZoneCells {
-  /** Empty for cells that are in no zone yet. */
+  /** The zone's name; empty for cells that are in no zone yet. */
   readonly zone: string;
   readonly places: readonly (GridSquare & { readonly index: number })[];
 }
@@ -36,7 +36,10 @@ export const squaresByZone = (all: readonly InstanceCell[], declared: number): r
 export const cellSize = (count: number): 'huge' | 'large' | 'medium' | 'small' =>
   count <= 12 ? 'huge' : count <= 30 ? 'large' : count <= 120 ? 'medium' : 'small';
 
-/** In a large group, each zone's width is proportional to its instances. In a small one, it fits its content. */
+/**
+ * Returns a zone's `flex-grow`. In a large group, each zone's width is proportional to its instances. In a small one, it fits its
+ * content.
+ */
 export const zoneFlexGrow = (inZone: number, inAll: number): number =>
   ['huge', 'large'].includes(cellSize(inAll)) ? 0 : inZone;
 
@@ -66,11 +69,11 @@ export const squareAriaLabel = ({ cell, beside }: GridSquare): string =>
     ? cellAriaLabel(cell)
     : `${cellAriaLabel(cell)}; shares its square with ${sharingInstanceText(beside)}`;
 
-/** `i-0a1b2c3d, draining`. */
+/** Describes the other instance of a square, such as `i-0a1b2c3d, leaving`. */
 export const sharingInstanceText = (cell: InstanceCell): string =>
   `${cell.instance ?? 'an ordered instance'}, ${bucketText(cell.bucket)}`;
 
-/** The cell that this key names, whether it has a place of its own or shares one. */
+/** Returns the cell that this key names, with the cell that shares its square, if any. */
 export const findSquareByKey = (
   all: readonly InstanceCell[],
   declared: number,
@@ -83,6 +86,6 @@ export const findSquareByKey = (
   return undefined;
 };
 
-/** The instances of a plugin never get a zone. */
+/** Returns a zone's label. Cells without a zone get a general one, because the instances of a plugin never get a zone. */
 export const zoneLabel = (zone: string, zones: number): string =>
   zone || (zones === 1 ? 'instances' : 'no zone yet');

@@ -12,7 +12,7 @@ import { serverHello } from './store.js';
 
 const TIMEOUT_SECONDS = 90;
 
-/** Asks the server to do something. Never throws: a server that cannot be reached is an answer too. */
+/** Sends an action to the server. It never throws: an unreachable server gives a failed answer. */
 export const postAction = async (action: ConsoleAction): Promise<ActionResponse> => {
   const waiting = new AbortController();
   const timer = setTimeout(() => waiting.abort(), TIMEOUT_SECONDS * 1000);
@@ -41,7 +41,7 @@ const failure = (code: string, message: string): ActionResponse => ({
 export const plansInAnswer = (answer: ActionResponse | undefined): readonly PlanView[] | undefined =>
   answer?.ok && answer.result.kind === 'plans' ? answer.result.plans : undefined;
 
-/** A plan's later lines may say that it waits, so a single plan is shown whole. */
+/** Formats an action's result. A single plan is shown whole, because its later lines may say that it waits. */
 const resultText = (result: ActionResult): string => {
   if (result.kind !== 'plans') return result.kind === 'done' ? result.message : 'done';
   const lines = result.plans.length === 1 ? undefined : 1;

@@ -5,7 +5,7 @@ import { joinSharedStream } from './shared-stream.js';
 import { pageTime, receivedState, selectedGroupId, streamConnection } from './store.js';
 import { applyServerMessage, withoutOpenGroup } from './world.js';
 
-/** Two heartbeats missed, and a little for a slow network. */
+/** The silence after which the connection counts as lost: two missed heartbeats, and a margin for a slow network. */
 const SILENT_MS = 2 * HEARTBEAT_MS + 2_000;
 
 /** Follows the fleet and the open group. */

@@ -15,7 +15,7 @@ export interface ConfirmationPrompt {
   readonly verb: string;
   /** Text that the user must type first, because the action terminates or replaces instances. */
   readonly typed?: string;
-  /** Required inputs. */
+  /** The inputs that the user must fill in. */
   readonly fields?: readonly PromptField[];
   /** Receives the values of the fields. @returns whether the action succeeded. */
   readonly run: (values: readonly string[]) => Promise<boolean>;

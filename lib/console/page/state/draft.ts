@@ -28,7 +28,7 @@ const keepTyped = (): void => {
   else typedTexts.set(key, draftText.value);
 };
 
-/** Opens the plan dialog with `text`, or else with the subject's earlier draft, which is not planned unasked. */
+/** Opens the plan dialog with `text`, or else with the subject's earlier draft. An earlier draft is planned only when the user asks. */
 export const openPlanDialog = (next: Subject = ANY, text?: string): void => {
   const kept = text === undefined ? typedTexts.get(next.key) : undefined;
   batch(() => {

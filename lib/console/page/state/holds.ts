@@ -2,7 +2,7 @@ import type { ConsoleAction, ProblemCard } from '../../protocol.js';
 import { runActionAndReport } from './act.js';
 import { openConfirmation } from './dialogs.js';
 
-/** The control plane's warnings for the step whose command has this word. */
+/** Returns the control plane's warnings of data loss for the steps whose command has this word. */
 export const dataLossRisksOf = (problems: readonly ProblemCard[], word: string): readonly string[] => {
   const steps = problems.flatMap(({ next }) => next);
   const risky = steps.filter(({ command, losesData }) => losesData && command?.split(' ').includes(word));

@@ -23,7 +23,7 @@ const basedOnPlans = (plans: readonly PlanView[]): NonNullable<ActionConsent['ba
     plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
   );
 
-/** The groups whose names confirm a question: those beyond their budget, or else the first that changes. */
+/** Returns the group names that the user must type to confirm: the groups beyond their budget, or else the first that changes. */
 const namesToType = (plans: readonly PlanView[]): string => {
   const heavy = plans.filter(({ destroys }) => destroys > 0);
   const named = heavy.length > 0 ? heavy : plans.filter(({ changed }) => changed).slice(0, 1);

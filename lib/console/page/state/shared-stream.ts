@@ -1,8 +1,9 @@
 import { CONSOLE_STREAM_PATH } from '../../protocol.js';
 
 /**
- * A browser opens at most six connections to a server, so all tabs share one stream. The tab that holds the lock `STREAM` reads
- * it and passes it on. Each tab holds a lock that names its group, and the browser releases the locks of a tab that is closed.
+ * The name of the lock and the channel of the shared event stream. A browser opens at most six connections to a server, so all tabs
+ * share one stream. The tab that holds this lock reads it and passes it on. Each tab also holds a lock that names its group, and
+ * the browser releases the locks of a tab that is closed.
  */
 const STREAM = 'holdfast stream';
 const GROUP = 'holdfast group ';

@@ -10,7 +10,7 @@ const MAX_POLLS = 30;
 
 const done = (message: string): ActionResponse => ({ ok: true, result: { kind: 'done', message } });
 
-/** Orders a set, and waits until each pet has begun it: a pass takes it, and EC2 may refuse. */
+/** Orders a snapshot set, and waits until each pet has begun it, because a later pass takes the snapshots and EC2 may refuse. */
 const takeSnapshot = async (group: string): Promise<ActionResponse> => {
   const ordered = await postAction({ kind: 'snapshot', group });
   if (!ordered.ok || ordered.result.kind !== 'set') return ordered;

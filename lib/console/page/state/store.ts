@@ -15,7 +15,7 @@ export const receivedState = signal<ReceivedState>(EMPTY_RECEIVED_STATE);
 export const streamConnection = signal<StreamConnection>({ kind: 'connecting' });
 export const currentRoute = signal<PageRoute>(routeFromHash(location.hash));
 
-/** The page's own time, each second. */
+/** The browser's time, which is updated each second. */
 export const pageTime = signal(Date.now());
 /** The control plane's time. */
 export const controlPlaneTime = computed(() => controlPlaneTimeAt(receivedState.value, pageTime.value));
@@ -32,9 +32,9 @@ export const attentionItems = computed(() => receivedState.value.attention ?? []
 export const sortedGroups = computed(() =>
   sortGroupsByAttention([...(groupSummaries.value?.values() ?? [])]),
 );
-/** A larger fleet is shown as rows and tiles, with a filter. */
+/** The most groups of a small fleet. A larger one is shown as rows and tiles, with a filter. */
 export const MAX_SMALL_FLEET_GROUPS = 12;
-/** Shows only groups that match it, when there are more than a few. */
+/** The text of the group filter, which applies only to a large fleet. */
 export const groupFilter = signal(new URLSearchParams(location.search).get('filter') ?? '');
 export const shownGroups = computed(() =>
   sortedGroups.value.length > MAX_SMALL_FLEET_GROUPS
@@ -68,7 +68,7 @@ export const staleReason = computed(() =>
       : `${isPartial.value ? 'A' : 'The'} control plane is not responding (${receivedState.value.trouble})`,
 );
 
-/** Only some stacks do not respond. Their groups are marked, and the others are live. */
+/** Whether only some stacks do not respond. Their groups are marked, and the others are live. */
 const isPartial = computed(() => {
   const told = [...(groupSummaries.value?.values() ?? [])].map(({ unobserved }) => unobserved === true);
   return serverHello.value?.stacks !== undefined && new Set(told).size === 2;
@@ -81,8 +81,8 @@ export const isDataStale = computed(
 
 /** The instance whose panel is open, by the cell's key. */
 export const openCellKey = signal<string | undefined>(undefined);
-/** Only events that contain this text are shown. */
+/** The text of the event filter. Only events that contain it are shown. */
 export const eventFilter = signal('');
-/** The panel beside the picture. */
+/** The selected tab of the side panel. */
 export const sideTab = signal<'events' | 'revisions' | 'spec'>('events');
 export const isFaultPanelShown = signal(false);

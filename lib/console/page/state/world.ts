@@ -13,15 +13,15 @@ import type {
 /** Everything that the server has sent. It is immutable; each message creates the next value. */
 export interface ReceivedState {
   readonly hello?: HelloMessage;
-  /** Includes the page's time at which it was received. */
+  /** The control plane's clock, with the browser's time at which it was received. */
   readonly clock?: ClockView & { readonly toldAt: number };
-  /** `undefined` until the first list came. */
+  /** The groups by ID; `undefined` until the first list has arrived. */
   readonly groups?: ReadonlyMap<string, GroupSummary>;
   readonly attention?: readonly AttentionItem[];
   readonly detail?: GroupDetail;
   /** The group that was asked for and is not known, and why. */
   readonly unknown?: { readonly id: string; readonly message: string };
-  /** Oldest first, of the group `eventsOf`. */
+  /** The events of the group `eventsOf`, oldest first. */
   readonly events: readonly TimelineEvent[];
   readonly eventsOf?: string;
   readonly faults?: FaultsView;
@@ -31,10 +31,10 @@ export interface ReceivedState {
 
 export const EMPTY_RECEIVED_STATE: ReceivedState = { events: [] };
 
-/** A page that stays open for days must not grow. */
+/** The most events that the page holds, so that its memory does not grow while it stays open for days. */
 const MAX_LOADED_EVENTS = 5_000;
 
-/** The world after one message, which came at `toldAt` on the page's own clock. Pure. */
+/** Returns the state after one message, which arrived at `toldAt` on the browser's clock. It is pure. */
 export const applyServerMessage = (
   world: ReceivedState,
   message: StreamMessage,
@@ -83,7 +83,7 @@ const afterGroups = (
   return groups;
 };
 
-/** A reset replaces the events of its period. Older events stay, unless that would leave a gap. */
+/** Returns the events after a message. A reset replaces the events of its period. Older events stay, unless that would leave a gap. */
 const afterEvents = (
   { events, eventsOf }: ReceivedState,
   { group, events: told, reset }: Extract<StreamMessage, { kind: 'events' }>,
@@ -108,7 +108,7 @@ const joined = (old: readonly TimelineEvent[], young: readonly TimelineEvent[]):
   return [...old, ...young.filter(({ key }) => !known.has(key))];
 };
 
-/** A cell that did not change stays the same value, so that only what changed is drawn again. */
+/** Reuses the objects of cells that did not change, so that only changed cells are drawn again. */
 const withKnownCells = (group: GroupDetail, before: GroupDetail | undefined): GroupDetail => {
   if (before?.id !== group.id) return group;
   const known = new Map(before.cells.map((cell) => [cell.instance, cell]));

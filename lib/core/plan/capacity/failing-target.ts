@@ -89,7 +89,10 @@ export const canLaunchOnlyTarget = (
   return (!canLaunch(withdrawn) || haveStandInsFailed(group, withdrawn)) && canLaunch(target);
 };
 
-/** A stand-in that is refused or never healthy leaves a back-off, but no hold. With one failure, a brief outage would undo the rollback. */
+/**
+ * Whether more than one stand-in of this revision has failed. A stand-in that is refused or never healthy leaves a back-off, but no
+ * hold. With one failure, a brief outage would undo the rollback.
+ */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
   backoff?.of === launchFailureKey(revision) && backoff.failures > 1;
 

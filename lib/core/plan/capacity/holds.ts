@@ -15,10 +15,13 @@ import {
 import type { LaunchPool, Revision } from '../../spec/group-spec.js';
 import { exceedsSameQuota } from './quota-class.js';
 
-/** Longer than the longest back-off and a boot together, so that a failure is still known at the next one. */
+/**
+ * How long a failure is remembered. It is longer than the longest back-off and a boot together, so that a failure is still known at
+ * the next one.
+ */
 const SUSPECT_MS = 3_600_000;
 
-/** Terraform's AWS provider waits as long for IAM to propagate. */
+/** How long a refusal that may be transient is retried. Terraform's AWS provider waits as long for IAM to propagate. */
 export const TRANSIENT_REFUSAL_MS = 120_000;
 export const TRANSIENT_RETRY_MS = 10_000;
 
@@ -45,7 +48,10 @@ export const holdCoversPool = (hold: LaunchHold, revision: Revision, pool: Launc
   );
 };
 
-/** The hold of an evacuated zone exists only while the evacuation does, which has its own timer. */
+/**
+ * Whether a launch hold is still in force. The hold of an evacuated zone exists only while the evacuation does, which has its own
+ * timer.
+ */
 export const isHoldActive = ({ evacuated, until }: LaunchHold, now: ClockOrInstant): boolean =>
   evacuated === true || !hasReached(now, until);
 
@@ -124,7 +130,7 @@ export const transientRefusal = (
 export const refusalRetriedUntil = ({ at }: LaunchFailure): Instant =>
   at + TRANSIENT_REFUSAL_MS + 2 * TRANSIENT_RETRY_MS;
 
-/** The group's item has room for this many failures. A revision with as many refusals counts as refused everywhere. */
+/** The most failures that the group's item stores. A revision with as many refusals counts as refused everywhere. */
 const MAX_REFUSALS = 100;
 
 /** Whether the provider has refused each of these candidates. */

@@ -2,10 +2,10 @@ import type { Instant } from '../../base/ids.js';
 import type { ChurnMemory } from '../../group/group-status.js';
 import type { InstanceRecord } from '../../member/instance.js';
 
-/** A terminated instance that failed or ended young. */
+/** A terminated instance that failed or was terminated soon after its launch. */
 export interface EarlyTermination {
   readonly member: InstanceRecord;
-  /** When it began to need a successor. */
+  /** When the instance began to need a successor. */
   readonly lostAt: Instant;
   readonly endedAt: Instant;
   readonly why: string;
@@ -13,6 +13,6 @@ export interface EarlyTermination {
 
 export interface ChurnState {
   readonly stored: ChurnMemory;
-  /** The young ends of a group that is churning, the latest last; otherwise none. */
+  /** The early terminations of a group that is churning, the latest last; otherwise empty. */
   readonly ends: readonly EarlyTermination[];
 }

@@ -3,14 +3,14 @@ import type { ClassifiedMember } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
 import { holdsPlaceInGroup, runningSince, wasStartedAgain } from '../../member/standing.js';
 
-/** One lost command makes a member unknown, so silence counts only after two more sweeps. */
+/** A silent member counts as failed after this time. One lost command makes a member unknown, so two more sweeps have to confirm it. */
 const SILENT_MS = 120_000;
 /** A failure still counts for this long after repair has terminated its member, as for the breaker. */
 const REPAIRED_MS = 600_000;
-/** The orders of one plan are sent within this time. */
+/** Instances that are launched within this time count as launched together, since the orders of one plan are sent within it. */
 const TOGETHER_MS = 60_000;
 
-/** The member is unhealthy or unknown, and neither a user's stop, its own shutdown, a drain nor a full volume explains that. */
+/** Whether the member is unhealthy or unknown, and neither a user's stop, its own shutdown, a drain nor a full volume explains that. */
 export const isFailingUnexplained = (entry: ClassifiedMember): boolean =>
   (entry.bucket === 'unhealthy' || entry.bucket === 'unknown') && !isExplained(entry);
 
@@ -22,7 +22,7 @@ const isExplained = ({ member, bucket, standby, failedHook }: ClassifiedMember):
   failedHook !== undefined ||
   (member.state === 'stopped' || member.state === 'stopping' ? stopCause(member) !== undefined : false);
 
-/** A check that was denied or throttled says nothing about the member's zone. */
+/** Whether the member's last health check ran. A check that was denied or throttled says nothing about the member's zone. */
 export const didHealthCheckRun = ({ member }: ClassifiedMember): boolean => member.unasked === undefined;
 
 /**
@@ -73,9 +73,9 @@ const wasRepaired = (entry: ClassifiedMember): boolean =>
   !isExplained(entry);
 
 /**
- * Only a healthy member elsewhere with the same config rules out the config. It must have run when the member failed, or the zone that
- * is repaired last would be blamed. For an instance that was never healthy it must be as new, since something that only a boot needs
- * may have broken. A zone that is known to fail stays so when those peers are replaced.
+ * Whether a healthy member in another zone has the same config, which rules the config out as the cause. That peer must have run
+ * when the member failed, or the zone that is repaired last would be blamed. For an instance that was never healthy it must be as
+ * new, since something that only a boot needs may have broken. A zone that is known to fail stays so when those peers are replaced.
  */
 const hasPeer = (
   { member, outdated }: ClassifiedMember,

@@ -37,7 +37,10 @@ export const imageRefreshState = (
   return { due, ...(waitsFor === undefined ? {} : { waitsFor }) };
 };
 
-/** If the record lacks this time, it is the time of the last commit that replaced the instances. */
+/**
+ * Returns when the group's image names were last resolved. If the record lacks this time, it is the time of the last commit that
+ * replaced the instances.
+ */
 export const imagesResolvedAt = ({ lookedUp, history }: Pick<GroupRecord, 'lookedUp' | 'history'>): Instant =>
   lookedUp?.at ??
   history.find(

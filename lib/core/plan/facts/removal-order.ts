@@ -1,10 +1,10 @@
 import type { ClassifiedMember } from '../../member/classify.js';
 
 /**
- * The order of removal in a scale-in: by `RANKS`, then the fullest zone, then the newest. The id breaks the last tie. Members in `first`
- * precede others of their rank. A member recently back from standby or a stop follows them, because its stand-in is the surplus.
- * The members that are `replaced`, and then the `spares`, precede all other members in service. With `keepsBooting`, the spares precede
- * booting members too, whose places they might leave to a refill again.
+ * The order of removal in a scale-in: by `SCALE_IN_RANKS`, then the fullest zone, then the newest. The id breaks the last tie.
+ * Members in `first` precede others of their rank. A member recently back from standby or a stop follows them, because its stand-in
+ * is the surplus. The members that are `replaced`, and then the `spares`, precede all other members in service. With
+ * `keepsBooting`, the spares precede booting members too, whose places they might leave to a refill again.
  */
 export const sortForScaleIn = (
   candidates: readonly ClassifiedMember[],
@@ -33,7 +33,7 @@ export const sortForScaleIn = (
     );
 };
 
-/** "Other" is another config than the declared one. */
+/** The classes of members in the order of their removal. "Other" is another config than the declared one. */
 const SCALE_IN_RANKS = [
   'ending',
   'other unhealthy',
@@ -58,7 +58,10 @@ const rankOf = (entry: ClassifiedMember): (typeof SCALE_IN_RANKS)[number] => {
   return bucket === 'unknown' ? 'unknown' : 'current';
 };
 
-/** A rollout's booting member. It does not count as surplus, so its removal would save no healthy member. */
+/**
+ * Whether the member is a rollout's new instance that is still booting. It does not count as surplus, so its removal would save no
+ * healthy member.
+ */
 export const isBootingForRollout = ({ isSuccessor, bucket, outdated }: ClassifiedMember): boolean =>
   isSuccessor === true && bucket === 'booting' && !outdated;
 

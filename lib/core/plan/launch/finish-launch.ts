@@ -3,10 +3,16 @@ import { wasEverHealthy } from '../../member/instance.js';
 import type { VolumeAction } from '../../plan.js';
 import type { PlanSituation } from '../facts/situation.js';
 
-/** Later, a user may have detached the volume of a pet that does not boot, to repair it elsewhere. */
+/**
+ * How long after a pet's launch a freeze still allows its attachments. Later, a user may have detached the volume of a pet that
+ * does not boot, to repair it elsewhere.
+ */
 const LAUNCH_MS = 3 * 60_000;
 
-/** The attachments that a freeze does not hold: those of a pet that was launched just before it, and cannot boot without them. */
+/**
+ * Returns the attachments that a freeze does not block: those of a pet that was launched just before it, and cannot boot without
+ * them.
+ */
 export const attachmentsDespiteFreeze = (
   { group, members, now }: PlanSituation,
   volumes: readonly VolumeAction[],

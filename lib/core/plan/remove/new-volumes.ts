@@ -13,7 +13,7 @@ export const asNewVolumeBlocker = ({ why, ends, problem, cause }: WorkBlocker): 
     ...(cause && { cause }),
   });
 
-/** Keeps a pet until the volumes that the declared config adds are available. */
+/** Blocks a pet's termination until the volumes that the declared config adds are available. */
 export const newVolumesBlocker = (
   situation: PlanSituation,
   { member }: ClassifiedMember,

@@ -9,14 +9,20 @@ import type { PlanSituation } from '../facts/situation.js';
 export const isDueForRestore = ({ group }: PlanSituation, { member }: ClassifiedMember): boolean =>
   openRestoreOf(group, member.logicalId)?.isReady === true;
 
-/** A restore that fails leaves the pet untouched, and one that works replaces it anyway. */
+/**
+ * Blocks a pet's termination while its restore is open. A restore that fails leaves the pet untouched, and one that works replaces
+ * it anyway.
+ */
 export const openRestoreBlocker = (
   { group }: PlanSituation,
   { member }: ClassifiedMember,
 ): WorkBlocker | undefined =>
   openRestoreOf(group, member.logicalId) && deferredBlocker('restore', 'its restore comes first');
 
-/** AWS does not promise that a pending snapshot survives its volume, so a set has to complete before a disk is deleted. */
+/**
+ * Blocks a termination that deletes a disk until a snapshot set has completed. AWS does not promise that a pending snapshot
+ * survives its volume.
+ */
 export const pendingSnapshotBlocker = (
   { spec, now }: PlanSituation,
   { member, service }: ClassifiedMember,

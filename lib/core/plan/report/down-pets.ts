@@ -11,12 +11,18 @@ import { isRolloutRunning } from '../../rollout.js';
 import type { PlanSituation } from '../facts/situation.js';
 import { countsAsInService } from './shortfall.js';
 
-/** The status stores the longest outages. The clock of a further pet starts when one of these ends. */
+/**
+ * The most down pets that the status stores, longest outage first. The clock of a further pet starts when one of these outages
+ * ends.
+ */
 export const MAX_DOWN_PETS = 5;
 /** The default `DrainTimeout`. */
 const USUAL_DRAIN_SECONDS = 300;
 
-/** The pets that have served and no longer do, longest first. Neither a commit nor a launch restarts a pet's clock. */
+/**
+ * Returns the pets that were healthy and are now out of service, longest first. Neither a commit nor a launch restarts a pet's
+ * clock.
+ */
 export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
   const { group, allocation, members, declared, now } = situation;
   if (group.watch !== 'watched' || allocation.kind === 'size') return [];
@@ -45,7 +51,10 @@ export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
     });
 };
 
-/** Until its deregistration, a member that waits for its hook or its drain is still at work. */
+/**
+ * Whether a leaving member is still in service. Until its deregistration, a member that waits for its hook or its drain is still at
+ * work.
+ */
 const servesWhileDraining = ({ group }: PlanSituation, { bucket, member }: ClassifiedMember): boolean =>
   bucket === 'leaving' &&
   member.state === 'running' &&
@@ -55,7 +64,10 @@ const servesWhileDraining = ({ group }: PlanSituation, { bucket, member }: Class
     (it) => it.kind === 'drain' && it.instance === member.id && it.deregisteredAt === undefined,
   );
 
-/** `HealthTimeout`, plus the longer waits that the document asks for. Otherwise each healthy rollout with them would raise the alarm. */
+/**
+ * Returns how long a rollout may keep a pet down: `HealthTimeout`, plus the longer waits that the document asks for. Otherwise each
+ * healthy rollout with them would raise the alarm.
+ */
 const maxPetDownMs = ({ spec: { updating, hooks }, revision }: PlanSituation): number => {
   const afterDeregistration =
     Math.max(0, updating.drainTimeoutSeconds - USUAL_DRAIN_SECONDS) + (hooks?.beforeEnd?.timeoutSeconds ?? 0);
@@ -67,7 +79,7 @@ const maxPetDownMs = ({ spec: { updating, hooks }, revision }: PlanSituation): n
   return seconds * 1000;
 };
 
-/** An overdue pet is a shortfall that no budget excuses. */
+/** Marks the shortfall as overdue if a pet is. No budget excuses an overdue pet. */
 export const shortfallWithDownPets = (
   shortfall: ServiceShortfall | undefined,
   pets: readonly DownPet[],
@@ -84,7 +96,10 @@ export const downPetsText = (pets: readonly DownPet[]): string | undefined => {
   return first && `pet ${first.name} has been down since ${new Date(first.since).toISOString()}${more}`;
 };
 
-/** The notice of a running rollout. A rollout that has stopped, and a lost quorum, have problems of their own. */
+/**
+ * Returns the notice that a running rollout has kept a pet down. A rollout that has stopped, and a lost quorum, have problems of
+ * their own.
+ */
 export const petDownProblem = (situation: PlanSituation): Problem | undefined => {
   const { group, members, now } = situation;
   const { rollout } = group;

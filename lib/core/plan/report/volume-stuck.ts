@@ -18,7 +18,7 @@ import type { PlanSituation } from '../facts/situation.js';
 /** The status names this many members and volumes. The next status has the rest. */
 const MAX_NAMED_VOLUMES = 5;
 
-/** New members have been running without their volumes for longer than any read lags. */
+/** Returns the problem of new members that have been running without their volumes for longer than any read lags. */
 export const volumeStuckProblem = (situation: PlanSituation): Problem | undefined => {
   const waiting = situation.members
     .filter((entry) => holdsPlaceInGroup(entry) && volumeWaitReason(entry.member) !== undefined)
@@ -48,7 +48,10 @@ export const volumeStuckProblem = (situation: PlanSituation): Problem | undefine
   };
 };
 
-/** EC2's own error needs no wait for its reads. Without a quorum it is reported after a minute, so that its cure stands above a recovery. */
+/**
+ * Whether the missing attachment is reported now. EC2's own error needs no wait for its reads. Without a quorum it is reported
+ * after a minute, so that its cure stands above a recovery.
+ */
 const isDue = (
   { revision, observed, now }: PlanSituation,
   { disks, launchedAt }: InstanceRecord,
@@ -63,7 +66,7 @@ const isDue = (
   );
 };
 
-/** A volume that is not found, or is in error, is reported as `volume missing`. */
+/** Returns the volumes that the member waits for. A volume that is not found, or is in error, is reported as `volume missing`. */
 const awaitedBy = (
   { group, observed }: PlanSituation,
   member: InstanceRecord,

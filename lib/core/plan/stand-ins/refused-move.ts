@@ -2,7 +2,7 @@
 
 import type { ClassifiedMember } from '../../member/classify.js';
 
-/** The member is still marked as the spare of a move, although its drain has failed. */
+/** Whether the member is still marked as the spare of a move, although its drain has failed. */
 export const isBackFromFailedMove = ({ member }: ClassifiedMember): boolean =>
   member.standIn !== undefined && member.movedTo !== undefined && member.moveRefused !== undefined;
 

@@ -32,7 +32,7 @@ interface FailedBootFacts {
   readonly targetAnswer?: TargetCheckAnswer;
 }
 
-/** The causes that keep an instance from being launched or from entering service, each with its facts. `RefusalClass` explains some. */
+/** The causes that keep an instance from being launched or from entering service, each with its facts. `LaunchRefusalClass` explains some. */
 export interface LaunchCauseFacts {
   'no-capacity': ShortageFacts;
   'quota-full': ShortageFacts;

@@ -21,7 +21,10 @@ export const CLOCK_CHANGE_CONFIRM_MINUTES = MINUTES_PER_DAY + COMPARED_MINUTES +
 const MIN_SHIFT_MINUTES = 10;
 const STRIDE = 2;
 
-/** The last hours have a step and match no day of the past week, but do match one that is shifted by an hour. */
+/**
+ * Returns a suspected clock change if the last hours have a step and match no day of the past week, but do match one that is
+ * shifted by an hour.
+ */
 export const suspectedClockChange = (
   history: LoadRootHistory,
   leastStep: StepThreshold,

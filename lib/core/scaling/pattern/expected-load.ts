@@ -35,7 +35,7 @@ const usualAt = (history: LoadRootHistory, minute: number, days: number): number
   return medianOf(roots);
 };
 
-/** 1 or 7 days. */
+/** Returns the period that predicted the last week better: 1 or 7 days. */
 const periodOf = (history: LoadRootHistory): number => {
   let lead = 0;
   for (

@@ -3,7 +3,7 @@ import type { LoadForecast } from '../load-source.js';
 import { STEP_TOLERANCE_MINUTES } from './past-day.js';
 import type { LoadStepPlan } from './plan-steps.js';
 
-/** A forecaster that is told the planned steps. */
+/** The state of a forecaster that knows the planned steps. */
 export interface PatternForecaster {
   readonly state?: string;
   readonly rise?: AwaitedRise;
@@ -11,7 +11,7 @@ export interface PatternForecaster {
   readonly nearAt: number;
 }
 
-/** The latest planned rise. All loads are roots. */
+/** The latest planned rise. All loads are square roots. */
 interface AwaitedRise {
   readonly from: number;
   readonly to: number;
@@ -31,7 +31,7 @@ export interface ForecasterWithPlan {
 /** A follower aims at this part of the allowed share, and leaves the rest for the days on which the pattern fails. */
 const AIM = 0.8;
 
-/** Like `learnLoad`, with the planned steps. `awaited` is the root that the last minute prepares for, or 0. */
+/** Like `trainForecaster`, with the planned steps. `awaited` is the root that the last minute prepares for, or 0. */
 export const trainPatternForecaster = (
   { follower: before, from: first, plan }: ForecasterWithPlan,
   goal: ForecastGoal,
@@ -79,6 +79,9 @@ const riseAfter = (
   return step > 0 ? { from: rise.from, to: step, seen, at: minute } : { ...rise, seen };
 };
 
-/** A rise that is late keeps its instances for the tolerance: launching them again would take a whole boot. */
+/**
+ * Returns the load root that the size has to cover for a planned rise. A rise that is late keeps its instances for the tolerance:
+ * launching them again would take a full boot.
+ */
 const rootToCover = (rise: AwaitedRise | undefined, minute: number): number =>
   rise !== undefined && (rise.at === minute || rise.seen < (rise.from + rise.to) / 2) ? rise.to : 0;

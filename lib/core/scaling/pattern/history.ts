@@ -3,12 +3,12 @@ import type { MetricPoints } from '../read-points.js';
 
 /** The square root of a source's load in instances, for each minute up to `through`; `NaN` where it is unknown. */
 export interface LoadRootHistory {
-  /** Counted from 1970. */
+  /** The last minute of the history, counted from 1970. */
   readonly through: number;
   readonly roots: Float32Array;
 }
 
-/** Three weeks, so that two of them outvote a holiday. */
+/** How many earlier days are compared: three weeks, so that two of them outvote a holiday. */
 export const PATTERN_DAYS_COMPARED = 21;
 const MAX_HISTORY_MINUTES = (PATTERN_DAYS_COMPARED + 1) * MINUTES_PER_DAY;
 
@@ -21,7 +21,10 @@ export const firstHistoryMinute = ({ through, roots }: LoadRootHistory): number 
 export const loadRootAt = (history: LoadRootHistory, minute: number): number =>
   history.roots[minute - firstHistoryMinute(history)] ?? Number.NaN;
 
-/** Rounds down, so that a load that just fills its instances never needs another one. */
+/**
+ * Returns the square root of a load as it is stored. It rounds down, so that a load that just fills its instances never needs
+ * another one.
+ */
 export const quantizedLoadRoot = (load: number | undefined): number =>
   load === undefined
     ? Number.NaN

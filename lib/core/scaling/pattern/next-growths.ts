@@ -40,7 +40,7 @@ const growthsFrom = (profile: LoadProfile, from: number): readonly PlannedScaleO
   });
 };
 
-/** The first of these after a minute. A load that `min` instances cover launches nothing. */
+/** Returns the first of these scale-outs after a minute. A load that `min` instances cover launches nothing. */
 export const nextPlannedScaleOut = (
   growths: readonly PlannedScaleOut[],
   minute: number,

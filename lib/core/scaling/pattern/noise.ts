@@ -1,7 +1,7 @@
 import { MINUTES_PER_DAY } from '../forecaster.js';
 import { type LoadRootHistory, loadRootAt, medianOf } from './history.js';
 
-/** The smallest change of a root that is a step and not noise. It is the larger of an amount and a share of the root. */
+/** The smallest change of a load's square root that is a step and not noise. It is the larger of an amount and a share of the root. */
 export interface StepThreshold {
   readonly amount: number;
   readonly share: number;
@@ -14,7 +14,7 @@ const MIN_STEP_THRESHOLD = 0.05;
 /** A prime, so that the samples do not fall in step with a job that runs each hour. */
 const STRIDE = 13;
 
-/** Measures the last two days. The median ignores the steps themselves. */
+/** Measures the noise of the last two days. The median ignores the steps themselves. */
 export const stepThresholdOf = (history: LoadRootHistory, ahead: number): StepThreshold => {
   const [amounts, shares]: [number[], number[]] = [[], []];
   for (let back = 0; back < 2 * MINUTES_PER_DAY; back += STRIDE) {

@@ -29,7 +29,7 @@ interface UsedPattern extends ForecasterWithPlan {
   readonly growths: readonly PlannedScaleOut[];
 }
 
-/** A pass comes at least once an hour, so an outlook is renewed after at most 105 minutes. */
+/** An outlook is due for renewal after this time. A pass comes at least once an hour, so it is renewed after at most 105 minutes. */
 export const OUTLOOK_RENEWAL_MINUTES = 45;
 /** If renewals fail for this long, the plain forecaster decides again. */
 export const OUTLOOK_MINUTES = 180;

@@ -6,11 +6,14 @@ export const STEP_TOLERANCE_MINUTES = 10;
 
 /** The steps that followed within the horizon, for each minute of a period on an earlier day. */
 export interface PastDaySteps {
-  /** The root that the load was about to rise to; 0 if it was not. It goes on for the tolerance after the period. */
+  /**
+   * The square root of the load that a rise was about to reach; 0 without a rise. The list continues for the tolerance after the
+   * period.
+   */
   readonly rises: readonly number[];
   /** The highest of `rises` within the tolerance. */
   readonly risesNear: readonly number[];
-  /** `FALL` and `GAP`, if they are within the tolerance. */
+  /** The flags `LOAD_FALL_FLAG` and `METRIC_GAP_FLAG`, if a fall or a gap is within the tolerance. */
   readonly near: readonly number[];
 }
 

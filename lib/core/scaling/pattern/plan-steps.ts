@@ -86,7 +86,7 @@ const addSteps = (
   }
 };
 
-/** `recurs` for days given as bits. Neighboring minutes mostly have the same days, so it keeps its last answer. */
+/** Returns `recursToday` for days given as bits. Neighboring minutes mostly have the same days, so it remembers its last answer. */
 const memoizedRecurrence = (): ((came: number, unknown: number) => boolean) => {
   let last = { came: 0, unknown: 0, answer: false };
   return (came, unknown) => {
@@ -122,7 +122,7 @@ const heightAt = (risen: readonly Compared[], index: number): number => {
   return Math.min(usual, Math.max(...due.map((root, place) => root * (factors[place] ?? 1))));
 };
 
-/** The highest, if there are only a few. */
+/** Returns the second highest value, or the highest if there are only a few. */
 const secondHighest = (values: readonly number[]): number =>
   values.toSorted((a, b) => b - a)[values.length <= FEW ? 0 : 1] ?? 0;
 

@@ -54,7 +54,7 @@ export interface PatternTrial extends ForecastGoal {
   readonly with: ForecastTally;
   /** Whether the pattern decides the group's size. */
   readonly isUsed: boolean;
-  /** Suspected, and not yet confirmed. */
+  /** A clock change that is suspected, and not yet confirmed. */
   readonly change?: ClockChange;
 }
 

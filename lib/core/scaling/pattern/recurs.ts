@@ -4,7 +4,7 @@ export type StepOccurrences = readonly (boolean | undefined)[];
 export const DAYS_PER_WEEK = 7;
 /** A pattern has ended when it has failed to come this many times in a row. */
 const MISSES = 3;
-/** A step that came on this many days is no accident, so one sighting on today's weekday is enough. */
+/** A step that came on this many days is no accident, so one occurrence on today's weekday is enough. */
 const OFTEN = 4;
 
 const count = (seen: StepOccurrences): number => seen.filter(Boolean).length;

@@ -18,7 +18,7 @@ export const packLoadProfile = ({ history: { through, roots }, trial }: LoadProf
   trial,
 });
 
-/** A profile of another format counts as lost, and is learned again. */
+/** Reads a stored profile. One of another format counts as lost, and is learned again. */
 export const unpackLoadProfile = (stored: StoredLoadProfile | undefined): LoadProfile | undefined =>
   stored?.format === FORMAT
     ? { history: { through: stored.through, roots: unpackLoadRoots(stored.roots) }, trial: stored.trial }

@@ -14,7 +14,10 @@ import {
 const RESTORE = 'Flavor.Properties.Restore';
 const PAGE = 'docs/tasks/postgres-restore.md#restore-to-a-point-in-time';
 
-/** Only the first founder creates or restores the database, so no replacement of an instance repeats that. */
+/**
+ * Returns the steps that found the cluster again. Only the first founder creates or restores the database, so no replacement of an
+ * instance repeats that.
+ */
 const refoundArchiveSteps = (
   it: IncidentOf<CauseKind>,
   precondition: string,

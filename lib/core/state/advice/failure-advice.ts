@@ -1,7 +1,7 @@
 import type { ControlPlaneFailureSeries } from '../failure.js';
 import type { AdviceStep } from './step.js';
 
-/** The denied action can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
+/** Finds the denied action in an error. It can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
 const DENIED_ACTION = /not authorized to perform:? ([a-z0-9-]{1,40}:\w{1,80})/;
 
 export const readLogStep = (name: string): AdviceStep => ({

@@ -45,7 +45,10 @@ const fixDrain = ({ agent, stuckOn, instance }: IncidentOf<'rollout-failed' | 'r
         `fix the reason why ${instance} cannot be drained; if its drain got no answer, check the SSM agent`,
       );
 
-/** A paused rollout tries nothing by itself. It needs a resume after a change in the account, and none after a commit. */
+/**
+ * Orders a cause's steps around the resume. A paused rollout tries nothing by itself. It needs a resume after a change in the
+ * account, and none after a commit.
+ */
 const aroundResume = (steps: readonly AdviceStep[], resume: AdviceStep): readonly AdviceStep[] => {
   const outside = steps.filter(({ kind }) => kind === 'inspect' || kind === 'account');
   const commits = steps.filter(({ kind, risk }) => (kind === 'edit' || kind === 'command') && !risk);

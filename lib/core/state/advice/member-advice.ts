@@ -50,7 +50,7 @@ const restoreChecks = ({ unreached, instance }: IncidentOf<'health-unknown'>) =>
         `restore the SSM agent, the instance profile or the network of the instances that do not answer (${unreached})`,
       );
 
-/** Only stop protection has a key in documents. */
+/** Names the protection that blocks a termination. Only stop protection has a key in documents. */
 const protectionOf = ({ key }: IncidentOf<'termination-refused'>) =>
   key === undefined ? 'termination' : 'stop';
 
@@ -85,7 +85,10 @@ const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 
     'their data outside Volumes',
   );
 
-/** A rollback passes the breaker, so it terminates the pets and quorum members that the breaker keeps. */
+/**
+ * Returns the rollback as a step that loses data. A rollback passes the breaker, so it terminates the pets and quorum members whose
+ * repair the breaker blocks.
+ */
 const rollbackLosingDataStep = (it: AdviceFacts) => {
   const step = rollbackStep(it);
   return (

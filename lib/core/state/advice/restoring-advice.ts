@@ -9,7 +9,7 @@ import {
   waitStep,
 } from './step.js';
 
-/** A running restore or recovery causes these, or ends them. */
+/** The problems that a running restore or recovery causes, or ends. */
 const SYMPTOMS: readonly ProblemName[] = [
   'cluster stopped',
   'quorum lost',

@@ -15,7 +15,10 @@ import {
   withDataLossRisk,
 } from './step.js';
 
-/** A stack that has removed a member's interface has also removed the permission to launch on it, and cannot adopt it again. */
+/**
+ * Returns the step that gives the shards somewhere to go. A stack that has removed a member's interface has also removed the
+ * permission to launch on it, and cannot adopt it again.
+ */
 const addShardCapacityStep = (it: AdviceFacts & MoveFacts): AdviceStep =>
   it.inStack && it.key !== undefined
     ? accountStep(
@@ -76,7 +79,10 @@ export const SHARD_ADVICE: AdviceByCause<ShardCause> = {
 
 const SHARD = ', which can include the last copy of a shard';
 
-/** Applies to the steps of every cause: in a sharded store, the other members being healthy does not make a loss harmless. */
+/**
+ * Adds the risk to shards to the steps of every cause: in a sharded store, the other members being healthy does not make a loss
+ * harmless.
+ */
 export const withShardRisks = (
   steps: readonly AdviceStep[],
   { cluster }: GroupAdviceFacts,

@@ -66,7 +66,7 @@ export const commandStep = (command: string, does: string): AdviceStep => ({
 
 export const asFollowUpStep = (step: AdviceStep): AdviceStep => ({ ...step, isNext: true });
 
-/** Whether a step begins another way to end the problem. A look belongs to the way before it. */
+/** Whether a step begins another way to end the problem. An `inspect` step belongs to the way before it. */
 export const isAlternativeStep = (step: AdviceStep, before: readonly AdviceStep[]): boolean =>
   !step.isNext && step.kind !== 'inspect' && before.some(({ kind }) => kind !== 'inspect');
 
@@ -75,7 +75,10 @@ export const inspectStep = (command: string, does: string): AdviceStep => ({
   kind: 'inspect',
 });
 
-/** `group edit` cannot sign, so it is not offered where documents need signatures. A stack's next update would overwrite the edit. */
+/**
+ * Returns a step that edits a key of the document. `group edit` cannot sign, so it is not offered where documents need signatures.
+ * A stack's next update would overwrite the edit.
+ */
 export const editStep = (
   { group, needsSignatures, inStack }: AdviceFacts,
   key: string,
@@ -105,14 +108,14 @@ export const waitForRetryStep = ({ retryAt, now }: AdviceFacts): AdviceStep =>
     waitStep('Holdfast tries again by itself', retryAt !== undefined && retryAt > now ? retryAt : undefined),
   );
 
-/** The risk is part of `does` too, for clients that show only the commands. */
+/** Marks a step as one that can lose data. The risk is part of `does` too, for clients that show only the commands. */
 export const withDataLossRisk = (step: AdviceStep, precondition: string, loses: string): AdviceStep => ({
   ...step,
   does: `${step.does}. Do this only if ${precondition}. You lose ${loses}`,
   risk: { precondition, loses },
 });
 
-/** A step with a risk that gives up no volume and no member's data. In an outage, it precedes the steps that do. */
+/** Marks a step with a risk that gives up no volume and no member's data. In an outage, it precedes the steps that do. */
 export const withRiskSparingVolumes = (
   step: AdviceStep,
   precondition: string,
@@ -122,7 +125,7 @@ export const withRiskSparingVolumes = (
   risk: { precondition, loses, keepsVolumes: true },
 });
 
-/** A step that ends a hold loses data if the hold keeps these members from termination. */
+/** Marks a step that ends a freeze, a pause or the breaker as risky, if that blocks the termination of these members. */
 const withTerminationRisk = (
   step: AdviceStep,
   members: string | undefined,
@@ -136,7 +139,7 @@ const withTerminationRisk = (
         `the data outside Volumes of ${members}`,
       );
 
-/** Without a group, the fleet is thawed. */
+/** Returns the step that ends a group's freeze or, without a group, the fleet's. */
 export const thawStep = (group: string | undefined, members: string | undefined): AdviceStep =>
   withTerminationRisk(
     commandStep(group === undefined ? 'thaw' : `thaw ${group}`, 'ends the freeze'),
@@ -179,15 +182,16 @@ export const repairAgentStep = (node: string): AdviceStep =>
     `free or enlarge the root disk of ${node} if it is full; otherwise restart its SSM agent, or reboot it`,
   );
 
-/** A command of the AWS CLI, which cannot reach a plugin's instances. */
+/** Returns a command of the AWS CLI; `undefined` for a plugin's instances, which it cannot reach. */
 export const ec2CliCommand = (
   { plugin }: Pick<AdviceFacts, 'plugin'>,
   command: string,
 ): string | undefined => (plugin === undefined ? `aws ec2 ${command}` : undefined);
 
 /**
- * Boot output can contain secrets, so Holdfast does not store it and only names the command that reads it. EC2 keeps it for at least
- * an hour after a termination (EC2 API Reference, "GetConsoleOutput").
+ * Returns the step that shows a failed instance's boot output. Boot output can contain secrets, so Holdfast does not store it and
+ * only names the command that reads it. EC2 keeps it for at least an hour after a termination (EC2 API Reference,
+ * "GetConsoleOutput").
  */
 export const bootOutputStep = ({
   instance = '',

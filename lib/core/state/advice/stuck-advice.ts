@@ -77,7 +77,7 @@ const REMEDIES: { readonly [On in StuckOn]: (it: AdviceFacts, facts: StuckFacts[
 const remediesFor = <On extends StuckOn>(it: AdviceFacts, obstacle: StuckObstacle<On>): PossibleSteps =>
   Object.hasOwn(REMEDIES, obstacle.stuckOn) ? REMEDIES[obstacle.stuckOn](it, obstacle) : [];
 
-/** The steps for the cause come first, since a rollback does not get the release out. */
+/** Returns the steps for a stuck rollout. Those for its cause come first, since a rollback does not get the release out. */
 export const stuckRolloutSteps = (it: IncidentOf<'rollout-stuck'>): PossibleSteps => {
   const remedies = it.stuckOn === undefined ? [] : remediesFor<StuckOn>(it, it);
   const steps = [...(it.because ?? []), ...remedies, describeGroupStep(it), rollbackStep(it)].flatMap(

@@ -1,7 +1,10 @@
 import type { SharedFailureFacts } from '../../problem/cause-facts/member-facts.js';
 import { type AdviceStep, accountStep } from './step.js';
 
-/** A redirect or a client error usually means that the target group checks the wrong path. */
+/**
+ * Returns the step that corrects a target group's health check. A redirect or a client error usually means that the target group
+ * checks the wrong path.
+ */
 export const fixTargetCheckStep = ({ targetAnswer }: SharedFailureFacts): AdviceStep | undefined =>
   targetAnswer &&
   accountStep(

@@ -35,7 +35,10 @@ export class AppResources {
     this.#graph = new TemplateGraph(scope);
   }
 
-  /** A literal and a token may have the same value. Tokens that resolve differently are taken to differ. */
+  /**
+   * Whether two values certainly differ. A literal and a token may have the same value. Tokens that resolve differently are taken
+   * to differ.
+   */
   differ(one: string, other: string): boolean {
     const [first, second] = [one, other].map((it) => JSON.stringify(this.#stack.resolve(it)));
     return first !== second && Token.isUnresolved(one) === Token.isUnresolved(other);

@@ -5,13 +5,16 @@ import { flavorPortsOf } from '../../../flavors/ports.js';
 import type { AppTargetGroup, IngressRule } from './app-resources.js';
 import type { InstanceGroupFacts, MistakeCheck } from './group-facts.js';
 
-/** A port or protocol that is not a literal may be any. */
+/** Whether an ingress rule may open a TCP port. A port or protocol that is not a literal may have any value. */
 const opens = ({ protocol, ports: [from, to] }: IngressRule, port: number): boolean =>
   String(protocol) === '-1' ||
   ((typeof protocol === 'object' || ['tcp', '6'].includes(String(protocol))) &&
     !(Number(from) > port || Number(to) < port));
 
-/** The advice avoids `allowInternally`, which warns about outbound rules, and so fails `--strict`. */
+/**
+ * Reports ports that the members need and their security groups do not open. The advice avoids `allowInternally`, which warns about
+ * outbound rules, and so fails `--strict`.
+ */
 export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups, app }) => {
   const {
     SecurityGroupIds = [],
@@ -27,7 +30,7 @@ export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups,
   ]);
   const rules = app.ingress([...ids])?.filter((it) => it.mayAdmitMembers);
   if (rules === undefined) return undefined;
-  // A cluster that leaves `Encryption` out is encrypted if it is new, and keeps its own step otherwise.
+  // A cluster that leaves `Encryption` out is encrypted if it is new, and keeps its current setting otherwise.
   const [missing, ...otherwise] = (
     cluster.encryption ? [cluster.encryption] : (['required', 'none'] as const)
   ).map((step) =>
@@ -41,13 +44,19 @@ export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups,
   return `no security group rule lets the members reach each other on TCP ${missing.join(', ')}, so the cluster does not work: open each port with group.connections.allowFrom(group, port)`;
 };
 
-/** A Network Load Balancer only connects unless it is given a protocol, and gRPC has a default path of its own. */
+/**
+ * Whether a target group checks the path `/` by default. A Network Load Balancer only connects unless it is given a protocol, and
+ * gRPC has a default path of its own.
+ */
 const checksRootByDefault = ({ properties: it }: AppTargetGroup): boolean =>
   it.HealthCheckPath === undefined &&
   it.ProtocolVersion !== 'GRPC' &&
   ['HTTP', 'HTTPS'].includes(String(it.HealthCheckProtocol ?? it.Protocol));
 
-/** Synth does not set the path itself, because some health paths answer only on the loopback. */
+/**
+ * Reports a target group that checks `/` although the flavor's health check has another path. Synth does not set the path itself,
+ * because some health paths answer only on the loopback.
+ */
 export const targetGroupPath: MistakeCheck = ({ properties, app }) => {
   const path: unknown = Object(properties.Flavor?.Properties).HealthCheck?.HTTP?.Path;
   if (typeof path !== 'string' || path === '/') return undefined;
@@ -58,7 +67,7 @@ export const targetGroupPath: MistakeCheck = ({ properties, app }) => {
   return `the group checks ${own}, but target group ${names.join(' and ')} checks "/" by default, and a member that fails there is replaced: give the target group healthCheck: { path${example} }`;
 };
 
-/** An imported subnet throws if it was given no range. */
+/** Returns a subnet's CIDR range, if synth knows it. An imported subnet throws if it was given no range. */
 function rangeOf(subnet: ISubnet): string | undefined {
   try {
     return Token.isUnresolved(subnet.ipv4CidrBlock) ? undefined : subnet.ipv4CidrBlock;
@@ -67,7 +76,10 @@ function rangeOf(subnet: ISubnet): string | undefined {
   }
 }
 
-/** An imported subnet throws if it was given no zone. A list that is a token stands for any number of zones. */
+/**
+ * Returns a subnet's zone, if synth knows it. An imported subnet throws if it was given no zone. A list that is a token stands for
+ * any number of zones.
+ */
 function zoneOf(subnet: ISubnet | undefined): string | undefined {
   try {
     return subnet && !Token.isUnresolved([subnet.availabilityZone]) ? subnet.availabilityZone : undefined;

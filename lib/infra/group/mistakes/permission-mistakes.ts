@@ -4,7 +4,10 @@ import type { MistakeCheck } from './group-facts.js';
 
 const shown = (value: string): string => (Token.isUnresolved(value) ? '' : ` "${value}"`);
 
-/** The role that the construct creates, and the control plane's own, get a warning instead. */
+/**
+ * Reports a user's node role that lacks access to the group's cluster. The role that the construct creates, and the control plane's
+ * own, get a warning instead.
+ */
 export const roleOfAnotherCluster: MistakeCheck = ({ cluster, nodeRole, controlPlane, app }) => {
   if (cluster === undefined || nodeRole === undefined || nodeRole === controlPlane.nodeRole) return undefined;
   const given = nodeRole.grants.cluster;

@@ -30,7 +30,7 @@ const TOKENS = 'volumes';
 const SNAPSHOT_GIB = 8;
 
 /**
- * EC2 API Reference, CreateVolume. Reusing the token of a failed or deleted volume gives `IdempotentParameterMismatch`
+ * Emulates CreateVolume (EC2 API Reference). Reusing the token of a failed or deleted volume gives `IdempotentParameterMismatch`
  * (github.com/kubernetes-sigs/aws-ebs-csi-driver, `pkg/cloud/cloud.go`).
  */
 export const createVolume =
@@ -157,7 +157,7 @@ export const attachVolume =
 const MAX_VOLUME_CHANGES_PER_DAY = 4;
 const DAY_MS = 24 * 3_600_000;
 
-/** A volume cannot shrink, and takes one modification at a time. */
+/** Emulates ModifyVolume. A volume cannot shrink, and takes one modification at a time. */
 export const modifyVolume =
   (context: Ec2Context) =>
   async (input: ModifyVolumeRequest): Promise<ModifyVolumeResult> => {

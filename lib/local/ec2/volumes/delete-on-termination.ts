@@ -47,7 +47,7 @@ export const modifyInstanceAttribute =
     return {};
   };
 
-/** Sets the flag of a volume that was attached after the launch. The flag ends with its attachment. */
+/** Sets `DeleteOnTermination` of a volume that was attached after the launch. The flag ends with its attachment. */
 export const setDeleteOnTermination = (
   { volumes }: Ec2Context,
   id: string,
@@ -59,7 +59,10 @@ export const setDeleteOnTermination = (
   volumes.change(item, { attachment: { ...attachment, deleteOnTermination: isDeleted } });
 };
 
-/** Turns a terminated instance's mapped disks without the flag into available volumes. The others end with the instance. */
+/**
+ * Turns a terminated instance's mapped disks without `DeleteOnTermination` into available volumes. The others are deleted with the
+ * instance.
+ */
 export const preserveMappedDisks = (
   { clock, volumes, nextSequence }: Ec2Context,
   item: StoredInstance,

@@ -27,9 +27,7 @@ const FILTERS: SupportedFilters<Placed> = {
     Object.fromEntries((volume.Tags ?? []).map(({ Key, Value }) => [Key ?? '', Value ?? ''])),
 };
 
-/**
- * Includes the volumes that belong to an instance, with the tags of its launch (EC2 API Reference, DescribeVolumes).
- */
+/** Emulates DescribeVolumes. It includes the volumes that belong to an instance, with the tags of its launch (EC2 API Reference). */
 export const describeVolumes =
   (context: Ec2Context) =>
   async (input: DescribeVolumesRequest): Promise<DescribeVolumesResult> => {

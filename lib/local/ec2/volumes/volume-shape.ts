@@ -6,7 +6,7 @@ interface Range {
   readonly iops?: readonly [number, number];
 }
 
-/** EC2 API Reference, CreateVolume: `Size`, `Iops`, `Throughput`. */
+/** The valid sizes and IOPS of each volume type (EC2 API Reference, CreateVolume: `Size`, `Iops`, `Throughput`). */
 const RANGES: Readonly<Record<string, Range>> = {
   gp3: { size: [1, 65_536], iops: [3_000, 80_000] },
   gp2: { size: [1, 16_384] },
