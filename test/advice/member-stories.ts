@@ -194,7 +194,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
       group: pets(ID, PET_ADDRESSES, { flavor: { HealthCheck: { HTTP: { Port: 80, Path: '/' } } } }),
       begin: (world, [first, second]) => {
         for (const id of [first, second]) world.software().cutOff(id);
-        return { mayLoseData, leaves: 'pet-replaced' };
+        return { mayLoseData, leaves: 'pet-emptied' };
       },
       steps: ['account agent', `group report-unhealthy ${ID} --now --reason silent`, DESTROY],
     },
