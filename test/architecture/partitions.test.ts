@@ -27,7 +27,7 @@ it('no endpoint of a region names the domain of one partition', () => {
 });
 
 it('no value of kms:ViaService follows the domain of the partition', () => {
-  expect(filesWith(/ViaService'(?!.*viaService)/)).toEqual([]);
+  expect(filesWith(/ViaService'(?!.*(?:viaService|kmsViaService))/)).toEqual([]);
 });
 
 it.each([

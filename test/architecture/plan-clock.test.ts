@@ -12,14 +12,16 @@ const decisions = sourceFiles(['lib/core'], /\.ts$/).filter(
 
 /** The functions that set a timer when they get the clock. */
 const TIMED = new Set([
-  'reached',
-  'current',
+  'hasReached',
+  'readTimedState',
   ...decisions.flatMap(({ text }) =>
-    [...text.matchAll(/const (\w+) = \((?:(?!=>|;)[\s\S])*?\bnow: Now\b/g)].map(([, name]) => name),
+    [...text.matchAll(/const (\w+) = \((?:(?!=>|;)[\s\S])*?\bnow: ClockOrInstant\b/g)].map(
+      ([, name]) => name,
+    ),
   ),
 ]);
 /** These only convert the present into a timestamp. */
-const STAMPS = new Set(['into']);
+const STAMPS = new Set(['enterPhase']);
 
 /** Comparisons with the present that set no timer: by an operator, or by passing a plain instant to a rule that takes the clock. */
 const bypasses = ({ path, text }: SourceFile): readonly string[] => {
@@ -30,7 +32,7 @@ const bypasses = ({ path, text }: SourceFile): readonly string[] => {
     if (node.type === 'Identifier') return derived.has(node.name);
     if (node.type === 'MemberExpression') return /\.(now|instant)$/.test(source(node));
     if (node.type === 'ParenthesizedExpression') return isPresent(node.expression);
-    if (node.type === 'CallExpression') return /^(instantOf|untimed)$/.test(source(node.callee));
+    if (node.type === 'CallExpression') return /^(instantOf|nowWithoutTimer)$/.test(source(node.callee));
     const isSum = node.type === 'BinaryExpression' && ['+', '-'].includes(node.operator);
     return (isSum || node.type === 'LogicalExpression') && (isPresent(node.left) || isPresent(node.right));
   };
@@ -47,7 +49,7 @@ const bypasses = ({ path, text }: SourceFile): readonly string[] => {
       const isPlain = (argument: Node) => /^(instantOf\(\w+\)|[\w.]+\.instant)$/.test(source(argument));
       const before = text.slice(0, node.start).split('\n').slice(-8).join('\n');
       if (TIMED.has(name) && !STAMPS.has(name) && node.arguments.some(isPlain)) found.push(node);
-      if (name === 'untimed' && !before.includes('No timer: ')) found.push(node);
+      if (name === 'nowWithoutTimer' && !before.includes('No timer: ')) found.push(node);
     },
   }).visit(parseSync(path, text).program);
   return found.map((node) => `${path}: ${source(node)}`);
@@ -65,7 +67,7 @@ describe('a decision', () => {
     'const age = instantOf(now) - at; age > PATIENCE_MS',
     '(heldSince ?? now) >= deadline',
     'freezeInForce(group, now.instant)',
-    'reached(untimed(now), until)',
+    'hasReached(nowWithoutTimer(now), until)',
   ])('may not contain %s', (text) => {
     expect(bypasses({ path: 'rule.ts', text })).toHaveLength(1);
   });

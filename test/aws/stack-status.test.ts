@@ -16,7 +16,7 @@ const judge = async (statuses: readonly string[]) => {
 
 const ENDED = 'UPDATE_ROLLBACK_COMPLETE';
 
-describe('isRollingBack', () => {
+describe('isStackRollingBack', () => {
   it.each([
     ['a deployment', ['UPDATE_IN_PROGRESS'], false, 2],
     ['a deployment whose first reads show the last rollback', [ENDED, ENDED, 'UPDATE_IN_PROGRESS'], false, 6],

@@ -7,7 +7,7 @@ import { wrapText } from '../../lib/cli/render/wrap.js';
 import { parseDuration } from '../../lib/core/base/duration.js';
 import { widest } from './world.js';
 
-describe('durationText', () => {
+describe('compactDurationText', () => {
   it.each([
     [-5, '0s'],
     [999, '0s'],
@@ -41,13 +41,13 @@ describe('parseDuration', () => {
   });
 });
 
-describe('timeText', () => {
+describe('utcTimeText', () => {
   it('drops the fraction of a second', () => {
     expect(utcTimeText('2026-11-22T13:56:05.123Z')).toBe('2026-11-22 13:56:05');
   });
 });
 
-describe('camelDocument', () => {
+describe('toCamelCaseJson', () => {
   it.each([
     ['ID', 'id'],
     ['IDs', 'ids'],
@@ -68,7 +68,7 @@ describe('camelDocument', () => {
   });
 });
 
-describe('wrap', () => {
+describe('wrapText', () => {
   it('never loses a character and never exceeds the width', () => {
     const word = fc.string({ minLength: 1, maxLength: 60 }).map((text) => text.replace(/\s/g, '') || 'x');
     fc.assert(

@@ -42,7 +42,7 @@ const VALID = Object.entries({
   'a logical ID': { Allocation: { LogicalIDs: ['a', TOKEN, `pet-${TOKEN}`] } },
 });
 
-describe('checkDeclared', () => {
+describe('validateDeclaredGroup', () => {
   it.each(VALID)('blames no key for a token in %s, and still warns of another key', (_, more) => {
     expect(check(more)).toEqual({ mistakes: [], warnings: [] });
     expect(check({ ...more, ...init(`dnf install ${TOKEN}`) }).warnings).toEqual([

@@ -61,7 +61,7 @@ describe('docs/reference/config.md', () => {
   });
 });
 
-describe('typeWords', () => {
+describe('schemaTypeText', () => {
   it.each([
     [{ type: 'integer', minimum: 1, maximum: 1000 }, '1 to 1,000'],
     [{ type: 'integer', exclusiveMinimum: 0, maximum: Number.MAX_SAFE_INTEGER }, '1 or more'],

@@ -175,7 +175,7 @@ flavorContract(
   },
 );
 
-describe('combo', () => {
+describe('comboFlavor', () => {
   const issues = (...properties: readonly Json[]) =>
     flavor.validate(properties, size(3)).map(({ path, message }) => `${path}: ${message}`);
 

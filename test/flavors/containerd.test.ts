@@ -123,7 +123,7 @@ const judged = (answer: NodeOutput | undefined) =>
     })
     .get(id);
 
-describe('containerd', () => {
+describe('containerdFlavor', () => {
   it.each([
     ['task RUNNING\nprobe ok\nend 2', 'healthy', 'its task runs, the probe passes'],
     ['task RUNNING\nprobe none\nend 2\n', 'healthy', 'its task runs'],

@@ -7,7 +7,7 @@ import { withDiskMounts } from '../../lib/flavors/node/disks.js';
 
 const disk = { volume: volumeId('vol-1'), letter: 'p', mount: '/data' };
 
-describe('withDisks', () => {
+describe('withDiskMounts', () => {
   it('keeps any script unchanged', () => {
     const script = '#!/usr/bin/python3\nprint("""$HOME `id` \\\nHOLDFAST\n""")\n';
     const whole = withDiskMounts([{ ...disk, blank: true }], script);

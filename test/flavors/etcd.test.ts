@@ -87,7 +87,7 @@ flavorContract('etcd', () => etcdFlavor, {
   healthyAnswer: (members) => ({ kind: 'output', byInstance: looks(members) }),
 });
 
-describe('etcd', () => {
+describe('etcdFlavor', () => {
   it('reports all errors at once', () => {
     const messages = (properties: Json, allocation: Allocation) =>
       etcdFlavor.validate(properties, allocation).map(({ message }) => message);

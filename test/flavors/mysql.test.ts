@@ -112,7 +112,7 @@ flavorContract('mysql', () => mysqlFlavor, {
   }),
 });
 
-describe('mysql', () => {
+describe('mysqlFlavor', () => {
   it('it reports a donor as healthy, and a joiner that is copying data as unknown', () => {
     expect(judged(sees(), sees({ state: 'Donor/Desynced' }), JOINING)).toEqual([
       SYNCED,

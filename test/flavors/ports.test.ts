@@ -31,7 +31,7 @@ describe('the table of ports in docs/reference/flavors.md', () => {
   });
 });
 
-describe('portsOf', () => {
+describe('flavorPortsOf', () => {
   it.each(Object.entries(FLAVOR_PORTS))('lists every port that the scripts of %s name', (flavor, ports) => {
     const folder = join(ROOT, 'lib/flavors', flavor);
     const named = readdirSync(folder)

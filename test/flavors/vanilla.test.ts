@@ -90,7 +90,7 @@ flavorContract('vanilla', () => vanillaFlavor, {
 
 const WEB = { stack: 'us', group: groupId('web'), allocation: three };
 
-describe('vanilla', () => {
+describe('vanillaFlavor', () => {
   it('joins the lines of Init and passes the tags on', () => {
     const prepared = vanillaFlavor.prepare({ Init: ['#!/bin/sh', 'echo hello'], Tags: { tier: 'web' } }, WEB);
     expect(prepared).toEqual({ init: '#!/bin/sh\necho hello', tags: { tier: 'web' } });

@@ -85,7 +85,7 @@ flavorContract('zookeeper', () => zookeeperFlavor, {
   healthyAnswer: (members) => ({ kind: 'output', byInstance: looks(members) }),
 });
 
-describe('zookeeper', () => {
+describe('zookeeperFlavor', () => {
   it("reports errors in InfraKit's words", () => {
     const messages = (properties: Json, allocation: Allocation) =>
       zookeeperFlavor.validate(properties, allocation).map(({ message }) => message);

@@ -55,7 +55,7 @@ const repair = async (world: World): Promise<ResourceTags> => {
   return userTags(world.books.get(successor() ?? '')?.tagsAtLaunch ?? {});
 };
 
-describe('Tags', () => {
+describe('ResourceTags', () => {
   scenario(
     'override Instance and Flavor, change in place, and restore those values when removed',
     async (world) => {

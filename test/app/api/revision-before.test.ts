@@ -35,7 +35,7 @@ const grouped = (said: string, finished: readonly number[], more: Partial<GroupR
 };
 const goesTo = (...about: Parameters<typeof grouped>) => requireRollbackTarget(grouped(...about)).number;
 
-describe('revisionBefore', () => {
+describe('requireRollbackTarget', () => {
   it('is the last finished revision when the current one has not finished', () => {
     expect(goesTo('A B C', [2, 1])).toBe(2);
     expect(goesTo('A B B:scale', [1])).toBe(1);

@@ -92,7 +92,7 @@ const setup = async (
 
 const UNKNOWN = { health: 'unknown', unanswered: true, impaired: true };
 
-describe('askMembers', () => {
+describe('checkMembersHealth', () => {
   it('registers a member that its flavor reports healthy, publishes that once, and waits for the target group', async () => {
     const { cloud, ask, published } = await setup();
     expect(await ask()).toEqual({

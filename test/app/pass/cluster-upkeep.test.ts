@@ -89,7 +89,7 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
   return { cloud, state, shell, clusters, run, told, listed };
 };
 
-describe('tidyCluster', () => {
+describe('removeTerminatedFromList', () => {
   it('has a live member remove the entry of a terminated instance, and reports it', async () => {
     const { state, shell, run, told, listed } = await setup();
     await run(removeTerminatedFromList);
@@ -293,7 +293,7 @@ describe('a drain by another member', () => {
   });
 });
 
-describe('watchFounding', () => {
+describe('handleUnfoundedCluster', () => {
   it("releases the founder's claim when the founder is gone", async () => {
     const { state, clusters, run, told } = await setup();
     state.cluster = undefined;
@@ -329,7 +329,7 @@ describe('a member list that cannot be read', () => {
   });
 });
 
-describe('leaveCluster', () => {
+describe('leaveClusterParameters', () => {
   it('deletes the parameters with the last group that could found the cluster', async () => {
     const { clusters, run } = await setup();
     clusters.managers = [instanceId('i-1'), instanceId('i-0aged')];

@@ -87,7 +87,7 @@ beforeEach(async () => {
   };
 });
 
-describe('sweepNodes', () => {
+describe('sweepNodeChecks', () => {
   it('checks all groups of a cluster with one command on three speakers, and reads the result a minute later', async () => {
     Object.assign(says, { 'i-1': 'healthy', 'i-2': 'unhealthy', 'i-7': 'healthy' });
     expect(await sweeping()).toEqual({});

@@ -11,7 +11,7 @@ const at = (text: string) => {
   return `${min} to ${max} until ${changesAt === undefined ? 'ever' : new Date(changesAt).toISOString().slice(0, 16)}`;
 };
 
-describe('limitsInForce', () => {
+describe('sizeLimitsInForce', () => {
   it('is undefined for a group without Scaling', () => {
     expect(sizeLimitsInForce(undefined, 0)).toBeUndefined();
     expect(sizeLimitsInForce({ min: 1, max: 2, schedules: [] }, 0)).toEqual({ min: 1, max: 2 });

@@ -43,7 +43,7 @@ const spans = (windows: readonly MaintenanceWindow[], from: string, to: string):
 
 const shown = (instant: Instant): string => new Date(instant).toISOString().slice(5, 16).replace('T', ' ');
 
-describe('maintenanceState', () => {
+describe('maintenanceWindowState', () => {
   it('reports nothing without windows', () => {
     expect(maintenanceWindowState([], at('2026-05-01T00:00Z'))).toBeUndefined();
   });
@@ -234,7 +234,7 @@ const edges = (windows: readonly MaintenanceWindow[], from: Instant, to: Instant
       .filter((edge) => edge > from && edge < to);
   });
 
-describe('maintenanceState and croner', () => {
+describe('maintenanceWindowState and croner', () => {
   it('agree on whether a window is open: some start s has s ≤ now < s + duration', () => {
     fc.assert(
       fc.property(fc.array(someWindow, { minLength: 1, maxLength: 3 }), aroundChanges, (windows, now) => {

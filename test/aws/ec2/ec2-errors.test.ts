@@ -7,7 +7,7 @@ const said = (name: string, status = 400, message = 'EC2 says no') =>
 
 const named = (error: unknown) => (error instanceof Error ? error.name : error);
 
-describe('launchError', () => {
+describe('translateLaunchError', () => {
   test.each([
     ['InsufficientInstanceCapacity', 500, 'InsufficientCapacity'],
     ['InsufficientVolumeCapacity', 500, 'InsufficientCapacity'],

@@ -30,7 +30,7 @@ const OURS = [
   { Key: 'infrakit.group', Value: 'web' },
 ];
 
-describe('renderLaunch', () => {
+describe('renderLaunchRequest', () => {
   test('it passes UserDataBase64 on unchanged, unless the flavor has a boot script', () => {
     const UserDataBase64 = Buffer.from('#!/bin/sh\r\necho gr\xfc\xdf\r\n', 'latin1').toString('base64');
     const properties = { RunInstancesInput: { ImageId: 'ami-0abc' }, UserDataBase64 };

@@ -84,7 +84,7 @@ const without = (value: unknown, path: readonly string[]): unknown => {
   return changed === inner ? value : { ...others, [field]: changed };
 };
 
-describe('ASG_FIELDS', () => {
+describe('ASG_FIELD_TREATMENTS', () => {
   it.each(Object.entries(MODELS))("has every field of the SDK's model of %s", (key, [models, type]) => {
     expect(mismatches(models, type, Reflect.get(ASG_FIELD_TREATMENTS, key), key)).toEqual([]);
   });

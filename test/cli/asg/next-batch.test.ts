@@ -6,7 +6,7 @@ const seen = (InstanceId: string, zone: string, LifecycleState = 'InService', He
   LifecycleState: LifecycleState as 'InService',
 });
 
-describe('nextBatch', () => {
+describe('nextBatchToMove', () => {
   const group = [seen('i-1', 'a'), seen('i-2', 'a'), seen('i-3', 'a'), seen('i-4', 'b'), seen('i-5', 'b')];
 
   it('picks from the largest zones first, up to the batch size', () => {

@@ -21,7 +21,7 @@ const SUBNETS: readonly Subnet[] = [
 const pins: PinnedValues = { images: {}, subnets: SUBNETS };
 const noPins: PinnedValues = { images: {}, subnets: [] };
 
-describe('ec2Pools', () => {
+describe('ec2CapacityPools', () => {
   it('lists every combination of instance type and subnet, with its zone and CIDR', () => {
     const properties = {
       RunInstancesInput: {},
@@ -116,7 +116,7 @@ describe('subnetIssues', () => {
   });
 });
 
-describe('revisionOf', () => {
+describe('revisionFromStoredSpec', () => {
   const identity = { number: 4, specHash: specHash('abc') };
 
   it('parses what is stored and finds the pools', () => {
@@ -159,7 +159,7 @@ describe('revisionOf', () => {
   });
 });
 
-it('userDataIssue allows 16,384 bytes and no more', () => {
+it('userDataSizeIssue allows 16,384 bytes and no more', () => {
   expect(userDataSizeIssue(16_384)).toBeUndefined();
   expect(userDataSizeIssue(16_385)).toBe(
     'user data must be at most 16384 bytes, not 16385; remove 1, or fetch the rest from elsewhere at boot',

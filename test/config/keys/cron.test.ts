@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
 
 const FORM = 'or in a form other than "*", "1", "1-5", "*/5" or "1,3"';
 
-describe('cronProblem', () => {
+describe('cronExpressionError', () => {
   it.each([
     ['0 2 * * SUN'],
     ['*/5 * * * *'],

@@ -17,7 +17,7 @@ const only = (field: string, value: string): Json =>
     value,
   );
 
-describe('effectOf', () => {
+describe('effectOfFieldChange', () => {
   it.each(groupLeafKeys(flavorSchemas))('agrees with the config hash when %s changes', (field) => {
     // Any two strings would do for other keys, but only a valid step of `Encryption` is hashed.
     const changes = configHashOf(only(field, 'none')) !== configHashOf(only(field, 'allowed'));

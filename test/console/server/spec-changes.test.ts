@@ -34,7 +34,7 @@ describe('specChanges', () => {
   });
 });
 
-describe('revisionChanges', () => {
+describe('revisionChangesReader', () => {
   it('reads each revision once, and works without one that cannot be read', async () => {
     const target = aTarget({
       'Group.Inspect': ({ Revision = 0 }) => {

@@ -4,7 +4,7 @@ import { matchesIdPattern } from '../../../lib/core/base/id-pattern.js';
 
 const textOf = (...signs: string[]) => fc.string({ unit: fc.constantFrom(...signs), maxLength: 7 });
 
-describe('matchesId', () => {
+describe('matchesIdPattern', () => {
   it('never differs from the regular expression of the pattern', () => {
     fc.assert(
       fc.property(textOf('a', '.', '*', '?'), textOf('a', 'b', '.'), (pattern, id) => {

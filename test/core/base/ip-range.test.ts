@@ -13,7 +13,7 @@ it('looksLikeIpv4 recognizes an address with an octet out of range', () => {
   expect(looksLikeIpv4('zk-1.2.3.4')).toBe(false);
 });
 
-describe('inRange', () => {
+describe('isIpInCidr', () => {
   it.each([
     ['10.0.1.0', '10.0.1.0/24', true],
     ['10.0.1.255', '10.0.1.0/24', true],
@@ -27,7 +27,7 @@ describe('inRange', () => {
   ])('checks whether %s is in %s: %s', (ip, cidr, inside) => expect(isIpInCidr(ip, cidr)).toBe(inside));
 });
 
-describe('isReserved', () => {
+describe('isAwsReservedIp', () => {
   it.each(['10.0.1.16', '10.0.1.17', '10.0.1.18', '10.0.1.19', '10.0.1.31'])(
     'reports %s as reserved by AWS',
     (ip) => expect(isAwsReservedIp(ip, '10.0.1.16/28')).toBe(true),

@@ -12,7 +12,7 @@ const historyOf = (bySecond: Readonly<Record<number, ClusterView>>, start: Quoru
     start,
   );
 
-describe('quorumHistory', () => {
+describe('nextQuorumHistory', () => {
   it('confirms a loss by a second report at least 30 s after the first', () => {
     expect(historyOf({ 1: LOST, 30: LOST, 60: SILENT })).toEqual({ noQuorumSince: 1_000 });
     expect(historyOf({ 1: LOST, 20: SILENT, 31: LOST, 60: SILENT }).quorumLost).toBe('no leader');

@@ -11,7 +11,7 @@ const counts = (events: readonly [number, EventName, string][], running: readonl
     from,
   ).map(({ at, count }) => [at, count]);
 
-describe('runningCounts', () => {
+describe('runningCountHistory', () => {
   it('counts launches and terminations, and instances that are older than the events', () => {
     const events: [number, EventName, string][] = [
       [10, 'instance.launched', 'i-c'],

@@ -31,7 +31,7 @@ const one = (record: InstanceRecord, orders: readonly LedgerOrder[] = [], graceS
   return entry;
 };
 
-describe('classify', () => {
+describe('classifyMembers', () => {
   it('puts each member into one bucket', () => {
     expect(one(healthy('i-1')).bucket).toBe('healthy');
     expect(one(booting('i-1')).bucket).toBe('booting');

@@ -244,7 +244,7 @@ describe('an instance that is stopped outside Holdfast', () => {
   });
 });
 
-describe('applyHealth', () => {
+describe('applyHealthReports', () => {
   const apply = (record: InstanceRecord, health: Health, reason = 'said so') =>
     applyHealthReports([record], new Map([[record.id, { health, reason }]]), NOON);
 

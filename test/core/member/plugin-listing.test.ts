@@ -6,7 +6,7 @@ import {
   parsePluginListing,
 } from '../../../lib/core/member/plugin-listing.js';
 
-describe('parseListing', () => {
+describe('parsePluginListing', () => {
   it.each([
     [{}, 'no list of Descriptions'],
     [{ Descriptions: {} }, 'no list of Descriptions'],
@@ -29,7 +29,7 @@ describe('parseListing', () => {
   });
 });
 
-describe('ownInstances', () => {
+describe('ownPluginInstances', () => {
   const Tags = { 'holdfast.stack': 'ours', 'holdfast.order': 'order-1' };
   const Descriptions = [
     { ID: 'b', Tags },

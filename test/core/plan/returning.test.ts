@@ -172,7 +172,7 @@ describe('planGroup with members that return with their data', () => {
   });
 });
 
-describe('returningPlaces', () => {
+describe('petsReturningWithData', () => {
   const group = groupOf({ volumes: [record(first)] });
   it('includes a slot whose volume is current and listed', () => {
     expect([...petsReturningWithData(group, revision, [shown(first)])]).toEqual([first]);

@@ -57,7 +57,7 @@ const rollOf = (many: number, bootMs: number): readonly Watched[] => {
   return watched;
 };
 
-describe('secondsToCheck', () => {
+describe('secondsUntilNextCheck', () => {
   it.each([5, 20, 60, 90, 300])(
     'needs few checks and little time once it knows a boot time of %i s',
     (seconds) => {
@@ -121,7 +121,7 @@ describe('secondsToCheck', () => {
   });
 });
 
-describe('expectedBoot', () => {
+describe('expectedBootTime', () => {
   const took = (seconds: number, change: Change = {}) =>
     member('i-1', { launchedAt: NOON - HOUR, healthSince: NOON - HOUR + seconds * SECOND, ...change });
 

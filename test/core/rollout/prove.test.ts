@@ -37,7 +37,7 @@ const checked = (...reports: readonly (readonly [number, HealthReport])[]): Chan
   return checks === undefined ? {} : { checks };
 };
 
-describe('afterCheck', () => {
+describe('checksAfterReport', () => {
   it('counts healthy checks in a row, at least ten seconds apart', () => {
     expect(checksOf([0, well])).toMatchObject({ healthy: 1, at: NOON, healthySince: NOON });
     expect(checksOf([0, well], [10, well], [20, well])?.healthy).toBe(3);
@@ -56,7 +56,7 @@ describe('afterCheck', () => {
   });
 });
 
-describe('afterCheck without an answer', () => {
+describe('checksAfterReport without an answer', () => {
   const silent: HealthReport = { health: 'unknown', reason: 'could not ask', unanswered: true };
 
   it('does not reset the count of consecutive healthy checks', () => {
@@ -96,7 +96,7 @@ describe('hasEnoughHealthyChecks', () => {
   });
 });
 
-describe('proveMembers', () => {
+describe('markProvedMembers', () => {
   const prove = (records: Parameters<typeof markProvedMembers>[0], how = {}, rollout = roll) =>
     markProvedMembers(records, rollout, { ...updating, ...how }, NOON + MINUTE);
 

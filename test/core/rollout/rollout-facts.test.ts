@@ -125,7 +125,7 @@ describe('effectiveAllocation', () => {
   });
 });
 
-describe('clusterAllocation', () => {
+describe('allocationForMajority', () => {
   const needed = (size: number, basis: Allocation, rollout: Rollout) =>
     allocationForMajority(specOf({ size }), { basis, rollout });
 

@@ -29,7 +29,7 @@ const trouble = (
   );
 };
 
-describe('troubleOf', () => {
+describe('rolloutTroubleOf', () => {
   it('fails when more than MaxFailures failed, naming the last', () => {
     expect(trouble({ maxFailures: 1 }, { failures: 1 })).toBeUndefined();
     const failed = ['i-1', 'i-2'] as never;

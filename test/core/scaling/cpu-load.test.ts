@@ -35,7 +35,7 @@ describe('the CPU sample', () => {
   });
 });
 
-describe('cpuTotal', () => {
+describe('totalCpuLoad', () => {
   const flat = (value: number): MetricPoints => Array(16).fill(value);
   const every5 = (value: number): MetricPoints =>
     flat(value).map((it, index) => (index % 5 === 2 ? it : undefined));

@@ -38,7 +38,7 @@ const sizes = (
   });
 };
 
-describe('followLoad', () => {
+describe('sizeByLoad', () => {
   it('begins with the declared size, within the limits', () => {
     expect(sizeByLoad(undefined, input({ totals: [undefined] })).size).toBe(2);
     expect(sizeByLoad(undefined, input({ declared: 50, totals: [undefined] })).size).toBe(20);

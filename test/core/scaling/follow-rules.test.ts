@@ -55,7 +55,7 @@ const follow = (
 };
 const sizes = (...given: Parameters<typeof follow>) => follow(...given).map(({ size }) => size);
 
-describe('followAll by rules alone', () => {
+describe('sizeByLoadsAndRules by rules alone', () => {
   it('changes the size once in each cool-down while an alarm lasts, within the limits', () => {
     expect(sizes(lasting(12, 'A', 'O'), 5)).toEqual([7, 7, 7, 7, 7, 9, 9, 9, 9, 9, 10, 10]);
     expect(sizes(lasting(7, 'O', 'A'), 3)).toEqual([2, 2, 2, 2, 2, 1, 1]);
@@ -117,7 +117,7 @@ describe('followAll by rules alone', () => {
   });
 });
 
-describe('followAll by rules beside a load', () => {
+describe('sizeByLoadsAndRules by rules beside a load', () => {
   const track = TRACK;
 
   it.each([
@@ -186,7 +186,7 @@ describe('followAll by rules beside a load', () => {
   });
 });
 
-describe('followAll', () => {
+describe('sizeByLoadsAndRules', () => {
   const minute = fc.tuple(
     fc.constantFrom('A', 'O', '-', '?', 'x'),
     fc.constantFrom('A', 'O', '-', '?'),

@@ -20,7 +20,7 @@ const noisy = (length: number): MetricPoints => {
   return minutes(length, () => 80 + 40 * fraction());
 };
 
-describe('learnLoad', () => {
+describe('trainForecaster', () => {
   it('keeps no reserve for a load that never changes', () => {
     expect(forecastOf(minutes(1_500, () => 10)).size).toBe(10);
     expect(forecastOf(minutes(1_500, () => 10.5)).size).toBe(11);

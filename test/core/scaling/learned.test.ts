@@ -125,7 +125,7 @@ describe('the learned model of a group with Short', () => {
   });
 });
 
-describe('cpuPoints', () => {
+describe('groupCpuPoints', () => {
   const _ = undefined;
 
   it('multiplies the mean by the instances that were in service in that minute', () => {

@@ -9,7 +9,7 @@ import {
 
 const NONE = undefined;
 
-describe('totalOf', () => {
+describe('recentLoadOf', () => {
   it.each<readonly [string, MetricPoints, ReturnType<typeof recentLoadOf>]>([
     ['a steady load', [5, 5, 5, 5, 5, 5, 5, 5], { least: 5, most: 5 }],
     [
@@ -59,7 +59,7 @@ describe('missing data', () => {
   });
 });
 
-describe('withHeldPoints', () => {
+describe('withRepeatedPoints', () => {
   const pointsOf = (text: string): MetricPoints =>
     [...text].map((sign) => (sign === '.' ? NONE : Number(sign)));
 

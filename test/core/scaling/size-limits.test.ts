@@ -4,7 +4,7 @@ import { clampToSizeLimits, scheduledSizeLimits } from '../../../lib/core/scalin
 
 const group = { min: 2, max: 20 };
 
-describe('sizeLimits', () => {
+describe('scheduledSizeLimits', () => {
   it('are the group’s while no schedule is open', () => {
     expect(scheduledSizeLimits(group, [])).toEqual({ min: 2, max: 20 });
   });

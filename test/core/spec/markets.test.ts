@@ -14,7 +14,7 @@ const spot = (onDemandBase: number, sharePercent: number): SpotPolicy => ({
   onRebalance: 'ignore',
 });
 
-describe('marketsOf', () => {
+describe('splitSizeByMarket', () => {
   it.each([
     [0, 100, [0, 1, 2, 3, 4, 5]],
     [2, 100, [0, 0, 0, 1, 2, 3]],
@@ -46,12 +46,12 @@ describe('marketsOf', () => {
   });
 });
 
-it('keepsMajority counts the members that remain when all Spot instances are gone', () => {
+it('majoritySurvivesSpotLoss counts the members that remain when all Spot instances are gone', () => {
   expect([1, 2].map((base) => majoritySurvivesSpotLoss(spot(base, 100), 3))).toEqual([false, true]);
   expect([2, 3].map((base) => majoritySurvivesSpotLoss(spot(base, 100), 4))).toEqual([false, true]);
 });
 
-it("priceIn returns a type's highest price when no zone is given", () => {
+it("spotPriceOfPool returns a type's highest price when no zone is given", () => {
   const price = (instanceType: string, zone: string, perHour: number) => ({ instanceType, zone, perHour });
   const prices = [price('a.x', '1', 2), price('a.x', '2', 3), price('b.x', '1', 1)];
   expect(spotPriceOfPool(prices, { instanceType: 'a.x' })?.perHour).toBe(3);

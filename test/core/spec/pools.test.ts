@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { poolForAddress } from '../../../lib/core/spec/pools.js';
 
-describe('poolFor', () => {
+describe('poolForAddress', () => {
   const pools = [
     { subnet: 'subnet-a', cidr: '10.0.1.0/24' },
     { subnet: 'subnet-b', cidr: '10.0.2.0/24' },

@@ -3,7 +3,7 @@ import { nearestSpelling } from '../../../lib/core/text/nearest.js';
 
 const KEYS = ['Allocation', 'Instance', 'Flavor', 'Updating', 'Repair', 'Protect'];
 
-describe('nearest', () => {
+describe('nearestSpelling', () => {
   it.each([
     ['allocation', 'Allocation'],
     ['Alocation', 'Allocation'],

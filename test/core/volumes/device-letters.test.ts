@@ -8,7 +8,7 @@ const free = (letters: string, ...declared: readonly number[]) =>
     declared.map((at) => ({ name: `v${at}` })),
   ).join('');
 
-describe('freeLetters', () => {
+describe('freeDeviceLetters', () => {
   it('offers the unused letters first', () => {
     expect(free('')).toBe('ponmlkjihgf');
     expect(free('po', 1)).toBe('nmlkjihgfp');

@@ -22,7 +22,7 @@ const judged = (drawn: string, treat: string, needed: number, current: AlarmStat
 const TREATMENTS = ['missing', 'ignore', 'breaching', 'notBreaching'];
 const [OK, ALARM, NONE] = ['OK', 'ALARM', 'INSUFFICIENT_DATA'] as const;
 
-describe('judgeAlarm', () => {
+describe('nextAlarmState', () => {
   /** The tables of the CloudWatch User Guide, "How alarm state is evaluated when data is missing". */
   test.each([
     [3, '0 - X - X', [OK, OK, OK, OK]],

@@ -6,7 +6,7 @@ const METRICS = new Map<string, MetricMathValue>([
   ['m2', [2, 0, 3, 8]],
 ]);
 
-describe('evaluateMath', () => {
+describe('evaluateMetricMath', () => {
   test.each<[string, MetricMathValue]>([
     ['m1/m2', [0.5, undefined, undefined, 0.5]],
     ['m1 + m2 * 2', [5, 2, undefined, 20]],

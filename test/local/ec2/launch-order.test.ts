@@ -28,7 +28,7 @@ const item = (sequence: number): StoredInstance => ({
   epoch: 0,
 });
 
-describe('orderedIndex', () => {
+describe('launchOrderIndex', () => {
   it('lists the entries that were added and not removed, once each and in launch order', () => {
     const items = Array.from({ length: 12 }, (_none, index) => item(index + 1));
     const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(...items)), { maxLength: 40 });

@@ -66,7 +66,7 @@ const CASES: readonly [string, object, boolean][] = [
   ],
 ];
 
-describe('matchesPattern', () => {
+describe('matchesEventPattern', () => {
   test.each(CASES)('it %s', (_title, pattern, expected) => {
     expect(matchesEventPattern(pattern, EVENT)).toBe(expected);
   });

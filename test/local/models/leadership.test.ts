@@ -11,7 +11,7 @@ const voters = (...there: readonly boolean[]) =>
   there.map((reachable, index) => ({ name: `n${index}`, reachable }));
 const LEADS: SimulatedLeadership = { kind: 'leads', leader: 'n0', since: 0 };
 
-describe('leadershipAt', () => {
+describe('nextLeadership', () => {
   it('keeps a reachable leader', () => {
     expect(nextLeadership(LEADS, voters(true, true, false), 50, TIMES)).toBe(LEADS);
   });

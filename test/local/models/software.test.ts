@@ -5,7 +5,7 @@ import { parseBootScriptSettings } from '../../../lib/local/models/software.js';
 
 const encoded = (text: string) => Buffer.from(text).toString('base64');
 
-describe('softwareOf', () => {
+describe('parseBootScriptSettings', () => {
   it('reads only the settings at the top of a boot script', () => {
     const script = buildBootScript('swarm/worker', { Path: '/holdfast/a/b', Heartbeat: '' }, "Later='no'");
     expect(parseBootScriptSettings(encoded(script))).toEqual([

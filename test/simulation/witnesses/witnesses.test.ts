@@ -9,9 +9,9 @@ const MAY_IMPORT = [
   'STATE_MACHINES',
   'declaredSize',
   'terminatesInstance',
-  'evacuationsNow',
-  'isLive',
-  'isRolling',
+  'activeEvacuations',
+  'isLiveState',
+  'isRolloutRunning',
   'parseDuration',
 ];
 

@@ -32,7 +32,7 @@ const refusal = (
     .map(({ message }) => message)
     .join();
 
-describe('foundingIssues', () => {
+describe('clusterFoundingIssues', () => {
   it.each([
     ['a new group with another port', undefined, manager(BAD), `"${BAD}" must have the port 6443`],
     ['a change to another port', manager(GOOD), manager(BAD), 'must have the port 6443'],

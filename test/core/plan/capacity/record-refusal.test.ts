@@ -52,7 +52,7 @@ const untilFailure = (before: GroupRecord, pools: readonly LaunchPool[], from: n
   return { group, calls };
 };
 
-describe('recordRefusal', () => {
+describe('recordLaunchRefusal', () => {
   it('fails a rollout only when each pool was refused since it was last resumed', () => {
     const { group, calls } = untilFailure(groupOf({ rollout: rolloutOf() }), ZONES, NOON);
     expect(calls).toBe(3);

@@ -38,7 +38,7 @@ const shortage = (zone: string, more = {}): CapacityShortage => ({
 });
 const zonesOf = (pools: readonly LaunchPool[]): string => pools.map(({ zone }) => zone).join('');
 
-describe('likelyPools', () => {
+describe('poolsWorthTrying', () => {
   it.each([
     ['avoids the zone of a shortage', [shortage('a')], {}, 'b'],
     ['tries all zones when all have one', [shortage('a'), shortage('b')], {}, 'ab'],

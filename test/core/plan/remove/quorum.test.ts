@@ -71,7 +71,7 @@ const naming = (...ids: string[]): Partial<GroupRecord> => ({
   destroying: ids.map((id) => ({ instance: instanceId(id), reason: 'named' })),
 });
 
-describe('majorityOf', () => {
+describe('majoritySize', () => {
   it('is more than half of the list', () => {
     expect([1, 2, 3, 4, 5, 7].map(majoritySize)).toEqual([1, 2, 2, 3, 3, 4]);
   });
@@ -239,7 +239,7 @@ describe('a quorum with a member list', () => {
   });
 });
 
-describe('ghostsOf', () => {
+describe('terminatedListedMembers', () => {
   const view = read(listed('i-1'), listed('i-3'));
 
   it('returns members whose instance is terminated, whether or not they still respond', () => {

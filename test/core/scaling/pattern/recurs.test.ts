@@ -5,7 +5,7 @@ import { recursToday } from '../../../../lib/core/scaling/pattern/recurs.js';
 const sightings = (text: string) =>
   [...text.replaceAll(' ', '')].map((sign) => (sign === '?' ? undefined : sign === 'x'));
 
-describe('recurs', () => {
+describe('recursToday', () => {
   it.each([
     ['on the second day', 'x'],
     ['after a holiday', '-xxxxxx xxxxxxx'],
