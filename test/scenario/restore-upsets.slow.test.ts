@@ -218,10 +218,6 @@ describe('a pet that a restore has moved', () => {
         await restore(pets, `${snapshot}${words || ' --zone eu-west-1b'}`);
         expect(await send('Update', { spec: petDocument(moved) })).toMatchObject({ Status: 'SUCCESS' });
         pets.write('later');
-        if (words === '')
-          await expect(pets.world.api('Group.Rollback', { ID, Confirm: true })).rejects.toThrow(
-            'could not be launched again',
-          );
         expect(await send('Update', { spec: before, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
         pets.world.others.terminate(pets.instance());
         await pets.minutes(8);
@@ -230,6 +226,14 @@ describe('a pet that a restore has moved', () => {
       },
       { allows: () => true },
     );
+
+  petStory('keeps the subnet of its zone in a rollback of the group', async (pets) => {
+    await restore(pets, `${await withBadData(pets)} --zone eu-west-1b`);
+    await pets.start({ subnets: ['subnet-2'], run: NEW_IMAGE });
+    await pets.world.api('Group.Rollback', { ID, Confirm: true });
+    await pets.world.settle(ID, 1_800);
+    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
+  });
 });
 
 describe('the wait for a snapshot', () => {
@@ -290,17 +294,34 @@ describe('an expiry', () => {
     expect(pets.snapshots()).not.toContainEqual(oldest);
   });
 
-  petStory('passes over snapshots that EC2 keeps, as for an image or a lock', async (pets) => {
-    await pets.start({ properties });
-    await pets.world.api('Group.Freeze', { ID, Reason: 'collect sets' });
-    await pets.minutes(45);
-    const locked = pets.snapshots().slice(0, 4);
-    pets.world.before(({ operation, input }) => {
-      if (operation === 'DeleteSnapshot' && locked.some(({ id }) => id === Object(input).SnapshotId))
-        throw ec2Error('InvalidSnapshot.InUse', 400);
+  for (const refusal of ['InvalidSnapshot.InUse', 'UnauthorizedOperation'])
+    petStory(`passes over snapshots that an image or a policy holds: ${refusal}`, async (pets) => {
+      await pets.start({ properties });
+      await pets.world.api('Group.Freeze', { ID, Reason: 'collect sets' });
+      await pets.minutes(45);
+      const locked = pets.snapshots().slice(0, 4);
+      const stop = pets.world.before(({ operation, input }) => {
+        if (operation === 'DeleteSnapshot' && locked.some(({ id }) => id === Object(input).SnapshotId))
+          throw ec2Error(refusal, 400);
+      });
+      await pets.world.api('Group.Thaw', { ID });
+      await pets.minutes(25);
+      expect(pets.snapshots().length).toBeLessThanOrEqual(locked.length + 2);
+      stop();
+      await pets.minutes(10);
     });
-    await pets.world.api('Group.Thaw', { ID });
-    await pets.minutes(25);
-    expect(pets.snapshots().length).toBeLessThanOrEqual(locked.length + 2);
+
+  petStory('is repeated no faster while its listing fails too', async (pets) => {
+    await pets.start({ properties });
+    pets.world.faults.add(onEc2('deny', 'DeleteSnapshot'));
+    await pets.minutes(30);
+    pets.world.faults.add(onEc2('deny', 'DescribeSnapshots'));
+    await pets.minutes(15);
+    const since = pets.world.now();
+    await pets.minutes(15);
+    const calls = pets.world.ec2Calls(['reconcile'], since);
+    expect(calls.filter(({ operation }) => operation === 'DescribeInstances').length).toBeLessThan(15);
+    pets.world.faults.clear();
+    await pets.minutes(20);
   });
 });

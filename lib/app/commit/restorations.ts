@@ -140,7 +140,7 @@ const buildRollbackSpec = (
     good.interfaces !== undefined &&
     !areEqualAtPath(good.properties, current.properties, ['Allocation']);
   const interfaces = { path: INTERFACE_IDS_PATH, value: getAtPath(current.properties, INTERFACE_IDS_PATH) };
-  const placed = keepsSize ? subnetsForRollback(record, good, current) : undefined;
+  const placed = keepsSize ? subnetsForRollback(record, good, current) : subnetsOfMovedVolumes(rollback);
   const sized = keepsSize ? withAllocation(good.properties, allocation) : good.properties;
   const grown = loadSizeToPreserve(rollback, withCarriedOverValues(sized, later));
   const keepsMax = (good.spec.scaling ? maxToPreserve(rollback, good.properties) : grown).length > 0;
@@ -184,3 +184,13 @@ export const rollbackSpecPlanLines = (
         ...says,
       ]
     : says;
+
+/** A restore may have moved a pet's volumes to a zone in which the target has no subnet. */
+const subnetsOfMovedVolumes = ({ record, good, current }: RollbackContext) => {
+  const volumes = (record.volumes ?? []).filter(
+    ({ name, zone }) =>
+      good.volumes?.some((it) => it.name === name) && good.pools.every((it) => (it.zone ?? zone) !== zone),
+  );
+  const hasSamePets = JSON.stringify(good.spec.allocation) === JSON.stringify(current.spec.allocation);
+  return hasSamePets && volumes.length > 0 ? subnetsForRollback({ volumes }, good, current) : undefined;
+};

@@ -120,8 +120,8 @@ export const SNAPSHOT_MUTANTS: readonly AnyMutant[] = [
   ofExpiry(
     'expire copies of snapshots',
     'not its own',
-    'tags[SET_TAG] === description ? SET_REASONS.find((it) => description',
-    'true ? SET_REASONS.find((it) => tags[SET_TAG]?',
+    'tags[SNAPSHOT_SET_TAG] === description\n    ? SNAPSHOT_SET_REASONS.find((it) => description',
+    'true ? SNAPSHOT_SET_REASONS.find((it) => tags[SNAPSHOT_SET_TAG]?',
   ),
   ofExpiry("expire another pet's snapshots", 'of another pet', ' && set.slot === slot', ''),
   ofExpiry('expire manual snapshots', 'manual', "reason !== 'manual'", 'true'),
@@ -144,7 +144,7 @@ export const SNAPSHOT_MUTANTS: readonly AnyMutant[] = [
   ofExpiry(
     'expire a last snapshot without the young mark',
     'the last of its disk',
-    "tags[YOUNG_SET_TAG] === 'true' && ",
+    "tags[YOUNG_SNAPSHOT_TAG] === 'true' && ",
     '',
   ),
   ofExpiry(
@@ -153,6 +153,6 @@ export const SNAPSHOT_MUTANTS: readonly AnyMutant[] = [
     ' && tags[VOLUME_TAG] === undefined',
     '',
   ),
-  ofExpiry('expire any number at once', 'too many at once', 'count <= MAX_EXPIRED', 'true'),
+  ofExpiry('expire any number at once', 'too many at once', 'count <= MAX_EXPIRED_PER_VOLUME', 'true'),
   ...OF_STORIES,
 ];

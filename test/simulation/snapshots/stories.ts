@@ -38,10 +38,11 @@ export const STORIES = {
       if (operation === 'TerminateInstances') check('last set', isSaved, `the sets are ${pets.taken()}`);
     });
     pets.world.faults.add({ kind: 'snapshot-fails', times: 1 });
-    pets.world.software().kill(pets.instance());
+    const pet = pets.instance();
+    pets.world.software().kill(pet);
     await pets.world.until('the failed set', () => pets.taken().length > 1, 600);
     pets.world.faults.add({ kind: 'slow-snapshot', ms: 600_000, times: 1 });
-    await pets.replacementOf(pets.instance());
+    await pets.replacementOf(pet);
   },
   'a new pet is repaired': async (pets, check) => {
     await pets.start(ROOT_ONLY);

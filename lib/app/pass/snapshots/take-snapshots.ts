@@ -32,6 +32,9 @@ const NEXT_SETS_MS = 15_000;
 /** `status` names a call only while it fails at shorter intervals than `FAILURE_SERIES_TTL_MS`. */
 const EXPIRY_RETRY_MS = 3 * 60_000;
 
+/** A policy may hold single snapshots, so an expiry ends only after this many denials. */
+const MAX_DENIALS = 10;
+
 const wasDenied = ({ runtime }: PassState, call: string): boolean =>
   runtime.failures.soFar().some(({ action, kind }) => action === call && kind === 'denied');
 
@@ -153,8 +156,8 @@ const expireSets = async (state: PassState, { listed, expiring }: Listing): Prom
   let failed: InstanceRecord | undefined;
   for (const member of expiring) {
     const outcome = await deleteExpired(state, member.logicalId ?? '', listed, { wasFailing });
-    if (outcome === 'failed') failed = member;
-    if (outcome !== 'done') break;
+    if (outcome === 'failed' || outcome === 'denied') failed = member;
+    if (outcome === 'failed' || outcome === 'stopped') break;
   }
   if (expiring.length === 0) return;
   const expiryAt = state.runtime.clock.now() + EXPIRY_RETRY_MS;
@@ -169,17 +172,18 @@ const deleteExpired = async (
   slot: string,
   listed: readonly SnapshotDescription[],
   { wasFailing }: { readonly wasFailing: boolean },
-): Promise<'done' | 'stopped' | 'failed'> => {
+): Promise<'done' | 'denied' | 'stopped' | 'failed'> => {
   const { group, revision, runtime } = state;
   const policy = activeSnapshotPolicy(state);
   if (!policy || freezeInForce(group, runtime.clock.now()) || group.restores?.length) return 'stopped';
   // A new pet of the group needs the snapshot that its document names. Those that stay must not use up the limit of one expiry.
   const staying = new Set(revision.volumes?.flatMap(({ snapshot }) => snapshot ?? []));
   const deleted = new Set<string>();
-  for (;;) {
+  let denials = 0;
+  while (denials < MAX_DENIALS) {
     const expired = expiredSnapshots(policy, slot, listed, staying);
     const id = expired.find((it) => !deleted.has(it.id))?.id;
-    if (id === undefined) return 'done';
+    if (id === undefined) break;
     if (!hasTimeFor(state, SNAPSHOT_CALL_MS)) return 'stopped';
     if ((await runtime.store.read(group.id))?.intent !== group.intent) return 'stopped';
     const answer = await runtime.snapshots.remove(id);
@@ -190,13 +194,14 @@ const deleteExpired = async (
     }
     if (answer.kind === 'later') return 'failed';
     const isDenied = wasDenied(state, 'ec2:DeleteSnapshot');
-    if (!isDenied || !wasFailing)
+    if (!isDenied || (!wasFailing && denials === 0))
       await publishPassEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
         what: id,
       });
-    if (isDenied) return 'failed';
+    if (isDenied) denials += 1;
     staying.add(id);
   }
+  return denials > 0 ? 'denied' : 'done';
 };
 
 /** Returns when a snapshot set is due, or a pending one has to be listed again. */
@@ -212,6 +217,12 @@ export const snapshotPassDueAt = (state: PassState, plan: Plan, now: Instant): I
     (snapshots?.pending ?? []).map((set) => nextSnapshotListingAt(set, awaited.has(id), now)),
   );
   const expiries = state.records.flatMap(({ snapshots }) => snapshots?.expiryAt ?? []);
-  const sets = [...firsts, ...expiries, ...nextSets(state, plan).map(({ at }) => at)];
-  return Math.min(FAR_FUTURE, ...listings, ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)));
+  const sets = [...firsts, ...nextSets(state, plan).map(({ at }) => at)];
+  const repeats = expiries.map((at) => (at > now ? at : now + EXPIRY_RETRY_MS));
+  return Math.min(
+    FAR_FUTURE,
+    ...listings,
+    ...repeats,
+    ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)),
+  );
 };
