@@ -227,6 +227,14 @@ describe('a pet that a restore has moved', () => {
       { allows: () => true },
     );
 
+  petStory('keeps the subnet of its zone in an automatic rollback', async (pets) => {
+    const properties = { Updating: { OnFailure: 'rollback' } };
+    await restore(pets, `${await withBadData(pets, { properties })} --zone eu-west-1b`);
+    await pets.commit({ properties, subnets: ['subnet-2'], run: { ImageId: 'ami-0bad' } });
+    await pets.minutes(40);
+    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
+  });
+
   petStory('keeps the subnet of its zone in a rollback of the group', async (pets) => {
     await restore(pets, `${await withBadData(pets)} --zone eu-west-1b`);
     await pets.start({ subnets: ['subnet-2'], run: NEW_IMAGE });
