@@ -43,6 +43,7 @@ const RELAY = {
 
 const onKubernetes = (title: string, store: Store): Subject => ({
   title,
+  unit: 'kubelet',
   programs: NEEDS,
   prepare: () => ({ store, base: kubernetesImage(), limits: LIMITS }),
   hasVolume: false,

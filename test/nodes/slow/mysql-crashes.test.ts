@@ -3,18 +3,14 @@ import { restsBetweenSweeps } from '../support/at-rest.js';
 import { fetchCertificate } from '../support/clients.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from '../support/cluster-in-use.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
+import { galeraSteps, halfCopy, NO_REPAIR } from '../support/galera-crashes.js';
 import { GALERA } from '../support/software.js';
 
 const [FIRST, SECOND, THIRD] = ADDRESSES;
 const DATA = '/var/lib/mysql/galera.data';
 const CRASH = 'systemctl kill -s KILL mariadb';
-const STATE = `timeout 8 mariadb -NBe "show status where variable_name in ('wsrep_cluster_size', 'wsrep_local_state_comment')" | cut -f 2 | sort | xargs`;
-
-/** Freezes a member that needs a full copy, as soon as that copy has overwritten the start of its redo log. */
-const HALF_COPY = `systemctl stop mariadb; rm ${DATA}/grastate.dat; systemctl start --no-block mariadb
-  until pgrep -x rsync >/dev/null || pgrep -x stunnel >/dev/null; do sleep 0.05; done
-  systemctl kill -s STOP mariadb
-  dd if=/dev/urandom of=${DATA}/ib_logfile0 bs=1M count=1 conv=notrunc,fsync status=none`;
+const HALF_COPY = halfCopy(DATA);
+const FILLER = '/var/lib/mysql/filler';
 
 describeOnNodes(
   'a Galera cluster after crashes',
@@ -23,32 +19,14 @@ describeOnNodes(
 
     beforeAll(async () => {
       cluster = await clusterInUse(GALERA, 'crashes of Galera', { sweepMs: 30_000 });
-      // No repair ends within a test, so only the nodes' own scripts can bring a server back.
-      const Repair = { Grace: '24h', UnhealthyTimeout: '24h' };
-      await cluster.declare('formed', { disks: true, properties: { Repair } });
+      await cluster.declare('formed', { disks: true, properties: NO_REPAIR });
       await fetchCertificate(cluster.world, cluster.client, ID);
       await cluster.setUp(cluster.idAt(FIRST));
     });
     afterAll(() => cluster?.stop());
 
-    const at = (address: string, script: string) => cluster.on(cluster.idAt(address), script, 300_000);
+    const { at, replace, expectReturn } = galeraSteps(() => cluster);
     const write = () => cluster.underWrites('encrypted', async () => {});
-    /** The hosts fail, and successors get the volumes. */
-    const replace = async (...addresses: readonly string[]) => {
-      const { world, idAt } = cluster;
-      const ids = addresses.map(idAt);
-      await Promise.all(ids.map(world.kill));
-      ids.forEach(world.terminate);
-      await world.until('successors', () => addresses.every((it) => !['', ...ids].includes(idAt(it))), 100);
-    };
-    const expectReturn = async (what: string) => {
-      const from = Date.now();
-      const states = () => Promise.all(ADDRESSES.map((it) => at(it, STATE).catch(String)));
-      await cluster.world.until(what, async () => (await states()).every((it) => it === '3 Synced'), 150);
-      cluster.seen.push(`${what}: ${Math.round((Date.now() - from) / 1000)} s`);
-      await cluster.expectNothingLost('encrypted');
-      await cluster.world.settle(ID, 100);
-    };
     const recoveries = async () =>
       (await cluster.world.events(ID)).filter(({ event }) => event === 'cluster.recovered');
 
@@ -67,11 +45,28 @@ describeOnNodes(
       expect(await recoveries()).toEqual([]);
     });
 
-    it('copies again to a member whose host has failed during its copy', async () => {
+    it('copies again to a member whose host has failed during its copy, without room for a second one', async () => {
+      await at(THIRD, `fallocate -l $(($(df -m --output=avail ${DATA} | tail -n 1) - 50))MiB ${FILLER}`);
       await at(THIRD, HALF_COPY);
       await replace(THIRD);
       await expectReturn('half a copy');
       expect(await at(THIRD, 'cat /var/log/holdfast.log')).toContain('deletes half a copy');
+      await at(THIRD, `rm ${FILLER}`);
+    });
+
+    it('returns after a crash and two failed hosts on full volumes, once they have space', async () => {
+      await write();
+      const onAll = (script: string) => Promise.all(ADDRESSES.map((it) => at(it, script)));
+      // The allocation fails, and keeps all blocks that it got, also those that are reserved for root.
+      await onAll(`fallocate -l 2G ${FILLER}; cat /dev/zero >>${FILLER}; sync`);
+      await Promise.all([at(FIRST, CRASH), replace(SECOND, THIRD)]);
+      await at(FIRST, 'until [ ! -e /run/holdfast-mysql.allowed ]; do sleep 0.2; done');
+      await onAll(
+        'until grep -qsE "no member is healthy|has the newest data" /var/log/holdfast.log; do sleep 1; done',
+      );
+      await onAll(`rm ${FILLER}`);
+      await expectReturn('full volumes');
+      expect(await recoveries()).toEqual([]);
     });
 
     it('returns if all hosts fail during a copy', async () => {

@@ -64,6 +64,8 @@ describeOnNodes('the members of a PostgreSQL cluster', () => {
     );
   const setByHand = async (leader: string, keep: string, ttl: string) => {
     await on(leader, `${CTL} edit-config --force -q -p wal_keep_size=${keep} -s member_slots_ttl=${ttl}`);
+    // `patroni-secrets` reads that cache too.
+    await on(leader, NEXT_READ);
     return retention(leader);
   };
 

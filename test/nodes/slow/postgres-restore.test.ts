@@ -1,5 +1,6 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { expect, it } from 'vitest';
+import { restsBetweenSweeps } from '../support/at-rest.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { killAndAwaitRestart } from '../support/kill-unit.js';
 import { leaderCluster } from '../support/leader-cluster.js';
@@ -73,6 +74,10 @@ describeOnNodes('PostgreSQL through its first year', () => {
       await steps.destroy(clone);
     });
     expect([lost, cluster.ids()]).toEqual([0, before]);
+  });
+
+  it('is woken by no sweep while it is sound', async () => {
+    await cluster.underWrites('rest', () => restsBetweenSweeps(cluster.world(), ID));
   });
 
   it('restarts Patroni on the same instance after SIGKILL', async () => {

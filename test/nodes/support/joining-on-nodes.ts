@@ -11,8 +11,14 @@ const OLD = ['10.0.1.5', '10.0.1.6', '10.0.1.7'];
 /** InnoDB writes this file at its shutdown, and a pipe without a reader blocks it. */
 const HANG_AT_SHUTDOWN = 'mkfifo -m 666 /var/lib/mysql/ib_buffer_pool.incomplete';
 
-/** A group takes over a cluster that was set up by hand, as docs/tasks/migrate.md says. */
-export const joiningOnNodes = (software: Software): void => {
+/**
+ * A group takes over a cluster that was set up by hand, as docs/tasks/migrate.md says.
+ * @param whileJoined declares tests that run while the old and the new members form one cluster.
+ */
+export const joiningOnNodes = (
+  software: Software,
+  whileJoined?: (current: () => ClusterInUse, oldMachines: () => readonly string[]) => void,
+): void => {
   const title = `${software.flavor} that runs already`;
   describeOnNodes(
     title,
@@ -57,9 +63,15 @@ export const joiningOnNodes = (software: Software): void => {
         expect(await members(OLD)).toHaveLength(3);
       });
 
+      it('is joined again, and loses no acknowledged write', () => cluster.underWrites('clear', join, OLD));
+
+      whileJoined?.(
+        () => cluster,
+        () => [...machines.values()],
+      );
+
       it('keeps working without its old members, and loses no acknowledged write', async () => {
         const { world } = cluster;
-        await cluster.underWrites('clear', join, OLD);
         await cluster.underWrites('clear', async () => {
           for (const [Address, id] of machines) {
             if (software === GALERA) await cluster.on(id, 'mariadb-admin shutdown');

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { GuestImage, ImageLayer } from '../../../lib/local/real/guest-image.js';
+import { restsBetweenSweeps } from './at-rest.js';
 import { fetchCertificate, type Way } from './clients.js';
 import { type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
@@ -34,7 +35,7 @@ export interface Subject {
   readonly afterShutdown?: string;
   /** Succeeds on a member that has installed its software at boot. */
   readonly afterInstall: string;
-  /** The unit that systemd restarts when its server is killed. */
+  /** The unit that systemd restarts when its server is killed. Absent if the flavor has no cluster. */
   readonly unit?: string;
   /** Absent if the software is the user's. */
   readonly server?: Packaged;
@@ -44,6 +45,7 @@ export type MachineEvent =
   | 'power cut after joining'
   | 'power cut of all'
   | 'server killed'
+  | 'rest'
   | 'upgrade'
   | 'reboot one'
   | 'reboot all'
@@ -124,10 +126,15 @@ export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]):
       },
     );
 
-    if (unit !== undefined)
+    if (unit !== undefined) {
       event('server killed', 'restarts its server after SIGKILL', () =>
         keepingMembers(() => cluster.on(first(), killAndAwaitRestart(unit))),
       );
+
+      event('rest', 'is woken by no sweep while it is sound', () =>
+        restsBetweenSweeps(cluster.world, subject.managers === undefined ? ID : 'managers'),
+      );
+    }
 
     it("serves from its own data on an image where the software's service is enabled", () =>
       cluster.underWrites(way, healthy));
