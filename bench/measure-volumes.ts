@@ -2,7 +2,11 @@
 
 import type { ModifyVolumeRequest } from '@aws-sdk/client-ec2';
 import { refusal } from '../lib/local/ec2/errors.js';
-import { diskFaultAtUsage, diskFaultLines, USABLE_DISK_SHARE } from '../lib/local/models/disk-faults.js';
+import {
+  diskFaultAtUsage,
+  diskFaultStderrLines,
+  USABLE_DISK_SHARE,
+} from '../lib/local/models/disk-faults.js';
 import { simulateDiskMounts } from '../lib/local/models/disks.js';
 import { models } from '../lib/local/models/index.js';
 import type { Figure, Measurement } from './figure.js';
@@ -134,7 +138,7 @@ const runWriters = async (hours: number): Promise<readonly Disk[]> => {
         const output = await software.runOnNode(id, ...call);
         const disk = disks.find(({ instance }) => instance === id);
         const fault = disk && diskFaultAtUsage(mountOf(disk.writer), disk.sizeGib, percentOf(disk));
-        return { ...output, stderr: diskFaultLines(fault) + output.stderr };
+        return { ...output, stderr: diskFaultStderrLines(fault) + output.stderr };
       },
     });
     await plane.toMinute(5_000);

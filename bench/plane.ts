@@ -1,8 +1,8 @@
 import type { ApiMethod, ApiParams, ApiResult, RpcResponse, SpecDocument } from '../lib/app/api-types.js';
 import type { FunctionName, StateMachineName } from '../lib/core/deployment.js';
 import type { LocalControlPlane } from '../lib/local/deploy-local.js';
-import { defaultWorld, withSubnet } from '../lib/local/ec2/world.js';
-import { type ScriptedFaults, scriptedFaults } from '../lib/local/faults/faults.js';
+import { addSubnetToAccount, defaultWorld } from '../lib/local/ec2/world.js';
+import { createRuleBasedFaultInjector, type RuleBasedFaultInjector } from '../lib/local/faults/faults.js';
 import { type LocalCloud, type LocalCloudOptions, startLocalCloud } from '../lib/local/local-cloud.js';
 import { seededRandom } from '../lib/local/seeded-random.js';
 import { stateMachineArn } from '../lib/local/states/local-states.js';
@@ -17,7 +17,7 @@ import type { RateProps } from './environment.js';
 export interface Plane {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly deployed: LocalControlPlane;
   readonly traces: Traces;
   call<M extends ApiMethod>(method: M, params: ApiParams<M>): Promise<ApiResult<M>>;
@@ -64,7 +64,7 @@ export const startPlane = async ({
 }: PlaneOptions = {}): Promise<Plane> => {
   // Calls over HTTP of a thousand lambdas at one instant of virtual time may take long on a busy machine.
   const clock = virtualClock(startsAt, { stallMs: 300_000 });
-  const faults = scriptedFaults(clock, seededRandom(2));
+  const faults = createRuleBasedFaultInjector(clock, seededRandom(2));
   const cloud = await startLocalCloud({
     clock,
     faults,
@@ -72,7 +72,7 @@ export const startPlane = async ({
     pages: 'real',
     eventLatencyMs: 0,
     timing,
-    world: withSubnet(defaultWorld(), {
+    world: addSubnetToAccount(defaultWorld(), {
       id: WIDE_SUBNET,
       vpc: 'vpc-wide',
       zone: 'eu-west-1a',

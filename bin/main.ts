@@ -9,14 +9,14 @@ import { addAbortSignal } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import yoctoSpinner from 'yocto-spinner';
 import type {
-  OpenAsgAccount,
+  AccountResourceReader,
+  AsgAccountConnector,
   OpenSession,
-  ReadAccount,
-  ReadTemplate,
   RunConsole,
   RunLocalCloud,
   ServeMetrics,
   SignText,
+  StackTemplateReader,
 } from '../lib/cli/command.js';
 import type { ProcessIo } from '../lib/cli/io.js';
 import { runCli } from '../lib/cli/run-cli.js';
@@ -72,15 +72,15 @@ const serveMetrics: ServeMetrics = async (options) =>
   (await import('./commands/metrics.js')).serveMetrics(options);
 
 /** Loaded only for `holdfast cloud import`, as the SDK's clients are slow to load. */
-const readAccount: ReadAccount = async (from, documents) =>
+const readAccount: AccountResourceReader = async (from, documents) =>
   (await import('./commands/account.js')).accountOf(from, documents);
 
 /** Loaded only for `holdfast import`. */
-const openAsgAccount: OpenAsgAccount = async (where) =>
+const openAsgAccount: AsgAccountConnector = async (where) =>
   (await import('./commands/asg-account.js')).asgAccount(where);
 
 /** Loaded only for `holdfast cloud deploy`. */
-const readTemplate: ReadTemplate = async (...given) =>
+const readTemplate: StackTemplateReader = async (...given) =>
   (await import('../lib/local/account/template-groups.js')).parseTemplateForLocalCloud(...given);
 
 /** Loaded only for `holdfast group sign`. */

@@ -6,7 +6,7 @@ import type { ApiParams } from '../lib/app/api-types.js';
 import { runDryRuns } from '../lib/app/commit/check/check-launches.js';
 import { finishInterruptedCommit } from '../lib/app/commit/finish-commit.js';
 import { errorForCaller } from '../lib/app/failures/for-caller.js';
-import { runPass } from '../lib/app/pass/run-pass.js';
+import { runReconcilePass } from '../lib/app/pass/run-pass.js';
 import { stepRollout } from '../lib/app/pass/step-rollout.js';
 import type { LambdaInvocation, Runtime } from '../lib/app/runtime.js';
 import { API_PARAMS } from '../lib/config/requests/api-params.js';
@@ -61,7 +61,7 @@ const handleWake = async (runtime: Runtime, body: string, invocation: LambdaInvo
   if (commit !== undefined) return finishInterruptedCommit(runtime, commit, invocation);
   const expected =
     expects === undefined ? {} : { expects: { ...expects, instance: instanceId(expects.instance) } };
-  await runPass(runtime, { group: groupId(group), ...hints, ...expected }, invocation);
+  await runReconcilePass(runtime, { group: groupId(group), ...hints, ...expected }, invocation);
 };
 
 /**

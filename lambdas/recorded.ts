@@ -1,4 +1,4 @@
-import { type FailureRecorderRuntime, failureRecorder } from '../lib/app/failures/failure-recorder.js';
+import { createFailureRecorder, type FailureRecorderRuntime } from '../lib/app/failures/failure-recorder.js';
 import type { FunctionName } from '../lib/core/deployment.js';
 import type { LambdaContext } from './once.js';
 
@@ -11,7 +11,7 @@ export const recorded = <Input, Output>(
   handler: Handler<Input, Output>,
   everyMs?: number,
 ): Handler<Input, Output> => {
-  const record = failureRecorder(runtime, name, everyMs);
+  const record = createFailureRecorder(runtime, name, everyMs);
   return (input, context) =>
     record(runtime.clock.now() + context.getRemainingTimeInMillis(), () => handler(input, context));
 };

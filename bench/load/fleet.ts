@@ -4,8 +4,8 @@ import type { ApiMethod, ApiParams, ApiResult, RpcResponse } from '../../lib/app
 import { ENVIRONMENT_VARIABLES, type FunctionName } from '../../lib/core/deployment.js';
 import { parseEmbeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
 import { deployLocalControlPlane, type LocalControlPlane } from '../../lib/local/deploy-local.js';
-import { defaultWorld, withSubnet } from '../../lib/local/ec2/world.js';
-import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
+import { addSubnetToAccount, defaultWorld } from '../../lib/local/ec2/world.js';
+import { createRuleBasedFaultInjector, type RuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { type LocalCloud, startLocalCloud } from '../../lib/local/local-cloud.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { type VirtualClock, virtualClock } from '../../lib/local/time/clock.js';
@@ -28,7 +28,7 @@ export interface FleetSize {
 export interface Fleet {
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly deployed: LocalControlPlane;
   /** How many wakes failed too often. */
   buried(): number;
@@ -70,7 +70,7 @@ const SUBNETS = ['a', 'b', 'c'].map((letter, index) => ({
 /** Starts it and waits until all groups are whole; from then on calls take time, reads lag and the account has limits. */
 export const startFleet = async ({ groups, size, seed, share }: FleetSize): Promise<Fleet> => {
   const clock = virtualClock(START, { stallMs: 600_000 });
-  const faults = scriptedFaults(clock, seededRandom(seed + 1));
+  const faults = createRuleBasedFaultInjector(clock, seededRandom(seed + 1));
   const failures: string[] = [];
   const cloud = await startLocalCloud({
     clock,
@@ -79,7 +79,7 @@ export const startFleet = async ({ groups, size, seed, share }: FleetSize): Prom
     pages: 'real',
     withoutTable: true,
     eventLatencyMs: EVENT_LATENCY_MS,
-    world: SUBNETS.reduce(withSubnet, defaultWorld()),
+    world: SUBNETS.reduce(addSubnetToAccount, defaultWorld()),
     onError: ({ where, error }) => void failures.push(`${where}: ${error}`),
   });
   const ids = Array.from({ length: groups }, (_none, index) => `group-${index}`);

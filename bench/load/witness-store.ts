@@ -1,5 +1,5 @@
 import { ConflictError } from '../../lib/core/base/errors.js';
-import { withStoreHook } from '../../lib/local/hooked-store.js';
+import { interceptStoreCalls } from '../../lib/local/hooked-store.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 import type { MemoryTable } from '../../test/support/memory-store.js';
 
@@ -34,7 +34,7 @@ export const witnessStore = (
   counts: StoreCounts,
   delay: () => Promise<void>,
 ): GroupStore => {
-  const counted = withStoreHook(store, async (_method, next) => {
+  const counted = interceptStoreCalls(store, async (_method, next) => {
     counts.calls += 1;
     await delay();
     try {

@@ -24,7 +24,7 @@ import { MAX_LAMBDA_MEGABYTES } from '../../lib/infra/functions/holdfast-functio
 import { passRoleStatement } from '../../lib/infra/functions/reconcile.js';
 import { acknowledgeNagFindings } from '../../lib/infra/iam/acknowledge.js';
 import { volumeKeyStatements } from '../../lib/infra/iam/instance-statements.js';
-import { invokeHooksStatements, queueLengthStatements } from '../../lib/infra/iam/statements.js';
+import { allowInvokingHookFunctions, queueLengthStatements } from '../../lib/infra/iam/statements.js';
 
 /** A parameter that lists resources, and the permissions that it grants on them. */
 interface ListParameter {
@@ -64,7 +64,7 @@ const LIST_PARAMETERS: Readonly<Record<string, ListParameter>> = {
     description: 'ARNs of the Lambda functions that groups may name in Hooks',
     pattern: 'arn:[^:]+:lambda:[^:]+:[0-9]+:function:.+',
     functions: [...COMMITTING, 'check-health'],
-    statements: (hookFunctions) => invokeHooksStatements({ hookFunctions }),
+    statements: (hookFunctions) => allowInvokingHookFunctions({ hookFunctions }),
   },
   NetworkInterfaceIds: {
     description: 'IDs of the network interfaces that instances may be launched on, or * for all',

@@ -1,6 +1,6 @@
-import type { ReadAccount } from '../../lib/cli/command.js';
+import type { AccountResourceReader } from '../../lib/cli/command.js';
 import { proxyClientConfig } from '../../lib/cli/target/proxy.js';
 import { accountClients, readReferencedResources } from '../../lib/local/account/read-account.js';
 
-export const accountOf: ReadAccount = (from, documents) =>
+export const accountOf: AccountResourceReader = (from, documents) =>
   readReferencedResources(accountClients({ ...from, ...proxyClientConfig() }), documents);

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import type { OpenSession, SessionTask } from '../../lib/cli/command.js';
+import type { OpenSession, ShellSessionTask } from '../../lib/cli/command.js';
 import { CommandFailure } from '../../lib/cli/failure.js';
 import { forwardNodePort, NODE_ENTRY_SCRIPT_PATH } from '../../lib/local/real/node-port.js';
 import { readSession, sessionScript } from './session-command.js';
@@ -51,7 +51,7 @@ const runInSession = async (start: readonly string[], command: readonly string[]
   );
 };
 
-const onRealNode = async (pid: number, task: SessionTask, signal: AbortSignal): Promise<number> => {
+const onRealNode = async (pid: number, task: ShellSessionTask, signal: AbortSignal): Promise<number> => {
   if (process.getuid?.() !== 0)
     throw new CommandFailure(
       'Refused',

@@ -1,4 +1,4 @@
-import type { SignatureAdmission } from '../core/access/signature.js';
+import type { RevisionSignatureInfo } from '../core/access/signature.js';
 import type { Team } from '../core/access/team.js';
 import {
   API_ALIASES,
@@ -121,7 +121,9 @@ export const invokedTeam = (functionArn: string, teams: readonly Team[] = []): T
 export const signatureExemption = (
   functionArn: string,
   teams: readonly Team[] = [],
-): { readonly unsigned: NonNullable<SignatureAdmission['unsigned']>; readonly team?: Team } | undefined => {
+):
+  | { readonly unsigned: NonNullable<RevisionSignatureInfo['unsigned']>; readonly team?: Team }
+  | undefined => {
   const qualifier = functionArn.split(':')[7];
   if (qualifier === EMERGENCY_ALIAS || qualifier === TEMPLATE_ALIAS) return { unsigned: qualifier };
   const team = teams.find(({ name }) => qualifier === `${TEMPLATE_ALIAS}-${name}`);

@@ -28,7 +28,7 @@ export const whyCannotConverge = (
   const { From, To, FailedRevision, Replaced, Total, Reason, Failure } = Rollout;
   const cause = Failure === undefined || containsMessage(Reason, Failure.Cause) ? '' : `${Failure.Cause}; `;
   const progress = FailedRevision === undefined ? ` (${Replaced} of ${Total} done)` : '';
-  const message = `the update of group "${ID}" from revision ${From} to ${FailedRevision ?? To} ${verdict}: ${cause}${Reason}${progress}${withoutCanaryHint(group)}`;
+  const message = `the update of group "${ID}" from revision ${From} to ${FailedRevision ?? To} ${verdict}: ${cause}${Reason}${progress}${skipCanaryHintText(group)}`;
   return { name: 'UpdateFailed', message };
 };
 
@@ -36,7 +36,7 @@ export const whyCannotConverge = (
  * Returns the hint to resume without a canary, which ends the error of a failed update of a cluster that is down. It is empty if
  * the update has not met an outage.
  */
-export const withoutCanaryHint = ({ ID, Rollout, State, Declared }: GroupView): string => {
+export const skipCanaryHintText = ({ ID, Rollout, State, Declared }: GroupView): string => {
   if (Rollout === undefined || Declared < 2) return '';
   const command = `holdfast ${resumeWithoutCanaryCommand(ID)}`;
   const problems = State.Problems;
@@ -54,7 +54,7 @@ export const withoutCanaryHint = ({ ID, Rollout, State, Declared }: GroupView): 
  * Returns why a converged group does not show that its document works: all its healthy members were adopted, and none has passed
  * the `HealthCheck`. They may still be booting, so `isFinal` is true only once the group reports the problem.
  */
-export const whyAdoptedUnverified = ({
+export const unverifiedAdoptionProblem = ({
   ID,
   Converged,
   Instances,

@@ -2,7 +2,7 @@
 
 import { ConflictError } from '../core/base/errors.js';
 import type { Instant } from '../core/base/ids.js';
-import type { ClusterRefounding, RunningRefounding } from '../core/cluster/identity.js';
+import type { ClusterRecoveryOrRestore, RunningRecoveryOrRestore } from '../core/cluster/identity.js';
 import { groupEvent } from '../core/group/group-event.js';
 import type { GroupRecord } from '../core/group/group-record.js';
 import { isLiveMember } from '../core/member/instance.js';
@@ -27,10 +27,10 @@ const REFOUNDING_EVENTS = {
  * Reads the result of an open recovery or restore from its node.
  * @returns `undefined` while the node may still be at work.
  */
-export const readRefoundingOutcome = async (
+export const readRecoveryOrRestoreOutcome = async (
   { shell, clock, store }: Runtime,
   at: Instant,
-  { group, instance, command }: RunningRefounding,
+  { group, instance, command }: RunningRecoveryOrRestore,
 ): Promise<NodeCommandOutcome | undefined> => {
   const lost = (why: string) => ({ failure: `${instance} ${why}`, warnings: [] });
   if (command === undefined)
@@ -44,9 +44,9 @@ export const readRefoundingOutcome = async (
   return clock.now() < at + LONGEST_COMMAND_MS ? undefined : lost('has reported no result');
 };
 
-export const publishRefoundingOutcome = async (
+export const publishRecoveryOrRestoreOutcome = async (
   runtime: Runtime,
-  { kind, group, instance, does }: RunningRefounding,
+  { kind, group, instance, does }: RunningRecoveryOrRestore,
   { failure, warnings }: NodeCommandOutcome,
 ): Promise<void> => {
   const { succeeded, failed } = REFOUNDING_EVENTS[kind];
@@ -55,7 +55,10 @@ export const publishRefoundingOutcome = async (
   await publishEvents(runtime, [groupEvent(runtime.clock.now(), name, group, reason, { instance })]);
 };
 
-export const closedRefounding = ({ open: _, ...closed }: ClusterRefounding): ClusterRefounding => closed;
+export const markRecoveryOrRestoreFinished = ({
+  open: _,
+  ...closed
+}: ClusterRecoveryOrRestore): ClusterRecoveryOrRestore => closed;
 
 /**
  * Closes the group's open recovery or restore once its node has finished. The write decides which caller publishes the event.
@@ -67,14 +70,14 @@ export const followRecoveryOrRestore = async (
 ): Promise<boolean> => {
   const open = refounding?.open;
   if (refounding === undefined || open === undefined) return false;
-  const outcome = await readRefoundingOutcome(runtime, refounding.at, open);
+  const outcome = await readRecoveryOrRestoreOutcome(runtime, refounding.at, open);
   if (outcome === undefined) return true;
   try {
-    await runtime.store.command(id, { refounding: closedRefounding(refounding) }, { intent });
+    await runtime.store.command(id, { refounding: markRecoveryOrRestoreFinished(refounding) }, { intent });
   } catch (error) {
     if (error instanceof ConflictError) return true;
     throw error;
   }
-  if (open.group === id) await publishRefoundingOutcome(runtime, open, outcome);
+  if (open.group === id) await publishRecoveryOrRestoreOutcome(runtime, open, outcome);
   return false;
 };

@@ -1,6 +1,6 @@
 import type { InstanceId } from '../core/base/ids.js';
 import { lastLine } from '../core/text/last-line.js';
-import type { NodeAnswer } from '../ports/node-shell.js';
+import type { CommandStatusOnNode } from '../ports/node-shell.js';
 
 export interface NodeCommandOutcome {
   readonly failure?: string;
@@ -9,7 +9,7 @@ export interface NodeCommandOutcome {
 
 /** A finished command's failure or warnings. A script warns with a line `holdfast: warning: ...` on standard error. */
 export const nodeCommandOutcome = (
-  answer: Exclude<NodeAnswer, { kind: 'running' }>,
+  answer: Exclude<CommandStatusOnNode, { kind: 'running' }>,
   node: InstanceId,
 ): NodeCommandOutcome => {
   if (answer.kind === 'failed') return { failure: `it failed on ${node}: ${answer.reason}`, warnings: [] };

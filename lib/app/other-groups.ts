@@ -7,11 +7,11 @@ import {
 } from '../core/cluster/shared-cluster.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import type { GroupSummary } from '../ports/group-store.js';
-import { unlessEc2Unavailable } from './commit/unoffered-zones.js';
-import { foundedClusterPath, joinAddresses } from './health/ended-cluster.js';
+import { undefinedIfEc2Unavailable } from './commit/unoffered-zones.js';
+import { clusterAddressesToJoin, clusterPathIfGroupCanFound } from './health/ended-cluster.js';
 import { loadRevision } from './load-revision.js';
 import type { Runtime } from './runtime.js';
-import { unlessGroupDamaged } from './unless-damaged.js';
+import { undefinedIfGroupDamaged } from './unless-damaged.js';
 
 type OtherGroupsRuntime = Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'stack' | 'store' | 'volumes'>;
 
@@ -27,7 +27,7 @@ export const otherGroupRevisions = async (
 ): Promise<readonly Revision[]> => {
   const others = (await runtime.store.list()).filter(({ id }) => !own.includes(id));
   const revisions = await mapConcurrently(READ_AT_ONCE, others, (it) =>
-    unlessGroupDamaged(revisionOf(runtime, it)),
+    undefinedIfGroupDamaged(revisionOf(runtime, it)),
   );
   return revisions.filter((it) => it !== undefined);
 };
@@ -55,17 +55,17 @@ export const otherVoterGroups = async (
   revision: Revision,
   others?: readonly Revision[],
 ): Promise<readonly VoterGroup[]> => {
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined) return [];
   const found: VoterGroup[] = [];
   for (const theirs of others ?? (await otherGroupRevisions(runtime, [revision.spec.id]))) {
-    if (foundedClusterPath(runtime, theirs) !== path) continue;
+    if (clusterPathIfGroupCanFound(runtime, theirs) !== path) continue;
     // The list is eventually consistent.
-    const group = await unlessGroupDamaged(runtime.store.read(theirs.spec.id));
+    const group = await undefinedIfGroupDamaged(runtime.store.read(theirs.spec.id));
     if (group === undefined || group.watch === 'destroyed') continue;
-    const records = (await unlessGroupDamaged(runtime.store.instances(group.id))) ?? [];
+    const records = (await undefinedIfGroupDamaged(runtime.store.instances(group.id))) ?? [];
     const other = { group, revision: theirs, records };
-    if (!(await unlessEc2Unavailable(isVoterGroupAbandoned(runtime, other)))) found.push(other);
+    if (!(await undefinedIfEc2Unavailable(isVoterGroupAbandoned(runtime, other)))) found.push(other);
   }
   return found;
 };
@@ -87,17 +87,17 @@ export const isVoterGroupAbandoned = async (
 };
 
 /** Whether the group's members are in the member list, or can enter it. A copy that needs `Join` and lacks it only waits. */
-export const mayBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
+export const mayGroupBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
   const { spec } = voters.revision;
   const needsJoin = runtime.flavors.find(spec.flavor.plugin)?.sharing?.(spec.flavor.properties)?.needsJoin;
-  return !needsJoin || joinAddresses(runtime, spec).length > 0 || hasGroupJoinedCluster(voters);
+  return !needsJoin || clusterAddressesToJoin(runtime, spec).length > 0 || hasGroupJoinedCluster(voters);
 };
 
 /**
  * Whether two groups run the same cluster software. Groups of different software may name one `Cluster` by mistake, and share no
  * member list.
  */
-export const runSameSoftware = (
+export const groupsRunSameClusterSoftware = (
   { flavors }: Pick<Runtime, 'flavors'>,
   ...pair: [Revision, Revision]
 ): boolean => {

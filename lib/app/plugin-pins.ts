@@ -1,8 +1,12 @@
 import type { LogicalId } from '../core/base/ids.js';
 import { mapConcurrently } from '../core/base/in-flight.js';
 import type { GroupSpec, PreparedFlavorOutputs, Revision } from '../core/spec/group-spec.js';
-import { type PrepareTarget, pinPreparedOutputs, preparedOutputFor } from '../core/spec/prepared.js';
-import type { PreparedBoot, UsedFlavorPlugin } from '../ports/flavor.js';
+import {
+  buildPreparedFlavorOutputs,
+  type FlavorToPrepare,
+  preparedOutputFor,
+} from '../core/spec/prepared.js';
+import type { BootScriptAndTags, UsedFlavorPlugin } from '../ports/flavor.js';
 import type { Runtime } from './runtime.js';
 
 /** The flavor plugins that a group's flavor uses; most groups have none. */
@@ -17,38 +21,38 @@ type PluginGroupSpec = Pick<GroupSpec, 'id' | 'allocation' | 'instance'>;
  * Calls a flavor plugin to prepare one slot of a group.
  * @throws as `FlavorPlugins` does.
  */
-export const prepareSlotByPlugin = (
+export const callFlavorPluginPrepare = (
   { plugins }: Pick<Runtime, 'plugins'>,
   { id, allocation, instance }: PluginGroupSpec,
-  { flavor: { plugin, properties }, slot }: PrepareTarget,
-): Promise<PreparedBoot> =>
+  { flavor: { plugin, properties }, slot }: FlavorToPrepare,
+): Promise<BootScriptAndTags> =>
   plugins.prepare({ plugin, properties }, { group: id, allocation, slot, instance: instance.properties });
 
 /** Calls each flavor plugin to prepare one slot, unless its result is already `known`. */
-export const prepareSlotPins = async (
+export const prepareMissingPluginOutputs = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   spec: PluginGroupSpec & Pick<GroupSpec, 'flavor'>,
   slot: LogicalId | undefined,
   known?: PreparedFlavorOutputs,
 ): Promise<PreparedFlavorOutputs> => {
-  const places = flavorPluginsOf(runtime, spec).map((flavor): PrepareTarget => ({ flavor, slot }));
+  const places = flavorPluginsOf(runtime, spec).map((flavor): FlavorToPrepare => ({ flavor, slot }));
   const missing = places.filter((place) => preparedOutputFor(known, place) === undefined);
-  return pinPreparedOutputs(
+  return buildPreparedFlavorOutputs(
     await mapConcurrently(missing.length, missing, async (place) => ({
       ...place,
-      prepared: await prepareSlotByPlugin(runtime, spec, place),
+      prepared: await callFlavorPluginPrepare(runtime, spec, place),
     })),
   );
 };
 
 /** Prepares a slot that has no pinned plugin result, which happens only when a group returns to a revision older than the pet. */
-export const withMissingPluginPins = async (
+export const addMissingPluginOutputs = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   revision: Revision,
   slot: LogicalId | undefined,
 ): Promise<Revision> => {
   const { spec, pins } = revision;
-  const added = await prepareSlotPins(runtime, spec, slot, pins.prepared);
+  const added = await prepareMissingPluginOutputs(runtime, spec, slot, pins.prepared);
   if (Object.keys(added.by).length === 0) return revision;
   const prepared = {
     inits: { ...pins.prepared?.inits, ...added.inits },

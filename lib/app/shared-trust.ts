@@ -3,7 +3,7 @@
  * `reconcile`.
  */
 
-import { hasEnoughSignatures, type SignatureAdmission } from '../core/access/signature.js';
+import { hasEnoughSignatures, type RevisionSignatureInfo } from '../core/access/signature.js';
 import type { Runtime } from './runtime.js';
 
 /** How long stored keys are valid. Older keys may belong to a control plane that no longer requires signatures. */
@@ -22,7 +22,7 @@ export const storeTrustedKeys = async ({ signers, store, clock, log }: Runtime):
 export const loadSignatureCheck = async ({
   store,
   clock,
-}: Runtime): Promise<(admission: SignatureAdmission) => boolean> => {
+}: Runtime): Promise<(admission: RevisionSignatureInfo) => boolean> => {
   const trust = await store.trust();
   if (trust === undefined) return ({ unsigned }) => unsigned !== 'emergency';
   const isStale = clock.now() > trust.at + TRUSTED_KEYS_VALID_MS;

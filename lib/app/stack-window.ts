@@ -1,5 +1,5 @@
 import type { GroupView } from './api-types.js';
-import type { WaitView } from './views/api-views.js';
+import type { PostponedWorkView } from './views/api-views.js';
 
 /** The causes of replacement that come from a commit. Other causes, such as `Lifetime`, do not delay a deployment. */
 const COMMIT_REPLACEMENT_CAUSES: readonly string[] = ['rollout', 'interface'];
@@ -15,7 +15,7 @@ const UNSETTLED_BUCKETS: readonly string[] = [
 ];
 
 /** Returns the wait, if any, in which a commit's replacements wait for the group's maintenance window. */
-export const maintenanceWindowWait = ({ Waits = [] }: GroupView): WaitView | undefined =>
+export const maintenanceWindowWait = ({ Waits = [] }: GroupView): PostponedWorkView | undefined =>
   Waits.find(({ Reason, Cause }) => Reason === 'window' && COMMIT_REPLACEMENT_CAUSES.includes(Cause));
 
 /** Whether the window stays closed until `deadline`, and no repair or replacement is left that could end before then. */
@@ -29,5 +29,5 @@ export const awaitsOnlyMaintenanceWindow = (group: GroupView, deadline: number):
   );
 };
 
-export const closedWindowText = ({ Until }: WaitView): string =>
+export const closedWindowText = ({ Until }: PostponedWorkView): string =>
   `its maintenance window ${Until === undefined ? 'does not open within a year' : `is closed until ${Until}`}; deploy in the window, or set "wait: false" so that the rollout finishes after the deployment`;

@@ -16,10 +16,10 @@ import {
   tagSetOf,
   tagSetsForLaunch,
 } from '../core/tags/tagging.js';
-import { flavorContext } from './health/ask-flavor.js';
+import { buildFlavorContext } from './health/ask-flavor.js';
 import type { Runtime } from './runtime.js';
 
-export const loadTagSetTags = async (
+export const loadTagsOfTagSet = async (
   { store }: Runtime,
   group: GroupId,
   { source }: TagSet,
@@ -33,7 +33,7 @@ export const instanceAndFlavorTags = (
   slot: LogicalId | undefined,
 ): ResourceTags => {
   const { instance, flavor } = revision.spec;
-  const context = flavorContext(runtime, revision);
+  const context = buildFlavorContext(runtime, revision);
   return {
     ...tagsInProperties(instance.properties),
     ...runtime.flavors.find(flavor.plugin)?.prepare(flavor.properties, context, slot).tags,
@@ -47,7 +47,7 @@ export interface TaggedRevision {
 }
 
 /** Returns the revision once for each tag set that it may be launched with, best first. The result is never empty. */
-export const revisionsWithTagSets = async (
+export const revisionVariantsByTagSet = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain'>,
   tagging: TaggingState,
@@ -56,7 +56,7 @@ export const revisionsWithTagSets = async (
   const { spec } = revision;
   const found: TaggedRevision[] = [];
   for (const set of tagSetsForLaunch(group, tagging)) {
-    const tags = set.id === tagSetId(spec.tags) ? spec.tags : await loadTagSetTags(runtime, spec.id, set);
+    const tags = set.id === tagSetId(spec.tags) ? spec.tags : await loadTagsOfTagSet(runtime, spec.id, set);
     if (tags === spec.tags || tagsFitRevision(runtime, revision, tags ?? {}))
       found.push({ set, revision: { ...revision, spec: { ...spec, tags } } });
   }
@@ -72,7 +72,7 @@ export const revisionsForDryRun = async (
 ): Promise<readonly Revision[]> => {
   const tagging = taggingStateFor(group, declared, runtime.clock.now());
   if (tagging === undefined) return [revision];
-  return (await revisionsWithTagSets(runtime, group, tagging, revision)).map((it) => it.revision);
+  return (await revisionVariantsByTagSet(runtime, group, tagging, revision)).map((it) => it.revision);
 };
 
 /**

@@ -2,7 +2,10 @@ import type { GroupId } from '../core/base/ids.js';
 import type { Runtime } from './runtime.js';
 
 /** Requests a pass after a command. The command's write has marked the group, so the sweep covers for a lost message. */
-export const wakeGroup = async (runtime: Pick<Runtime, 'wakes' | 'log'>, group: GroupId): Promise<void> => {
+export const requestReconcilePass = async (
+  runtime: Pick<Runtime, 'wakes' | 'log'>,
+  group: GroupId,
+): Promise<void> => {
   try {
     await runtime.wakes.send({ group });
   } catch (error) {

@@ -4,7 +4,7 @@ import { EVENT_SOURCE, isChatEvent } from '../core/deployment.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import { eventDetail } from '../core/group/group-event.js';
 import { escapeForChat } from '../core/text/chat-text.js';
-import { withReadableTimes } from '../core/text/readable-times.js';
+import { formatIsoTimesForDisplay } from '../core/text/readable-times.js';
 import type { EventBus, StructuredLog } from '../ports/outbox.js';
 
 /** The batch limit of PutEvents, and the number of concurrent calls. */
@@ -39,7 +39,7 @@ export function eventBridgeBus(options: {
         ...eventDetail(stack, told),
         plainReason: withoutEscapes(reason),
         ...(isChatEvent(event)
-          ? { chatReason: escapeForChat(withoutEscapes(withReadableTimes(reason))) }
+          ? { chatReason: escapeForChat(withoutEscapes(formatIsoTimesForDisplay(reason))) }
           : {}),
         ...(by ? { by } : {}),
       }),

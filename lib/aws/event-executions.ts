@@ -6,7 +6,7 @@ import type { RolloutExecutions, StructuredLog } from '../ports/outbox.js';
  * Requests executions with an event on the default bus, which a rule delivers to `start-rollout`. A failure is only
  * logged, because a missing execution is detected and requested again.
  */
-export function eventBridgeExecutions(options: {
+export function eventBridgeRolloutRequester(options: {
   readonly client: EventBridgeClient;
   /** The control plane's name, on which its rule filters. */
   readonly stack: string;

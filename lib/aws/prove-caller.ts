@@ -13,7 +13,7 @@ interface Presigner {
 const presigns = (signer: object): signer is Presigner => 'presign' in signer;
 
 /** Signs the digest of a request with the client's credentials. Nothing is sent. */
-export const proveCaller = async (
+export const signCallerIdentityProof = async (
   { config }: Pick<LambdaClient, 'config'>,
   digest: string,
   environment: Readonly<Record<string, string | undefined>>,

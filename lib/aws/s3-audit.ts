@@ -6,7 +6,7 @@ import type { RandomSource } from '../ports/random.js';
  * Writes one object for each record, in a folder for each day. A failed write is logged with its key, and does not fail
  * the caller.
  */
-export const s3Audit = (options: {
+export const s3AuditLogWriter = (options: {
   readonly bucket: Pick<ConfigBucket, 'write'>;
   readonly clock: Pick<Clock, 'now'>;
   readonly random: Pick<RandomSource, 'id'>;

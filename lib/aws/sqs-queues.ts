@@ -8,7 +8,7 @@ import { isOutcomeUnknownError } from './lost-answer.js';
  * Reads the message counts of SQS queues. Both counts are approximate for about a minute after a change (SQS Developer Guide,
  * "Message metadata").
  */
-export function sqsQueues(client: SQSClient): QueueDepthReader {
+export function sqsQueueDepthReader(client: SQSClient): QueueDepthReader {
   return {
     messages: async (QueueUrl) => {
       try {

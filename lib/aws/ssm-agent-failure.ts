@@ -2,7 +2,7 @@
 
 import { truncateText } from '../core/text/issue-path.js';
 import type { NodeOutput } from '../ports/flavor.js';
-import type { NodeAnswer } from '../ports/node-shell.js';
+import type { CommandStatusOnNode } from '../ports/node-shell.js';
 
 /** The agent appends this line to the standard error of a script that failed (`runCommands` in `runscript.go`). */
 export const AGENT_FAILURE_LINE = /\n?failed to run commands: [^\n]{0,500}$/;
@@ -19,7 +19,11 @@ const MAX_AGENT_MESSAGE_LENGTH = 200;
  * streams through files on the root disk, so on a full disk they are empty (`commandoutput.go`). If its worker dies, only the
  * step's `Output` has a message (`master.go`); pass that as `stdout`.
  */
-export function detectSsmAgentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnswer | undefined {
+export function detectSsmAgentFailure({
+  exitCode,
+  stdout,
+  stderr,
+}: NodeOutput): CommandStatusOnNode | undefined {
   if (exitCode !== 1 || stderr.length > MAX_AGENT_ERROR_LENGTH) return undefined;
   const isBeforeScript = BEFORE_SCRIPT.test(stderr) && !stderr.trim().includes('\n');
   if (!isBeforeScript && AGENT_FAILURE_LINE.test(stderr.trimEnd())) return undefined;

@@ -1,6 +1,6 @@
 import { type SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
 import { ThrottledError, UnansweredError } from '../core/base/errors.js';
-import { ENVIRONMENT_VARIABLES, TASK_VERSION } from '../core/deployment.js';
+import { ENVIRONMENT_VARIABLES, STATE_MACHINE_INPUT_VERSION } from '../core/deployment.js';
 import type { RolloutExecutions } from '../ports/outbox.js';
 import { isThrottling } from './is-throttling.js';
 import { isOutcomeUnknownError } from './lost-answer.js';
@@ -23,7 +23,7 @@ export function stepFunctionsExecutions(options: {
           `this function does not know the rolling-update machine: ${ENVIRONMENT_VARIABLES.rollingUpdate} is not set`,
         );
       }
-      const input = JSON.stringify({ version: TASK_VERSION, group, rollout, execution });
+      const input = JSON.stringify({ version: STATE_MACHINE_INPUT_VERSION, group, rollout, execution });
       try {
         await client.send(new StartExecutionCommand({ stateMachineArn, name, input }));
       } catch (error) {

@@ -9,7 +9,12 @@ import type { ExitCode } from './exit-code.js';
 import type { ProcessIo } from './io.js';
 import type { Colorizer } from './render/paint.js';
 import type { CloudParams, CloudResult } from './target/cloud-api.js';
-import type { ControlPlaneClient, LabelledTarget, RpcTransport, TargetChoice } from './target/target.js';
+import type {
+  ControlPlaneClient,
+  LabelledControlPlaneClient,
+  RpcTransport,
+  TargetChoice,
+} from './target/target.js';
 
 /** A command's output: text for people, and a document for `--json`. */
 export interface CommandResult {
@@ -39,7 +44,7 @@ export interface CommandArguments {
 }
 
 /** A group of a config document. */
-export interface DocumentGroup {
+export interface GroupInConfigDocument {
   readonly spec: SpecDocument;
   /** Probable mistakes, each with a suggested fix. */
   readonly warnings?: readonly string[];
@@ -48,10 +53,12 @@ export interface DocumentGroup {
 }
 
 /** The groups of a config document, or every mistake in it. `world.ts` provides it, from `parse-group-file.ts`. */
-export type ParseGroups = (
+export type GroupDocumentParser = (
   text: string,
   file: string,
-) => Promise<{ readonly groups: readonly DocumentGroup[] } | { readonly issues: readonly InputIssue[] }>;
+) => Promise<
+  { readonly groups: readonly GroupInConfigDocument[] } | { readonly issues: readonly InputIssue[] }
+>;
 
 /**
  * The source of an instance plugin: Holdfast's own plugin of that name, a module that exports `handler`, or the Unix socket of a
@@ -105,7 +112,7 @@ export type RunLocalCloud = (options: {
  * Reads an account for `holdfast cloud import`: the resources that exist, in the form of `Cloud.Add`, and the missing
  * ones.
  */
-export type ReadAccount = (
+export type AccountResourceReader = (
   from: { readonly profile?: string; readonly region?: string },
   documents: readonly Json[],
 ) => Promise<{
@@ -114,7 +121,7 @@ export type ReadAccount = (
 }>;
 
 /** The account that an Auto Scaling group is in: one of AWS, or the local cloud's, which `call` reaches. */
-export type OpenAsgAccount = (
+export type AsgAccountConnector = (
   where:
     | { readonly kind: 'aws'; readonly profile?: string; readonly region?: string }
     | {
@@ -127,7 +134,7 @@ export type OpenAsgAccount = (
  * Reads a synthesized stack for `holdfast cloud deploy`: the resources that its groups reference, and the groups in
  * creation order. `otherStacks` has the templates whose outputs it may use, by stack.
  */
-export type ReadTemplate = (
+export type StackTemplateReader = (
   template: string,
   region: string,
   otherStacks?: ReadonlyMap<string, string>,
@@ -145,7 +152,7 @@ export interface TemplateGroupResource {
 }
 
 /** The task of `holdfast shell` on an instance. */
-export type SessionTask =
+export type ShellSessionTask =
   | { readonly kind: 'shell' }
   | { readonly kind: 'command'; readonly command: readonly string[] }
   | { readonly kind: 'port'; readonly port: number; readonly localPort: number };
@@ -155,7 +162,7 @@ export type OpenSession = (
   instance: string,
   /** An AWS account, or the init process of a real node of the local cloud. */
   where: { readonly profile?: string; readonly region?: string } | { readonly pid: number },
-  task: SessionTask,
+  task: ShellSessionTask,
   signal: AbortSignal,
 ) => Promise<number>;
 
@@ -209,11 +216,11 @@ export interface CliDependencies {
    * Looks up the resources that documents reference in an AWS account. Absent if there is no local cloud to copy them
    * to.
    */
-  readonly readAccount?: ReadAccount;
-  readonly openAsgAccount?: OpenAsgAccount;
+  readonly readAccount?: AccountResourceReader;
+  readonly openAsgAccount?: AsgAccountConnector;
   /** The account that `holdfast doctor` reads. */
   readonly accountClients?: typeof accountClients;
-  readonly parseGroups: ParseGroups;
+  readonly parseGroups: GroupDocumentParser;
   /** The path of this package's JSON Schema. */
   readonly schemaFile: string;
   /** Absent where there is no local cloud to run. */
@@ -224,7 +231,7 @@ export interface CliDependencies {
   readonly openSession?: OpenSession;
   readonly signText?: SignText;
   /** Absent where there is no local cloud to deploy to. */
-  readonly readTemplate?: ReadTemplate;
+  readonly readTemplate?: StackTemplateReader;
 }
 
 export interface CommandContext {
@@ -241,7 +248,7 @@ export interface CommandContext {
   /** The labels of the selected stacks. */
   readonly stacks: readonly string[];
   /** A separate target for each selected stack. */
-  readonly members: () => Promise<readonly LabelledTarget[]>;
+  readonly members: () => Promise<readonly LabelledControlPlaneClient[]>;
   /** The output's width in columns. */
   readonly width: number;
   /** Standard output is not a terminal, so the rows of tables are not wrapped. */

@@ -9,7 +9,7 @@ const UNKNOWN: ReadonlySet<string> = new Set(['NotFound', 'InvalidInput']);
 const INSTANCE = /^i-/;
 
 /** Adds a suggestion to a failure, if an argument is close to the name of a group or an instance. */
-export async function withNameSuggestion(
+export async function addNameSuggestionToError(
   error: unknown,
   target: () => Promise<ControlPlaneClient>,
   given: CommandArguments,

@@ -12,7 +12,7 @@ interface FolderDrift {
   readonly json: { readonly withoutFile?: readonly string[]; readonly skippedFolders?: readonly string[] };
 }
 
-export async function folderDrift(
+export async function compareFolderWithFleet(
   context: CommandContext,
   { hasFolder, specs, ...skipped }: GroupFiles,
 ): Promise<FolderDrift> {
@@ -34,7 +34,7 @@ export async function folderDrift(
   }
 }
 
-export const withFolderDrift = <Result extends CommandResult>(
+export const appendFolderDriftToResult = <Result extends CommandResult>(
   result: Result,
   { notes, json }: FolderDrift,
 ): Result => ({

@@ -9,7 +9,7 @@ export const WATCH_FLAG: CommandFlag = {
 };
 
 /** Emits a result, and again whenever its JSON changes. The text is not compared, because it contains ages. */
-export async function watchAndPrint(
+export async function printResultOnEveryChange(
   context: CommandContext,
   look: () => Promise<CommandResult>,
 ): Promise<CommandResult> {

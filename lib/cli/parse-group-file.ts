@@ -1,7 +1,7 @@
-import type { ParseGroups } from './command.js';
+import type { GroupDocumentParser } from './command.js';
 
 /** Parses a config document. The schemas are loaded only now, because they take longer to load than most commands run. */
-export const parseGroupFile: ParseGroups = async (text, file) => {
+export const parseGroupFile: GroupDocumentParser = async (text, file) => {
   const [{ parseDocument }, { flavorRegistry }] = await Promise.all([
     import('../config/parse-document.js'),
     import('../flavors/index.js'),

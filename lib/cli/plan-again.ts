@@ -6,7 +6,7 @@ import { CommandFailure } from './failure.js';
 import type { ControlPlaneClient } from './target/target.js';
 
 /** The parameter that ties a command to the group as it was described before the prompt. */
-export const basedOnParamOf = ({
+export const baseRevisionParamOf = ({
   ID,
   Watch,
   Revision,
@@ -15,12 +15,12 @@ export const basedOnParamOf = ({
 });
 
 /** Describes a group before a prompt, and returns that parameter. The group may be absent or destroyed. */
-export const basedOnGroup = async (
+export const readBaseRevisionParam = async (
   target: ControlPlaneClient,
   id: string,
 ): Promise<{ readonly BasedOn: BaseRevisionsByGroup }> => {
   const view = await describeGroupIfExists(target, id);
-  return view === undefined ? { BasedOn: { [id]: baseRevision(undefined) } } : basedOnParamOf(view);
+  return view === undefined ? { BasedOn: { [id]: baseRevision(undefined) } } : baseRevisionParamOf(view);
 };
 
 /** Wraps a command that makes its own plan, so that it starts again if a group was changed during its prompt. */

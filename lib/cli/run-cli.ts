@@ -1,6 +1,6 @@
 import type { CliDependencies, CommandArguments, CommandContext } from './command.js';
 import { CLI_COMMANDS } from './commands/index.js';
-import { withNameSuggestion } from './did-you-mean.js';
+import { addNameSuggestionToError } from './did-you-mean.js';
 import { commandFailureJson, commandFailureText, toCommandFailure } from './failure.js';
 import type { ProcessIo } from './io.js';
 import {
@@ -12,9 +12,9 @@ import {
 } from './options/output-format.js';
 import { readCommandLine } from './program.js';
 import { colorizerFor } from './render/paint.js';
-import { withEscapedOutput } from './render/terminal-text.js';
-import { rpcTarget } from './target/rpc-target.js';
-import { combineTargets } from './target/several-targets.js';
+import { wrapIoWithTerminalEscaping } from './render/terminal-text.js';
+import { controlPlaneClientOverRpc } from './target/rpc-target.js';
+import { combineControlPlaneClients } from './target/several-targets.js';
 import {
   type ControlPlaneClient,
   chooseTargets,
@@ -31,7 +31,7 @@ export async function runCli(
   given: ProcessIo,
   world: CliDependencies,
 ): Promise<number> {
-  const io = withEscapedOutput(given);
+  const io = wrapIoWithTerminalEscaping(given);
   return runCommandLine(argv, io, world, given);
 }
 
@@ -55,7 +55,7 @@ async function runCommandLine(
     checkOutputFormat(given.text('output'));
     const context = contextOf(io, world, format, width, command.readsAccount ? besides(given) : given);
     const result = await command.run(context, given).catch(async (error: unknown) => {
-      throw given.words.length === 0 ? error : await withNameSuggestion(error, context.target, given);
+      throw given.words.length === 0 ? error : await addNameSuggestionToError(error, context.target, given);
     });
     await printResult((result.isDocument && !io.stdout.isTTY ? exact : io).stdout, format, result);
     return result.exitCode ?? 0;
@@ -84,14 +84,14 @@ function contextOf(
     return Promise.all(
       choices().map(async (choice, index) => ({
         label: labels[index] ?? '',
-        target: rpcTarget(await world.connect(choice), { ...world, signal: io.signal }),
+        target: controlPlaneClientOverRpc(await world.connect(choice), { ...world, signal: io.signal }),
       })),
     );
   });
   const target = lazily(async () => {
     const all = await members();
     const [only] = all;
-    return only !== undefined && all.length === 1 ? only.target : combineTargets(all);
+    return only !== undefined && all.length === 1 ? only.target : combineControlPlaneClients(all);
   });
   const quiet = given.flag('quiet');
   return {

@@ -12,7 +12,7 @@ const MAX_SUGGESTED_PATHS = 3;
  * Rewrites the mistake of an unknown key that is valid elsewhere in a group's Properties. The message then suggests the nearest
  * such path before a similar key. The key is not also reported as missing at that path.
  */
-export const withMisplacedKeyHints = (
+export const addMisplacedKeyHints = (
   mistakes: readonly DocumentMistake[],
   properties: JsonObject,
   flavors: FlavorRegistry,

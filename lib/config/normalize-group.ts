@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject, withoutNulls } from '../core/base/json.js';
-import { mapFlavorParts, withNumericVersion } from '../core/spec/flavor-parts.js';
+import { mapFlavorParts, normalizePostgresVersion } from '../core/spec/flavor-parts.js';
 import { normalizeEc2Properties } from './ec2/ec2-meant.js';
 import { propertiesSchema } from './group-schema.js';
 import { coerceToSchema } from './read/as-meant.js';
@@ -31,7 +31,7 @@ export const normalizeGroupProperties = (properties: Json): JsonObject => {
 
 /** Normalizes the version numbers in a flavor, as the config hash also does. */
 const normalizeFlavor = (flavor: Json): Json =>
-  isJsonObject(flavor) ? mapFlavorParts(flavor, withNumericVersion) : flavor;
+  isJsonObject(flavor) ? mapFlavorParts(flavor, normalizePostgresVersion) : flavor;
 
 /**
  * Returns a group's Properties in the form that is stored. The plugins stay as written, because they are hashed. The rest is

@@ -2,7 +2,7 @@ import type { GroupId } from '../core/base/ids.js';
 import type { InputIssue } from '../core/base/issue.js';
 import { isJsonObject, type Json } from '../core/base/json.js';
 import type { GroupSpec } from '../core/spec/group-spec.js';
-import { withThousandsSeparators } from '../core/text/in-figures.js';
+import { formatThousands } from '../core/text/in-figures.js';
 import { type DocumentPath, parsePath, pathText } from '../core/text/issue-path.js';
 import { quotedValue, valueAtPath } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
@@ -48,7 +48,7 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
   const read = parseJsonOrYaml(text, file);
   const length = read.documents.reduce((sum, { value }) => sum + textLength(value), 0);
   if (length > MAX_TEXT_LENGTH) {
-    const message = `has ${withThousandsSeparators(length)} characters of text after its anchors are expanded, and a commit can have ${withThousandsSeparators(MAX_GROUPS_BYTES)} bytes: split it into several files`;
+    const message = `has ${formatThousands(length)} characters of text after its anchors are expanded, and a commit can have ${formatThousands(MAX_GROUPS_BYTES)} bytes: split it into several files`;
     return { ok: false, issues: [{ path: '', message, at: { file, line: 1, column: 1 } }] };
   }
   const issues: InputIssue[] = read.mistakes.map(({ path, message, at }) => ({
@@ -89,7 +89,7 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
     }
   }
   if (seen.size > MAX_GROUPS) {
-    const message = `has ${withThousandsSeparators(seen.size)} groups; a document can have ${withThousandsSeparators(MAX_GROUPS)}: split it into several files`;
+    const message = `has ${formatThousands(seen.size)} groups; a document can have ${formatThousands(MAX_GROUPS)}: split it into several files`;
     issues.unshift({ path: '', message, at: { file, line: 1, column: 1 } });
   }
   const bytes = groups.reduce(
@@ -97,7 +97,7 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
     0,
   );
   if (bytes > MAX_GROUPS_BYTES) {
-    const message = `has groups of ${withThousandsSeparators(bytes)} bytes after its anchors are expanded, and a commit can have ${withThousandsSeparators(MAX_GROUPS_BYTES)}: split it into several files`;
+    const message = `has groups of ${formatThousands(bytes)} bytes after its anchors are expanded, and a commit can have ${formatThousands(MAX_GROUPS_BYTES)}: split it into several files`;
     issues.unshift({ path: '', message, at: { file, line: 1, column: 1 } });
   }
   if (issues.length === 0) return { ok: true, groups: withRemarks(groups, read.warnings) };

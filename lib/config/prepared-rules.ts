@@ -11,7 +11,7 @@ import { KEY_RULES } from './keys/index.js';
 import type { ValidatedFlavorConfig } from './keys/key-rules.js';
 import { normalizeGroupProperties } from './normalize-group.js';
 import { namedInstancePlugin } from './plugin-instance.js';
-import { scriptSizeRule } from './script-size.js';
+import { bootScriptSizeChecker } from './script-size.js';
 
 /** The longest possible names, for measuring a boot script. */
 const MAX_LENGTH_NAMES = { stack: 's'.repeat(128), group: groupId('g'.repeat(128)) };
@@ -19,7 +19,7 @@ const MAX_LENGTH_NAMES = { stack: 's'.repeat(128), group: groupId('g'.repeat(128
 const PATH = ['Flavor', 'Properties'];
 
 /** Checks that the tags and the boot script that a flavor prepares are within an instance's limits. */
-export const preparedBootMistakes = (
+export const bootScriptAndTagLimitMistakes = (
   { flavor, properties, allocation, sizeIssue }: ValidatedFlavorConfig,
   group: JsonObject,
   differsByPet = false,
@@ -86,11 +86,11 @@ export const flavorPluginOutputIssues = (
     properties: spec.flavor.properties,
     allocation,
     flavors,
-    sizeIssue: scriptSizeRule(stored),
+    sizeIssue: bootScriptSizeChecker(stored),
   };
   const bytes = JSON.stringify(prepared).length;
   return [
-    ...preparedBootMistakes(valid, meant, true),
+    ...bootScriptAndTagLimitMistakes(valid, meant, true),
     ...ownTagMistakes(Object.values(prepared.by).flatMap(({ tags }) => Object.keys(tags))),
     ...(parts.some(({ path }) => path !== '') ? shellMistakes(Object.values(prepared.inits)) : []),
     ...KEY_RULES.flatMap((rules) => rules.flavorMistakes?.(meant, valid) ?? []),

@@ -14,7 +14,7 @@ import { instancePluginOf } from '../core/spec/instance-plugin.js';
 import { quotedValue } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import { ec2CapacityPools, ec2TargetGroups } from './ec2/ec2-instance.js';
-import { pinnedInterfacesOf } from './ec2/interface-rules.js';
+import { resolvedInterfacesOfPets } from './ec2/interface-rules.js';
 import { declaredVolumes } from './keys/volumes.js';
 import { parseGroup } from './parse-group.js';
 
@@ -36,7 +36,7 @@ export const revisionFromStoredSpec = (
   const quorum = quorumOf(allocation) ?? (isEmptied ? quorumOf({ kind: 'size', size: 1 }) : undefined);
   const targetGroups = ec2TargetGroups(instance.properties);
   const volumes = declaredVolumes(instance.properties);
-  const interfaces = pinnedInterfacesOf(instance.properties, allocation, stored.pins);
+  const interfaces = resolvedInterfacesOfPets(instance.properties, allocation, stored.pins);
   return {
     number: identity.number,
     specHash: identity.specHash,
@@ -56,7 +56,7 @@ export const revisionFromStoredSpec = (
  * Reports fixed addresses in a group that declares no subnet, where EC2 would pick one. A launch template may name a subnet, which
  * is not checked here.
  */
-export const subnetIssues = (
+export const missingSubnetIssues = (
   logicalIds: readonly LogicalId[],
   { pools, spec }: Pick<Revision, 'pools' | 'spec'>,
 ): readonly InputIssue[] => {
@@ -74,7 +74,7 @@ export const subnetIssues = (
  * Checks the pets' addresses against the subnets' ranges. It reports nothing if no range is known, or the logical IDs
  * are not addresses.
  */
-export const addressIssues = (
+export const addressOutsideSubnetIssues = (
   logicalIds: readonly LogicalId[],
   subnets: readonly Subnet[],
 ): readonly InputIssue[] => {

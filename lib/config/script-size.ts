@@ -21,5 +21,5 @@ const scriptSizeIssue = (script: string): string | undefined => {
  * Returns the check of a boot script's size. A stored spec is not measured: a flavor's part of the script may have grown since the
  * commit, and the group must still load.
  */
-export const scriptSizeRule = (stored: boolean): typeof scriptSizeIssue =>
+export const bootScriptSizeChecker = (stored: boolean): typeof scriptSizeIssue =>
   stored ? () => undefined : scriptSizeIssue;

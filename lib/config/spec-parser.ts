@@ -14,7 +14,7 @@ import { normalizeAllocation } from './normalize-group.js';
 import { parseGroup } from './parse-group.js';
 import { flavorPluginOutputIssues } from './prepared-rules.js';
 import { firstJsonMistake } from './read/check-json.js';
-import { addressIssues, revisionFromStoredSpec, subnetIssues } from './revision-of.js';
+import { addressOutsideSubnetIssues, missingSubnetIssues, revisionFromStoredSpec } from './revision-of.js';
 
 const ALLOCATION_SCHEMA = { properties: { Size: {}, LogicalIDs: {} } };
 
@@ -32,8 +32,8 @@ export const specParser = (flavors: FlavorRegistry): SpecParser => ({
     const { allocation } = revision.spec;
     if (allocation.kind === 'size' || instancePluginOf(revision.spec) !== undefined) return [];
     const issues = [
-      ...subnetIssues(allocation.logicalIds, revision),
-      ...addressIssues(allocation.logicalIds, revision.pins.subnets),
+      ...missingSubnetIssues(allocation.logicalIds, revision),
+      ...addressOutsideSubnetIssues(allocation.logicalIds, revision.pins.subnets),
     ];
     return issues.map((issue) => ({ ...issue, path: `Properties.${issue.path}` }));
   },

@@ -7,7 +7,7 @@ const EC2_COMMAND = /^aws ec2 (start|stop|terminate)-instances --instance-ids (.
  * Gives a button to each step whose AWS CLI command was removed, because the AWS CLI cannot reach the local cloud. `state` still
  * has the commands.
  */
-export const withLocalCloudButtons = (problem: ProblemCard, state: GroupStateView): ProblemCard => ({
+export const addLocalCloudButtonsToSteps = (problem: ProblemCard, state: GroupStateView): ProblemCard => ({
   ...problem,
   next: problem.next.map((step) => {
     const original = state.Problems.flatMap(({ Steps = [] }) => Steps).find(({ Does }) => Does === step.does);

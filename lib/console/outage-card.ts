@@ -1,12 +1,19 @@
 import type { GroupView } from '../app/api-types.js';
 import type { ProblemName } from '../core/problem/problem.js';
 import { truncatedListText } from '../core/text/first-of.js';
-import type { CellBucket, InstanceCell, ProblemCard } from './protocol.js';
+import type { InstanceCell, InstanceCellStatus, ProblemCard } from './protocol.js';
 
 const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
 
 /** The buckets of members that have not caused the outage. */
-const UNAFFECTED: readonly CellBucket[] = ['healthy', 'outdated', 'surplus', 'no-quorum', 'warm', 'later'];
+const UNAFFECTED: readonly InstanceCellStatus[] = [
+  'healthy',
+  'outdated',
+  'surplus',
+  'no-quorum',
+  'warm',
+  'later',
+];
 
 /** The card of a cluster without a quorum, until the control plane reports the outage with its own steps. */
 export const outageCard = (view: GroupView, cells: readonly InstanceCell[]): readonly ProblemCard[] => {

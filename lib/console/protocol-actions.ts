@@ -1,4 +1,4 @@
-import type { FaultSwitch, SetAsideMode, TimelineEvent } from './protocol-views.js';
+import type { FaultSwitch, InstanceExemptionMode, TimelineEvent } from './protocol-views.js';
 
 export interface ActionConsent {
   /** The `basedOn` of each plan that the user has seen, by its `group`. */
@@ -60,7 +60,7 @@ export type ConsoleAction =
       readonly kind: 'set-aside';
       readonly group: string;
       readonly instance: string;
-      readonly as: SetAsideMode;
+      readonly as: InstanceExemptionMode;
       readonly reason: string;
       readonly for: string;
     }
@@ -68,7 +68,7 @@ export type ConsoleAction =
       readonly kind: 'take-back';
       readonly group: string;
       readonly instance: string;
-      readonly as: SetAsideMode;
+      readonly as: InstanceExemptionMode;
     }
   /** Without a group, it freezes the whole fleet. `for` is a duration such as `2h`. */
   | { readonly kind: 'freeze'; readonly group?: string; readonly reason: string; readonly for?: string }

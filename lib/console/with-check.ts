@@ -2,7 +2,10 @@ import type { GroupView, InstanceView } from '../app/api-types.js';
 import type { ClusterHealthCheck } from './cluster-check.js';
 
 /** The view that the next pass will store, if a newer check has found the quorum lost. Every part of the page is drawn from it. */
-export const withFreshQuorumLoss = (view: GroupView, check: ClusterHealthCheck | undefined): GroupView => {
+export const applyQuorumLossFromHealthCheck = (
+  view: GroupView,
+  check: ClusterHealthCheck | undefined,
+): GroupView => {
   const { State, Counts } = view;
   const hasServed = view.Steady !== undefined || Counts.Healthy > 0;
   if (check?.Cluster?.Quorum !== 'lost' || State.NoQuorum || State.NoLeader || !hasServed) return view;

@@ -169,7 +169,7 @@ export interface DrainOrder {
   readonly told?: true;
 }
 
-export const PARTNER_MAJORITY_TEXT = "a healthy majority in the cluster's other groups";
+export const OTHER_GROUPS_MAJORITY_TEXT = "a healthy majority in the cluster's other groups";
 
 /** An order to terminate an instance. It stays open until EC2 shows `shutting-down`, or a plugin's instance is gone. */
 export interface DestroyOrder {
@@ -208,17 +208,17 @@ export const terminatingInstances = (orders: readonly LedgerOrder[]): ReadonlySe
  * A value of `afterRestart` that marks an instance as outdated from its launch on: it has the declared config hash, but the steady
  * revision's images.
  */
-export const BEFORE_RESTART_MARK: Instant = 0;
+export const OUTDATED_AT_LAUNCH_MARK: Instant = 0;
 
 export const launchesOutdatedInstances = (order: LaunchOrder, declared: ConfigHash): boolean =>
   (order.configHash !== undefined && order.configHash !== declared) ||
-  order.afterRestart === BEFORE_RESTART_MARK;
+  order.afterRestart === OUTDATED_AT_LAUNCH_MARK;
 
 /**
  * A launch order that EC2 fulfilled only in part. It stays on record for an hour, so that an instance that appears late is a member
  * at once.
  */
-export interface ClosedLaunchToken {
+export interface PartialLaunchToken {
   readonly token: OrderId;
   readonly at: Instant;
   readonly slot?: LogicalId;
@@ -243,4 +243,4 @@ export const fieldsInheritedFromOrder = ({
 });
 
 /** How long a closed token stays on record. EC2 shows the instances that it has launched within minutes. */
-export const CLOSED_TOKEN_TTL_MS = 3_600_000;
+export const PARTIAL_LAUNCH_TOKEN_TTL_MS = 3_600_000;

@@ -39,7 +39,7 @@ const NAMING: Readonly<Record<string, readonly [property: string, longest: numbe
 };
 
 /** Replaces each token in a value with a text that is as long as the deployed one. It follows references into other stacks. */
-export function withTokensAtDeployedLength(scope: IConstruct, value: unknown, bound: LengthBound): unknown {
+export function replaceTokensWithSizedText(scope: IConstruct, value: unknown, bound: LengthBound): unknown {
   const standard = new DefaultTokenResolver(new StringConcat());
   const resolver: ITokenResolver = {
     resolveString: (fragments, context) => standard.resolveString(fragments, context),
@@ -104,7 +104,7 @@ function referenced({ target, displayName: attribute }: Reference, bound: Length
   if (!CfnResource.isCfnResource(target)) return pseudoParameter(attribute, stack, bound);
   const type = target.cfnResourceType;
   const property = (key: string) =>
-    String(withTokensAtDeployedLength(target, Reflect.get(target, key), bound) ?? '');
+    String(replaceTokensWithSizedText(target, Reflect.get(target, key), bound) ?? '');
   const [partition, region, domain] = ['AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'].map((it) =>
     pseudoParameter(it, stack, bound),
   );

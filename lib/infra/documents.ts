@@ -6,7 +6,7 @@ import { Construct } from 'constructs';
 import { DOCUMENT_PREFIX_KEY, ENVIRONMENT_VARIABLES } from '../core/deployment.js';
 import { CFN_NAMED_DOCUMENTS, packDocumentNames } from '../core/document-names.js';
 import { type BuiltDocument, type DocumentContent, readBuiltDocuments } from './bundles.js';
-import { type ScriptPassage, splitIntoSharedPassages } from './shared-passages.js';
+import { deduplicateScriptSegments, type ScriptTextSegment } from './shared-passages.js';
 
 /**
  * The number of documents that CloudFormation may change in parallel without being throttled by Systems Manager. AWS's
@@ -114,7 +114,7 @@ function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): 
   const scripts = documents.flatMap(({ content }) =>
     content.mainSteps.flatMap(({ inputs }) => inputs.runCommand.slice(-1)),
   );
-  const split = splitIntoSharedPassages(scripts);
+  const split = deduplicateScriptSegments(scripts);
   // The first letter keeps a key from reading as a number in YAML, which `aws cloudformation package` writes.
   const keyOf = (text: string) => `h${hashOf(text, 10)}`;
   const shared = split.flat().flatMap(({ text, isShared }) => (isShared ? [[keyOf(text), text]] : []));
@@ -124,7 +124,7 @@ function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): 
     lazy: false,
   });
   mapping.overrideLogicalId(`Scripts${pathHash(scope)}`);
-  const stored = ({ text, isShared }: ScriptPassage) =>
+  const stored = ({ text, isShared }: ScriptTextSegment) =>
     isShared ? mapping.findInMap('sh', keyOf(text)) : text;
   const joined = new Map(split.map((passages, at) => [scripts[at], Fn.join('\n', passages.map(stored))]));
   return documents.map((document) => ({

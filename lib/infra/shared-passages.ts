@@ -1,5 +1,5 @@
 /** One or more whole lines of a script. */
-export interface ScriptPassage {
+export interface ScriptTextSegment {
   readonly text: string;
   /** Whether the template stores the text once, and scripts refer to it. */
   readonly isShared: boolean;
@@ -15,20 +15,20 @@ const MAX_SHARED_PASSAGES = 200;
 const MAX_PASSAGE_BYTES = 4_096;
 
 /** Splits scripts so that text which several of them contain is stored once. A script is its passages, joined by line breaks. */
-export function splitIntoSharedPassages(scripts: readonly string[]): Split {
+export function deduplicateScriptSegments(scripts: readonly string[]): Split {
   // An app with several control planes asks for the same scripts again.
   const key = JSON.stringify(scripts);
   if (cached?.key !== key) cached = { key, split: splitScripts(scripts) };
   return cached.split;
 }
 
-type Split = readonly (readonly ScriptPassage[])[];
+type Split = readonly (readonly ScriptTextSegment[])[];
 
 let cached: { readonly key: string; readonly split: Split } | undefined;
 
 function splitScripts(scripts: readonly string[]): Split {
   let split = scripts.map((script) =>
-    blocksOf(script).map((text): ScriptPassage => ({ text, isShared: false })),
+    blocksOf(script).map((text): ScriptTextSegment => ({ text, isShared: false })),
   );
   for (let count = 0; count < MAX_SHARED_PASSAGES; count++) {
     const best = bestToShare(split);
@@ -47,7 +47,7 @@ interface Run {
 }
 
 /** The run of unshared blocks that saves the most bytes, if any saves some. */
-function bestToShare(scripts: readonly (readonly ScriptPassage[])[]): readonly string[] | undefined {
+function bestToShare(scripts: readonly (readonly ScriptTextSegment[])[]): readonly string[] | undefined {
   const all = scripts.flatMap((passages) => [
     ...passages.map(({ text, isShared }) => (isShared ? undefined : text)),
     undefined,
@@ -75,7 +75,7 @@ function bestToShare(scripts: readonly (readonly ScriptPassage[])[]): readonly s
   return best?.blocks;
 }
 
-function share(passages: readonly ScriptPassage[], blocks: readonly string[]): ScriptPassage[] {
+function share(passages: readonly ScriptTextSegment[], blocks: readonly string[]): ScriptTextSegment[] {
   const result = [...passages];
   for (let at = 0; at < result.length; at++) {
     if (blocks.every((text, n) => result[at + n]?.text === text && !result[at + n]?.isShared))
@@ -84,8 +84,8 @@ function share(passages: readonly ScriptPassage[], blocks: readonly string[]): S
   return result;
 }
 
-function joinUnshared(passages: readonly ScriptPassage[]): readonly ScriptPassage[] {
-  const joined: ScriptPassage[] = [];
+function joinUnshared(passages: readonly ScriptTextSegment[]): readonly ScriptTextSegment[] {
+  const joined: ScriptTextSegment[] = [];
   for (const passage of passages) {
     const last = joined.at(-1);
     if (last === undefined || last.isShared || passage.isShared) joined.push(passage);

@@ -35,7 +35,7 @@ export const checkSignersProps = unknownPropsCheck<Signers>({
  * Puts the signers into the environment of the functions that need them.
  * @throws an error that lists every invalid setting.
  */
-export const requireSignaturesIn = (
+export const configureSignersOnFunctions = (
   { threshold, keys }: Signers,
   functions: readonly LambdaFunction[],
 ): void => {

@@ -1,7 +1,7 @@
 import { Duration } from 'aws-cdk-lib';
 import { Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { WAKE_MAX_RECEIVES, WAKE_VISIBILITY_SECONDS } from '../core/deployment.js';
+import { WAKE_QUEUE_MAX_RECEIVE_COUNT, WAKE_VISIBILITY_SECONDS } from '../core/deployment.js';
 import { DeadLetters, SHORT_DEAD_LETTER_RETENTION } from './dead-letters.js';
 
 /** The queue that delivers wakes to `reconcile`. */
@@ -12,7 +12,7 @@ export class WakeQueue extends Construct {
   constructor(scope: Construct, id: string) {
     super(scope, id);
     // A moved message expires by the time at which it was first sent (SQS Developer Guide, "Setting-up dead-letter queue retention").
-    const attempts = Duration.seconds(WAKE_MAX_RECEIVES * WAKE_VISIBILITY_SECONDS);
+    const attempts = Duration.seconds(WAKE_QUEUE_MAX_RECEIVE_COUNT * WAKE_VISIBILITY_SECONDS);
     this.deadLetters = new DeadLetters(this, 'DeadLetters', SHORT_DEAD_LETTER_RETENTION.plus(attempts)).queue;
     this.queue = new Queue(this, 'Queue', {
       encryption: QueueEncryption.SQS_MANAGED,
@@ -20,7 +20,7 @@ export class WakeQueue extends Construct {
       visibilityTimeout: Duration.seconds(WAKE_VISIBILITY_SECONDS),
       // A wake older than an hour is useless, because the sweep has woken the group again by then.
       retentionPeriod: Duration.hours(1),
-      deadLetterQueue: { queue: this.deadLetters, maxReceiveCount: WAKE_MAX_RECEIVES },
+      deadLetterQueue: { queue: this.deadLetters, maxReceiveCount: WAKE_QUEUE_MAX_RECEIVE_COUNT },
     });
   }
 }

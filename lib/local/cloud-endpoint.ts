@@ -7,7 +7,7 @@ import { ACCOUNT_RESOURCE_KINDS, addAccountResource, listAccountResourcesOfKind 
 import { ALARM_STATES } from './cloudwatch/alarm.js';
 import { completeMetricIdentity } from './cloudwatch/metric-names.js';
 import { parseFaultRule } from './faults/fault-rule.js';
-import type { ScriptedFaults } from './faults/faults.js';
+import type { RuleBasedFaultInjector } from './faults/faults.js';
 import type { MachineFaults } from './faults/machine-faults.js';
 import type { LocalCloud } from './local-cloud.js';
 import type { SdkOperationHandler } from './route-client.js';
@@ -41,7 +41,7 @@ const FASTEST = 10;
 /** The JSON-RPC endpoint for changing the local account from outside Holdfast, and for injecting faults. */
 export const cloudEndpoint = (
   cloud: LocalCloud,
-  faults: ScriptedFaults,
+  faults: RuleBasedFaultInjector,
   bucket: string,
   machines?: MachineFaults,
   speed?: ClockSpeedControl,

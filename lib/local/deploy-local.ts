@@ -4,7 +4,6 @@ import {
   configTrigger,
   EMERGENCY_ALIAS,
   ENVIRONMENT_VARIABLES,
-  executionTrigger,
   FUNCTION_NAMES,
   FUNCTION_SETTINGS,
   type FunctionName,
@@ -12,13 +11,14 @@ import {
   INSTANCE_TRIGGERS,
   integrationArns,
   RECONCILE_CONCURRENCY,
+  rolloutExecutionTrigger,
   STATE_MACHINE_SETTINGS,
   STATE_MACHINES,
   type StateMachineName,
   SWEEP_PERIOD_SECONDS,
   TEAM_ALIAS_PREFIX,
   TEMPLATE_ALIAS,
-  WAKE_MAX_RECEIVES,
+  WAKE_QUEUE_MAX_RECEIVE_COUNT,
   WAKE_VISIBILITY_SECONDS,
 } from '../core/deployment.js';
 import { PLUGIN_ALIASES } from '../core/spec/instance-rpc.js';
@@ -26,7 +26,7 @@ import type { NodeDocument } from '../ports/flavor.js';
 import type { LambdaHandler } from './lambda/invoke-function.js';
 import type { LocalCloud } from './local-cloud.js';
 import { localArnOf } from './place.js';
-import { withSecretsKey } from './ssm/secrets-key.js';
+import { prependKmsKeyToDocumentScript } from './ssm/secrets-key.js';
 import { stateMachineArn } from './states/local-states.js';
 
 /** One control plane in the local cloud: the names that its functions read from their environment. */
@@ -70,7 +70,7 @@ export const deployLocalControlPlane = async (
   cloud.createQueue(deadLetters);
   const url = cloud.createQueue(wakeQueue, {
     visibilityTimeoutSeconds: WAKE_VISIBILITY_SECONDS,
-    redrive: { deadLetterQueue: deadLetters, maxReceiveCount: WAKE_MAX_RECEIVES },
+    redrive: { deadLetterQueue: deadLetters, maxReceiveCount: WAKE_QUEUE_MAX_RECEIVE_COUNT },
   });
   const secretsKey = localArnOf('kms', `key/${named('secrets')}`);
   const environment = {
@@ -109,7 +109,7 @@ export const deployLocalControlPlane = async (
     return { [ENVIRONMENT_VARIABLES.instancePlugins]: JSON.stringify(Object.fromEntries(arns)) };
   };
   for (const document of documents)
-    cloud.ssm.putDocument(named(document.name), withSecretsKey(document, secretsKey));
+    cloud.ssm.putDocument(named(document.name), prependKmsKeyToDocumentScript(document, secretsKey));
   for (const name of FUNCTION_NAMES) {
     const { timeoutSeconds, memoryMegabytes } = FUNCTION_SETTINGS[name];
     const principal = named(name);
@@ -133,7 +133,7 @@ export const deployLocalControlPlane = async (
       definition: substitutedDefinition(name, named),
     });
   }
-  for (const trigger of [...INSTANCE_TRIGGERS, configTrigger(bucket), executionTrigger(stack)]) {
+  for (const trigger of [...INSTANCE_TRIGGERS, configTrigger(bucket), rolloutExecutionTrigger(stack)]) {
     cloud.addRule({
       name: named(trigger.name),
       pattern: trigger.pattern,

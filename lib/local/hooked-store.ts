@@ -4,7 +4,7 @@ import type { GroupStore } from '../ports/group-store.js';
 export type StoreHook = <T>(method: keyof GroupStore, next: () => Promise<T>) => Promise<T>;
 
 /** Wraps every method of a store in the hook. They are listed by name, so that a missing one is a compile error. */
-export const withStoreHook = (store: GroupStore, hook: StoreHook): GroupStore => ({
+export const interceptStoreCalls = (store: GroupStore, hook: StoreHook): GroupStore => ({
   read: (...given) => hook('read', () => store.read(...given)),
   list: (...given) => hook('list', () => store.list(...given)),
   create: (...given) => hook('create', () => store.create(...given)),

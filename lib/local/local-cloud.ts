@@ -6,7 +6,7 @@ import { type CallLog, createCallLog } from './call-log.js';
 import { type LocalSdkClients, sdkClientsForPrincipal } from './clients.js';
 import { type LocalCloudWatch, localCloudWatch } from './cloudwatch/local-cloudwatch.js';
 import { publishCpuMetrics, publishQueueMetrics, publishTargetGroupMetrics } from './cloudwatch/measures.js';
-import { persistingEc2Handler, persistingExternalChanges } from './disk/keep-ec2.js';
+import { persistAfterExternalEc2Changes, persistingEc2Handler } from './disk/keep-ec2.js';
 import { lockDirectory } from './disk/lock-directory.js';
 import {
   noPersistence,
@@ -16,7 +16,7 @@ import {
 } from './disk/persist.js';
 import { type LocalDynamoDb, localDynamoDb, unavailableDynamoDb } from './dynamodb/local-dynamodb.js';
 import { serialRequestQueue } from './dynamodb/one-at-a-time.js';
-import { withImage } from './ec2/add-to-world.js';
+import { addImageToAccount } from './ec2/add-to-world.js';
 import { type Ec2AccountResources, type Ec2Delays, type LocalEc2, localEc2 } from './ec2/index.js';
 import { type LocalElb, localElb } from './elb/local-elb.js';
 import type { EmittedEvent } from './events/event.js';
@@ -170,7 +170,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
       const { images, publicParameters } = ec2.world();
       const image = resolvePublicImageAlias(name, images);
       if (image && !images.some(({ id }) => id === image.id))
-        ec2.changeWorld((world) => withImage(world, image));
+        ec2.changeWorld((world) => addImageToAccount(world, image));
       return publicParameters?.[name] ?? image?.id;
     },
     changed: flushed('ssm'),
@@ -192,7 +192,7 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   const ec2: LocalEc2 = {
     ...raw,
     answer: persistingEc2Handler(raw.answer, ec2Keeper),
-    others: persistingExternalChanges(raw, ec2Keeper),
+    others: persistAfterExternalEc2Changes(raw, ec2Keeper),
     changeWorld: (change) => {
       raw.changeWorld(change);
       ec2Keeper.flush();

@@ -1,5 +1,5 @@
 import type { Json } from '../core/base/json.js';
-import type { DrainStep, Flavor, FlavorContext, FlavorMember, MemberDeparture } from './flavor.js';
+import type { DrainStep, Flavor, FlavorContext, FlavorMember, MemberLeaveConditions } from './flavor.js';
 
 /** The drain steps that run before a member is terminated, in order. */
 export const drainStepsOf = (
@@ -7,7 +7,7 @@ export const drainStepsOf = (
   properties: Json,
   context: FlavorContext,
   member: FlavorMember,
-  leaving: MemberDeparture,
+  leaving: MemberLeaveConditions,
 ): readonly DrainStep[] => {
   if (flavor.drainSteps !== undefined) return flavor.drainSteps(properties, context, member, leaving);
   const only =

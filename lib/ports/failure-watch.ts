@@ -11,7 +11,7 @@ export interface AwsCallOutcomes {
 }
 
 /** Watches every call to AWS, and limits what a service that hangs can cost (docs/internals/protocol/calls.md). */
-export interface FailureWatch {
+export interface AwsCallMonitor {
   /** Runs one invocation, which Lambda ends at `deadline`. Outside of one, nothing is watched. */
   during<T>(deadline: Instant, work: (outcomes: () => AwsCallOutcomes) => Promise<T>): Promise<T>;
   /** Names the group that this invocation works on. */

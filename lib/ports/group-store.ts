@@ -1,5 +1,5 @@
 import type { Actor } from '../core/access/actor.js';
-import type { SignatureAdmission, TrustedSigners } from '../core/access/signature.js';
+import type { RevisionSignatureInfo, TrustedSigners } from '../core/access/signature.js';
 import type { GroupId, InstanceId, Instant, LaunchHash, SpecHash } from '../core/base/ids.js';
 import type { RateLimit } from '../core/base/rate-limit.js';
 import type { LateCheckCommand, SweepCheckLog } from '../core/group/check-log.js';
@@ -18,16 +18,16 @@ import type { Rollout } from '../core/rollout.js';
 import type { StoredLoadProfile } from '../core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../core/spec/group-spec.js';
 import type { ControlPlaneFailureSeries } from '../core/state/failure.js';
-import type { OpenUpload } from '../core/state/open-upload.js';
+import type { UnfinishedUpload } from '../core/state/open-upload.js';
 import type { LaunchRequest } from './instance-provider.js';
 
 /** The change that a user's command makes to a group's record. A new revision requires the number of the revision that it replaces. */
-export type CommandChange =
+export type UserCommandChange =
   | (GroupChange & { readonly basedOn?: never })
   | (RevisionChange & { readonly basedOn: number });
 
 /** The conditions of a write. An absent field is not checked. */
-export interface WriteGuard {
+export interface GroupWriteCondition {
   /** The lease's fencing number. */
   readonly fence?: number;
   readonly intent?: number;
@@ -62,7 +62,7 @@ export type GroupSummary = Pick<
 
 export const MAX_OPEN_UPLOADS = 100;
 
-export type StoredTrust = TrustedSigners & { readonly at: Instant };
+export type StoredTrustedSigners = TrustedSigners & { readonly at: Instant };
 
 export interface FleetRecord {
   readonly freeze?: Freeze;
@@ -78,7 +78,7 @@ export interface FleetRecord {
  * An accepted commit of several groups. If it is still open after `until`, another invocation writes the remaining
  * groups.
  */
-export interface OpenCommit {
+export interface UnfinishedGroupsCommit {
   readonly id: string;
   /** The time by which the original writer has timed out. */
   readonly until: Instant;
@@ -88,9 +88,9 @@ export interface OpenCommit {
   readonly by?: Actor;
   readonly requestId?: string;
   /** The reason why the commit was admitted, if signatures are required. */
-  readonly admission?: SignatureAdmission;
+  readonly admission?: RevisionSignatureInfo;
   /** Replaces `admission` if the groups come from several files. */
-  readonly admissions?: readonly SignatureAdmission[];
+  readonly admissions?: readonly RevisionSignatureInfo[];
   readonly message?: string;
   /** The stored specs, each with the revision that it replaces, or 0 for a new group. */
   readonly groups: readonly {
@@ -148,7 +148,7 @@ export interface GroupStore extends FailureStore {
   update(
     id: GroupId,
     change: GroupChange,
-    guard: WriteGuard & { readonly fence: number },
+    guard: GroupWriteCondition & { readonly fence: number },
   ): Promise<GroupRecord>;
   /**
    * A user's write, or a fenced write that a pass makes on a user's behalf. It raises `intent`, and also the wake
@@ -157,8 +157,8 @@ export interface GroupStore extends FailureStore {
    */
   command(
     id: GroupId,
-    change: CommandChange,
-    guard: Omit<WriteGuard, 'wake'> & { readonly intent: number },
+    change: UserCommandChange,
+    guard: Omit<GroupWriteCondition, 'wake'> & { readonly intent: number },
   ): Promise<GroupRecord>;
   /**
    * Marks the group for another observation, unless it was marked since the last one began.
@@ -253,16 +253,16 @@ export interface GroupStore extends FailureStore {
   ): Promise<readonly GroupEvent[]>;
 
   /** The open uploads of one file, or of all files with proposals last; at most `MAX_OPEN_UPLOADS`. Strongly consistent. */
-  openUploads(key?: string): Promise<readonly OpenUpload[]>;
+  openUploads(key?: string): Promise<readonly UnfinishedUpload[]>;
   /** Replaces the record of the same file and version. */
-  putOpenUpload(upload: OpenUpload): Promise<void>;
+  putOpenUpload(upload: UnfinishedUpload): Promise<void>;
   /** Succeeds even if the version has no record. */
-  dropOpenUpload(upload: OpenUpload): Promise<void>;
+  dropOpenUpload(upload: UnfinishedUpload): Promise<void>;
 
   /** The commits that are being written, or were interrupted. */
-  openCommits(): Promise<readonly OpenCommit[]>;
+  openCommits(): Promise<readonly UnfinishedGroupsCommit[]>;
   /** Stores a commit under its ID; `undefined` deletes it. */
-  putOpenCommit(id: string, commit: OpenCommit | undefined): Promise<void>;
+  putOpenCommit(id: string, commit: UnfinishedGroupsCommit | undefined): Promise<void>;
   /**
    * Reserves `count` turns under a rate limit, one by default.
    * @returns the time of the last turn, or `undefined` if the wait would be too long.
@@ -270,8 +270,8 @@ export interface GroupStore extends FailureStore {
   joinLine(line: RateLimit, now: Instant, count?: number): Promise<Instant | undefined>;
 
   /** The trusted keys, and when a sweep last stored them; `undefined` if none has. */
-  trust(): Promise<StoredTrust | undefined>;
-  putTrust(trust: StoredTrust): Promise<void>;
+  trust(): Promise<StoredTrustedSigners | undefined>;
+  putTrust(trust: StoredTrustedSigners): Promise<void>;
 
   fleet(): Promise<FleetRecord>;
   /** Sets or clears the fleet's freeze. */

@@ -1,5 +1,5 @@
 /** The user's functions that are invoked when an instance waits for a hook. */
-export interface HookFunctions {
+export interface HookFunctionInvoker {
   /**
    * Invokes a function asynchronously. It may receive the request twice.
    * @throws {NotFoundError} {RefusedError} {ThrottledError} {UnansweredError}

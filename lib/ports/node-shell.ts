@@ -11,7 +11,7 @@ export interface NodeShell {
    */
   start(ids: readonly InstanceId[], command: NodeCommand): Promise<string>;
   /** The command's current state on one node. */
-  read(commandId: string, id: InstanceId): Promise<NodeAnswer>;
+  read(commandId: string, id: InstanceId): Promise<CommandStatusOnNode>;
   /**
    * Reads the answers of a command's `nodes`, by default all. An answer longer than 2,500 characters takes a call of `readWhole`.
    * An instance plugin cannot list a command's nodes, so it needs `nodes`.
@@ -20,10 +20,10 @@ export interface NodeShell {
     commandId: string,
     nodes?: readonly InstanceId[],
     readWhole?: NodeShell['read'],
-  ): Promise<ReadonlyMap<InstanceId, NodeAnswer>>;
+  ): Promise<ReadonlyMap<InstanceId, CommandStatusOnNode>>;
 }
 
-export type NodeAnswer =
+export type CommandStatusOnNode =
   | { readonly kind: 'running' }
   | { readonly kind: 'done'; readonly output: NodeOutput }
   | {

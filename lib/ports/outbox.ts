@@ -64,7 +64,7 @@ export interface StructuredLog {
 }
 
 /** Calls another of our functions and waits for its answer. */
-export interface FunctionCaller {
+export interface InternalFunctionInvoker {
   /** @throws {HoldfastError} with the callee's error name when it failed, `UnansweredError` when it was not reached. */
   call(name: FunctionName, input: unknown): Promise<unknown>;
 }

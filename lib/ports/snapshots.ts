@@ -1,6 +1,6 @@
 import type { GroupId, InstanceId, VolumeId } from '../core/base/ids.js';
 import type { SnapshotDescription } from '../core/volumes/snapshots.js';
-import type { VolumeError, VolumeOutcome } from './volumes.js';
+import type { VolumeCallOutcome, VolumeError } from './volumes.js';
 
 /** The input for one set of snapshots. */
 export interface NewSnapshotSet {
@@ -32,5 +32,5 @@ export interface SnapshotProvider {
   /** The group of this control plane that a snapshot's tags name; `undefined` for any other snapshot, and for none. */
   groupOf(id: string): Promise<string | undefined>;
   /** Deletes a snapshot. One that is gone already counts as deleted. */
-  remove(id: string): Promise<VolumeOutcome>;
+  remove(id: string): Promise<VolumeCallOutcome>;
 }

@@ -1,7 +1,13 @@
 import type { SpecHash } from '../core/base/ids.js';
 import type { InputIssue } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
-import type { GroupSpec, LaunchPool, PinnedValues, Revision, StoredSpec } from '../core/spec/group-spec.js';
+import type {
+  GroupSpec,
+  LaunchPool,
+  Revision,
+  StoredSpec,
+  ValuesResolvedAtCommit,
+} from '../core/spec/group-spec.js';
 
 export interface ParsedSpec {
   readonly spec: GroupSpec;
@@ -30,7 +36,7 @@ export interface SpecParser {
   prepared(revision: Revision, stored?: boolean): readonly InputIssue[];
   allocation(allocation: unknown): ParseResult<GroupSpec['allocation']>;
   /** The capacity pools for an instance plugin's properties, in order of preference. The list is never empty. */
-  pools(properties: Json, pins: PinnedValues): readonly LaunchPool[];
+  pools(properties: Json, pins: ValuesResolvedAtCommit): readonly LaunchPool[];
   /** Validates an instance plugin's properties without a group. */
   instanceProperties(properties: unknown): readonly InputIssue[];
 }

@@ -24,7 +24,7 @@ export interface LocalProvider {
 }
 
 /** The guarantees of the local providers: guests run the agent of `guest/`, and a name is claimed atomically. */
-export const GUEST_PROVIDER_PROMISES: ProviderPromises = {
+export const LOCAL_PROVIDER_GUARANTEES: ProviderPromises = {
   uniqueNames: true,
   address: true,
   nodeFile: true,

@@ -1,4 +1,4 @@
-import { accountClients, withReadCache } from '../../lib/cli/doctor/account.js';
+import { accountClients, addReadCacheToClients } from '../../lib/cli/doctor/account.js';
 import { checkNetwork } from '../../lib/cli/doctor/check-network.js';
 import { diagnoseAccount, ec2SpecsOf } from '../../lib/cli/doctor/diagnose.js';
 import type { DoctorFinding } from '../../lib/cli/doctor/finding.js';
@@ -41,7 +41,7 @@ export async function checkAccount(
   if (options.subnets.length === 0) return { region, findings: own };
   // The run's security group does not exist yet.
   const inSubnets = network.subnets.map((SubnetId) => group('ledger', 1, withAgent, { SubnetId }));
-  const routes = await checkNetwork(withReadCache(clients), ec2SpecsOf(inSubnets), {
+  const routes = await checkNetwork(addReadCacheToClients(clients), ec2SpecsOf(inSubnets), {
     checksSecurityGroups: false,
   });
   return { region, findings: [...own.filter(({ check }) => check !== 'network'), ...routes] };

@@ -1,6 +1,6 @@
 import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { dryRunLaunch } from '../../lib/aws/ec2/dry-run.js';
-import { pinResolver } from '../../lib/aws/ec2/pin-resolver.js';
+import { ec2LaunchValueResolver } from '../../lib/aws/ec2/pin-resolver.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import type { Clients } from './clients.js';
 import { isDenial } from './denial.js';
@@ -55,7 +55,7 @@ export async function askDryRuns(asked: Asked & Made): Promise<void> {
   ).Properties;
   for (const launch of LAUNCHES)
     await ask(asked, titleOf(launch), async () => {
-      const { images } = await pinResolver(clients).resolve({ RunInstancesInput });
+      const { images } = await ec2LaunchValueResolver(clients).resolve({ RunInstancesInput });
       const change = await launch.change(clients.ec2);
       if (change === undefined) return 'not available here';
       const request = { ...RunInstancesInput, ImageId: images[RunInstancesInput.ImageId] ?? '', ...change };

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { ownPackage } from '../../bin/commands/own-package.js';
 import { runCli } from '../../lib/cli/run-cli.js';
-import { rpcTarget } from '../../lib/cli/target/rpc-target.js';
+import { controlPlaneClientOverRpc } from '../../lib/cli/target/rpc-target.js';
 import type { ControlPlaneClient } from '../../lib/cli/target/target.js';
 import { realCliDependencies } from '../../lib/cli/world.js';
 
@@ -15,7 +15,7 @@ export interface Plane {
 export async function planeOf(stack: string, signal: AbortSignal): Promise<Plane> {
   const world = realCliDependencies(ownPackage());
   const transport = await world.connect({ kind: 'stack', stack });
-  const { call } = rpcTarget(transport, { ...world, signal });
+  const { call } = controlPlaneClientOverRpc(transport, { ...world, signal });
   return {
     call,
     holdfast: async (...words) => {

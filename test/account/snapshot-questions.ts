@@ -9,7 +9,7 @@ import {
   type EC2Client,
   type InstanceSpecification,
 } from '@aws-sdk/client-ec2';
-import { accountClients, readServiceQuota, withReadCache } from '../../lib/cli/doctor/account.js';
+import { accountClients, addReadCacheToClients, readServiceQuota } from '../../lib/cli/doctor/account.js';
 import { assumeRole } from './assume-role.js';
 import { ec2As, errorName, errorText } from './clients.js';
 import { isDenial } from './denial.js';
@@ -124,7 +124,7 @@ export async function askOfSnapshots(life: Life): Promise<void> {
   const launch = (input: object) => commit(life, DISKS, oneDocument(life, DISKS, input));
   const member = async () => (await membersOf(plane, DISKS))[0] ?? '';
   await ask(life, 'snapshotsQuota', async () =>
-    readServiceQuota(withReadCache(await accountClients({})), 'ebs', SNAPSHOTS_QUOTA),
+    readServiceQuota(addReadCacheToClients(await accountClients({})), 'ebs', SNAPSHOTS_QUOTA),
   );
   await ask(life, 'snapshotPrice', async () => snapshotPrice(await ec2.config.region(), process.env));
   await step(

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { DataCause } from '../../lib/core/problem/cause.js';
+import type { DataCauseKind } from '../../lib/core/problem/cause.js';
 import { scriptedNodes } from '../support/leader-group.js';
 import { postgresGroup } from '../support/postgres-group.js';
 import { pets } from '../support/scenario/scenario-specs.js';
@@ -29,7 +29,7 @@ const stuck = (world: World, address: string, reason: string, Copying: boolean) 
   return () => world.cloud.ssm.useNodes(models);
 };
 
-export const DATA_STORIES: Stories<DataCause> = {
+export const DATA_STORIES: Stories<DataCauseKind> = {
   'stale-data': {
     group,
     begin: async (world) => {

@@ -5,8 +5,8 @@ import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { CLUSTER_ADVICE } from '../../lib/core/state/advice/cluster-advice.js';
 import { LEADER_ADVICE } from '../../lib/core/state/advice/leader-advice.js';
-import type { AdviceStep, GroupAdviceFacts } from '../../lib/core/state/advice/step.js';
-import { ADVICE_BY_CAUSE, stepsForProblem } from '../../lib/core/state/advice/steps-for.js';
+import type { AdviceStep, GroupAdviceContext } from '../../lib/core/state/advice/step.js';
+import { ADVICE_BY_CAUSE, adviceForProblem } from '../../lib/core/state/advice/steps-for.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { storedCause } from '../core/state/stored-causes.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
@@ -94,7 +94,7 @@ const ADDED: Readonly<Record<string, Json>> = {
 
 const stepsOf = (
   kinds: readonly string[],
-  where: GroupAdviceFacts,
+  where: GroupAdviceContext,
   instance: string,
   resource?: string,
 ): readonly AdviceStep[] =>
@@ -112,7 +112,7 @@ const stepsOf = (
       // The count of a rollback is an earlier `Size`, which these pets do not have.
       const count = kind === 'rolled-back' ? undefined : 3;
       const cause = storedCause(kind, { resource: named, instances: instance, count, offers });
-      return stepsForProblem({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
+      return adviceForProblem({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
     }),
   );
 

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
-import type { GroupCause } from '../../lib/core/problem/cause.js';
+import type { GroupCauseKind } from '../../lib/core/problem/cause.js';
 import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 import { denyTags } from '../support/tag-policy.js';
@@ -61,7 +61,7 @@ const update = (image: string, Updating: Json, step: string): Ec2Story => ({
 
 export const FREEZE = freeze({ ID }, `thaw ${ID}`);
 
-export const GROUP_STORIES: Stories<GroupCause> = {
+export const GROUP_STORIES: Stories<GroupCauseKind> = {
   frozen: FREEZE,
   'fleet-frozen': freeze({}, 'thaw'),
   'observe-only': {

@@ -1,5 +1,5 @@
 import { AttachVolumeCommand, CreateVolumeCommand } from '@aws-sdk/client-ec2';
-import type { LaunchCause } from '../../lib/core/problem/cause.js';
+import type { LaunchCauseKind } from '../../lib/core/problem/cause.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import { completed } from '../support/completed.js';
 import { age } from '../support/scenario/scenario-images.js';
@@ -96,7 +96,7 @@ const windowed = (ImageId: string, Cron: string) =>
     properties: { Updating: { MaintenanceWindows: [{ Cron, Duration: '4h' }] } },
   });
 
-export const LAUNCH_STORIES: Stories<LaunchCause> = {
+export const LAUNCH_STORIES: Stories<LaunchCauseKind> = {
   'reservation-unusable': [
     refusedUntil('InvalidCapacityReservationId.NotFound', 'reservation'),
     {

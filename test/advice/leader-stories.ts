@@ -1,4 +1,4 @@
-import type { LeaderCause } from '../../lib/core/problem/cause.js';
+import type { LeaderCauseKind } from '../../lib/core/problem/cause.js';
 import { leaderGroup, leadingAlone, scriptedNodes } from '../support/leader-group.js';
 import { postgresGroup } from '../support/postgres-group.js';
 import { clusterOf, leaderIn } from '../support/scenario/scenario-clusters.js';
@@ -39,7 +39,7 @@ const withoutEtcd = (stdout: string) =>
     'exit 28\nerror holdfast: Patroni cannot reach etcd\noutput {"Obstacle":"etcd"}',
   );
 
-export const LEADER_STORIES: Stories<LeaderCause> = {
+export const LEADER_STORIES: Stories<LeaderCauseKind> = {
   'no-leader': [
     {
       group,

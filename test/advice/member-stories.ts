@@ -1,5 +1,5 @@
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
-import type { MemberCause } from '../../lib/core/problem/cause.js';
+import type { MemberCauseKind } from '../../lib/core/problem/cause.js';
 import { ageRefusedMoves } from '../support/scenario/scenario-moves.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { failZone, reclaimSpot } from '../support/shared-failures.js';
@@ -14,7 +14,7 @@ const workers = cattle('agents', 2, { plugin: 'swarm/worker', flavor: { Cluster:
 const DESTROY = `group destroy-instance ${ID}`;
 const mayLoseData = () => true;
 
-export const MEMBER_STORIES: Stories<MemberCause> = {
+export const MEMBER_STORIES: Stories<MemberCauseKind> = {
   'members-failing': {
     begin: async (world) => {
       const arn = world.cloud.elb.createTargetGroup({ name: 'public' });

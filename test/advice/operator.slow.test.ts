@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import type { CauseKind } from '../../lib/core/problem/cause.js';
-import { rollbackStep } from '../../lib/core/state/advice/step.js';
+import { adviceToRollBack } from '../../lib/core/state/advice/step.js';
 import { ADVICE_BY_CAUSE } from '../../lib/core/state/advice/steps-for.js';
 import { EVERY_CAPABILITY } from '../support/memory-instances.js';
 import { onPlugin, pluginPlane } from '../support/plugin-plane.js';
@@ -115,7 +115,7 @@ scenario(
     onTestFinished(() => void Object.assign(ADVICE_BY_CAUSE, original));
     const frozen: typeof ADVICE_BY_CAUSE.frozen = (it) => [
       ...original.frozen(it),
-      rollbackStep({ ...it, canRollBack: true }),
+      adviceToRollBack({ ...it, canRollBack: true }),
     ];
     Object.assign(ADVICE_BY_CAUSE, { frozen });
     await expect(followAdvice(world, await begin(world, 'frozen', FREEZE))).rejects.toThrow(

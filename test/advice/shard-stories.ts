@@ -1,4 +1,4 @@
-import type { ShardCause } from '../../lib/core/problem/cause.js';
+import type { ShardCauseKind } from '../../lib/core/problem/cause.js';
 import { editLists } from '../support/cluster-faults.js';
 import { foundStore } from '../support/scenario/scenario-shards.js';
 import { type LeaveCommand, shardedGroup } from '../support/sharded-store.js';
@@ -17,7 +17,7 @@ const scaleIn = async (world: World, copyMinutes: number, Leave: LeaveCommand = 
   return store;
 };
 
-export const SHARD_STORIES: Stories<ShardCause> = {
+export const SHARD_STORIES: Stories<ShardCauseKind> = {
   'shard-unavailable': {
     begin: async (world) => {
       const store = editLists(world, (list) => ({ ...list, Complete: false }));

@@ -3,7 +3,7 @@ import { task } from '../../lambdas/group-api.js';
 import { systemClock as clock } from '../../lambdas/system.js';
 import { invokedAlias, neededAlias } from '../../lib/app/api-access.js';
 import type { Runtime } from '../../lib/app/runtime.js';
-import { sdkFailureWatch } from '../../lib/aws/calls/sdk-failure-watch.js';
+import { watchSdkClientsForFailures } from '../../lib/aws/calls/sdk-failure-watch.js';
 
 const FUNCTION = 'arn:aws:lambda:eu-west-1:123456789012:function:group-api';
 
@@ -12,7 +12,7 @@ const refusalBy = async (arn: string, method: string, params: object) => {
   const context = { invokedFunctionArn: arn, awsRequestId: 'r', getRemainingTimeInMillis: () => 1_000 };
   const answer = await task({
     clock,
-    failures: sdkFailureWatch([], clock),
+    failures: watchSdkClientsForFailures([], clock),
     log: { error: () => {} },
   } as unknown as Runtime)({ jsonrpc: '2.0', id: 1, method, params }, context);
   return 'error' in answer ? answer.error : undefined;

@@ -35,7 +35,8 @@ const watchWrites = ({ path, text }: SourceFile): readonly string[] => {
 const EVIDENCE = ['finished', 'tried', 'untried'];
 /** A member and a plan have flags with these names. Any other receiver or type counts as a group's record. */
 const OTHER_RECEIVERS = /^(entry|input|moved|plan)$/;
-const OTHER_TYPES = /\}: (Pick<)?(ClassifiedMember|MemberStanding|Plan|RolloutStep|AdvanceRolloutInput)\b/;
+const OTHER_TYPES =
+  /\}: (Pick<)?(ClassifiedMember|DerivedMemberState|Plan|RolloutStep|AdvanceRolloutInput)\b/;
 
 const evidenceReads = ({ path, text }: SourceFile): readonly string[] => {
   const found: Node[] = [];

@@ -13,7 +13,7 @@ const decisions = sourceFiles(['lib/core'], /\.ts$/).filter(
 /** The functions that set a timer when they get the clock. */
 const TIMED = new Set([
   'hasReached',
-  'readTimedState',
+  'readStateAndSetTimer',
   ...decisions.flatMap(({ text }) =>
     [...text.matchAll(/const (\w+) = \((?:(?!=>|;)[\s\S])*?\bnow: ClockOrInstant\b/g)].map(
       ([, name]) => name,

@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { LambdaClient } from '@aws-sdk/client-lambda';
 import { describe, expect, it } from 'vitest';
-import { proveCaller } from '../../lib/aws/prove-caller.js';
+import { signCallerIdentityProof } from '../../lib/aws/prove-caller.js';
 import { stsCallerVerifier } from '../../lib/aws/sts-callers.js';
 import { requestDigest, stsEndpoint } from '../../lib/core/access/caller-proof.js';
 
@@ -66,7 +66,7 @@ describe('caller verification', () => {
     'returns the identity that signed the request, with %j',
     async (more) => {
       const { callers, state } = world();
-      const proof = await proveCaller(client(more), digest, {});
+      const proof = await signCallerIdentityProof(client(more), digest, {});
       expect(await callers.prove(proof, digest)).toBe(ARN);
       expect(state.asked[0]?.host).toBe('sts.eu-west-1.amazonaws.com');
     },
@@ -77,7 +77,7 @@ describe('caller verification', () => {
     ['another function', requestDigest('other-fn', request)],
   ])('verifies no identity for %s', async (_, other) => {
     const { callers } = world();
-    const proof = await proveCaller(client(), digest, {});
+    const proof = await signCallerIdentityProof(client(), digest, {});
     expect(await callers.prove(proof, requestDigest('api-fn', request))).toBe(ARN);
     expect(await callers.prove(proof, other)).toBeUndefined();
   });
@@ -86,7 +86,7 @@ describe('caller verification', () => {
     const { callers, state } = world(() => {
       throw new Error('no way out');
     });
-    const proof = await proveCaller(client(), digest, {});
+    const proof = await signCallerIdentityProof(client(), digest, {});
     for (const now of [0, 59_999, 60_000]) {
       state.now = now;
       expect(await callers.prove(proof, digest)).toBeUndefined();

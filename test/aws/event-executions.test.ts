@@ -1,7 +1,7 @@
 import { EventBridgeClient, PutEventsCommand } from '@aws-sdk/client-eventbridge';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, expect, test } from 'vitest';
-import { eventBridgeExecutions } from '../../lib/aws/event-executions.js';
+import { eventBridgeRolloutRequester } from '../../lib/aws/event-executions.js';
 import { groupId, rolloutId } from '../../lib/core/base/ids.js';
 import { recordingLog } from './recording-log.js';
 
@@ -14,7 +14,7 @@ const execution = { group: groupId('web'), rollout: rolloutId('r-1'), execution:
 test('it requests an execution under our source, naming the control plane', async () => {
   events.on(PutEventsCommand).resolves({ Entries: [{}] });
   const { log, lines } = recordingLog();
-  await eventBridgeExecutions({ client, stack: 'prod', log }).start(execution);
+  await eventBridgeRolloutRequester({ client, stack: 'prod', log }).start(execution);
   expect(events.commandCalls(PutEventsCommand).map((call) => call.args[0].input.Entries)).toEqual([
     [
       {
@@ -33,7 +33,7 @@ test('it logs a rejected event instead of failing the pass', async () => {
     .resolvesOnce({ FailedEntryCount: 1, Entries: [{ ErrorCode: 'ThrottlingException' }] })
     .rejects(Object.assign(new Error('down'), { name: 'ServiceUnavailable' }));
   const { log, lines } = recordingLog();
-  const executions = eventBridgeExecutions({ client, stack: 'prod', log });
+  const executions = eventBridgeRolloutRequester({ client, stack: 'prod', log });
   await executions.start(execution);
   await executions.start(execution);
   expect(lines.map(({ level, fields }) => [level, fields])).toEqual([

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { addAccountResource } from '../../lib/local/account/account.js';
 import { readReferencedResources } from '../../lib/local/account/read-account.js';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { aCloud } from '../local/a-cloud.js';
 import { documentOf, type Given, run } from './world.js';
 
 const anAccount = async () => {
   const cloud = await aCloud({ withoutTable: true });
-  const endpoint = cloudEndpoint(cloud, scriptedFaults(cloud.clock, seededRandom(1)), 'config');
+  const endpoint = cloudEndpoint(cloud, createRuleBasedFaultInjector(cloud.clock, seededRandom(1)), 'config');
   const given: Given = {
     connect: async () => ({ name: 'local cloud', send: (request) => endpoint(request) }),
   };

@@ -1,7 +1,7 @@
 import { DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 import { describe, expect, it } from 'vitest';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { aCloud } from '../local/a-cloud.js';
 import { documentOf, run } from './world.js';
@@ -9,7 +9,11 @@ import { documentOf, run } from './world.js';
 describe('holdfast cloud alarm, on the local cloud', () => {
   const local = async () => {
     const cloud = await aCloud();
-    const endpoint = cloudEndpoint(cloud, scriptedFaults(cloud.clock, seededRandom(1)), 'config');
+    const endpoint = cloudEndpoint(
+      cloud,
+      createRuleBasedFaultInjector(cloud.clock, seededRandom(1)),
+      'config',
+    );
     const connect = async () => ({ name: 'local cloud', send: (request: unknown) => endpoint(request) });
     return { cloud, connect };
   };

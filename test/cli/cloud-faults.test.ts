@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { aCloud } from '../local/a-cloud.js';
 import { documentOf, type Given, run } from './world.js';
@@ -8,7 +8,11 @@ import { documentOf, type Given, run } from './world.js';
 describe('holdfast cloud fault, on the local cloud', () => {
   const local = async (): Promise<Pick<Given, 'connect'>> => {
     const cloud = await aCloud();
-    const endpoint = cloudEndpoint(cloud, scriptedFaults(cloud.clock, seededRandom(1)), 'config');
+    const endpoint = cloudEndpoint(
+      cloud,
+      createRuleBasedFaultInjector(cloud.clock, seededRandom(1)),
+      'config',
+    );
     return { connect: async () => ({ name: 'local cloud', send: (request) => endpoint(request) }) };
   };
   const LINE = 'cloud fault no-capacity zone=3 times=0 colour=red';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterReport, SurvivorView } from '../../lib/app/views/cluster-report.js';
+import type { ClusterReport, RecoveryCandidateView } from '../../lib/app/views/cluster-report.js';
 import { blocked, groupLine, groupView, instanceView } from './views.js';
 import { type Answers, ApiError, documentOf, type Given, run, widest } from './world.js';
 
@@ -16,7 +16,7 @@ const GONE = instanceView({ ID: 'i-4', State: 'terminated' });
 const answersOf = (
   cluster: ClusterReport | undefined,
   instances = [ONE, GONE],
-  Survivors?: readonly SurvivorView[],
+  Survivors?: readonly RecoveryCandidateView[],
 ): Answers => ({
   'Flavor.Healthy': () => ({
     Instances: instances.map(({ ID }) => ({

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { readSession, sessionScript } from '../../bin/commands/session-command.js';
-import type { SessionTask } from '../../lib/cli/command.js';
+import type { ShellSessionTask } from '../../lib/cli/command.js';
 import { ROOT } from '../architecture/source-files.js';
 import { testFolder } from '../support/test-folder.js';
 
@@ -34,7 +34,7 @@ writeFileSync(join(folder, 'aws'), AWS, { mode: 0o755 });
 const SESSION = `import { openSession } from ${JSON.stringify(join(ROOT, 'bin/commands/session.ts'))};
 process.exitCode = await openSession('i-1', { region: 'eu-west-1' }, JSON.parse(process.argv[1]), new AbortController().signal);`;
 
-const session = (task: SessionTask) =>
+const session = (task: ShellSessionTask) =>
   new Promise<{ exitCode: unknown; stdout: Buffer; stderr: string }>((resolve) => {
     const env = { ...process.env, PATH: `${folder}:${process.env.PATH}` };
     const args = [

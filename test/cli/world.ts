@@ -5,7 +5,7 @@ import {
   RPC_CODES,
   type RpcRequest,
 } from '../../lib/app/api-types.js';
-import type { CliDependencies, ParseGroups } from '../../lib/cli/command.js';
+import type { CliDependencies, GroupDocumentParser } from '../../lib/cli/command.js';
 import type { ProcessIo } from '../../lib/cli/io.js';
 import { runCli } from '../../lib/cli/run-cli.js';
 import type { CloudMethod, CloudParams, CloudResult } from '../../lib/cli/target/cloud-api.js';
@@ -40,7 +40,7 @@ export interface Given {
   /** Terminals without a person: only how things look. */
   readonly tty?: boolean;
   readonly columns?: number;
-  readonly parseGroups?: ParseGroups;
+  readonly parseGroups?: GroupDocumentParser;
   readonly runLocalCloud?: CliDependencies['runLocalCloud'];
   readonly runConsole?: CliDependencies['runConsole'];
   readonly serveMetrics?: CliDependencies['serveMetrics'];
@@ -228,7 +228,7 @@ function answer(answers: Answers, request: RpcRequest): unknown {
 }
 
 /** Every group of `{"groups": {…}}`, unchecked; the real parser has tests of its own. */
-const plainGroups: ParseGroups = async (text) => ({
+const plainGroups: GroupDocumentParser = async (text) => ({
   groups: Object.entries(JSON.parse(text).groups).map(([ID, group]) => ({
     spec: { ID, Properties: Object(group).Properties },
     at: () => ({ line: 1, column: 1 }),

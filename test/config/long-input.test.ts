@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseJsonOrYaml } from '../../lib/config/read/read-text.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { withoutFollowOnMistakes } from '../../lib/core/text/schema-issues.js';
+import { dropFollowOnMistakes } from '../../lib/core/text/schema-issues.js';
 import { goodProperties, issuesOf, mistakesIn } from './group-text.js';
 
 const withCommand = (key: string, Command: string): Json => ({
@@ -44,7 +44,7 @@ describe('long input', () => {
         { path: counted([index, 'Nme']), message: 'unknown key', meant: 'Name' },
         { path: counted([index, 'Name']), message: 'is missing' },
       ]).flat();
-      expect(withoutFollowOnMistakes(mistakes, [])).toHaveLength(count);
+      expect(dropFollowOnMistakes(mistakes, [])).toHaveLength(count);
       return reads;
     };
     expect(steps(400)).toBe(4 * steps(100));

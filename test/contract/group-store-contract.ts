@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { groupId } from '../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { CommandChange, GroupStore } from '../../lib/ports/group-store.js';
+import type { GroupStore, UserCommandChange } from '../../lib/ports/group-store.js';
 import { freshGroupId, NEW_YEAR, sampleGroup, sampleInstance, sampleOrder } from './sample-group.js';
 
 export interface StoreWorld {
@@ -204,7 +204,7 @@ export function groupStoreContract(name: string, makeWorld: () => Promise<StoreW
         const { id, revision, specHash, configHash, history } = await created();
         const next = { revision: revision + 1, specHash, configHash, history };
         // @ts-expect-error A revision needs `basedOn`.
-        next satisfies CommandChange;
+        next satisfies UserCommandChange;
         const written = await store.command(id, { ...next, basedOn: revision }, { intent: 1 });
         expect(written.revision).toBe(revision + 1);
         expect(written).not.toHaveProperty('basedOn');

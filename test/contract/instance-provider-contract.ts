@@ -9,7 +9,7 @@ import {
   orderId,
 } from '../../lib/core/base/ids.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
-import type { InstanceProvider, LaunchDescription } from '../../lib/ports/instance-provider.js';
+import type { InstanceProvider, LaunchRequestInput } from '../../lib/ports/instance-provider.js';
 
 export interface Ec2World {
   /** An image and a small type that may be launched here. */
@@ -47,7 +47,7 @@ export function instanceProviderContract(name: string, makeWorld: () => Promise<
 
     const freshGroup = () => groupId(`contract-${randomUUID()}`);
     const freshToken = () => orderId(randomUUID());
-    const description = (group: GroupId, more: Partial<LaunchDescription> = {}): LaunchDescription => ({
+    const description = (group: GroupId, more: Partial<LaunchRequestInput> = {}): LaunchRequestInput => ({
       group,
       properties: { RunInstancesInput: { ImageId: world.image, InstanceType: world.instanceType } },
       pins: { images: {}, subnets: [] },

@@ -4,7 +4,7 @@ import { instanceId, launchHash, orderId, specHash } from '../../lib/core/base/i
 import { groupEvent } from '../../lib/core/group/group-event.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
 import type { ControlPlaneFailureSeries } from '../../lib/core/state/failure.js';
-import type { GroupStore, OpenCommit } from '../../lib/ports/group-store.js';
+import type { GroupStore, UnfinishedGroupsCommit } from '../../lib/ports/group-store.js';
 import { eventually, type StoreWorld } from './group-store-contract.js';
 import { freshGroupId, freshInstanceId, NEW_YEAR, sampleGroup, sampleInstance } from './sample-group.js';
 
@@ -73,7 +73,7 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
 
     describe('open commits', () => {
       test('it keeps each open commit until it is removed, independently of the others', async () => {
-        const open = (id: string): OpenCommit => ({
+        const open = (id: string): UnfinishedGroupsCommit => ({
           id,
           until: NEW_YEAR + 70_000,
           startedAt: NEW_YEAR,

@@ -3,7 +3,7 @@ import { ec2InstanceProvider } from '../../lib/aws/ec2/ec2-instance-provider.js'
 import { instanceId } from '../../lib/core/base/ids.js';
 import { localEc2 } from '../../lib/local/ec2/index.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { routeClientInProcess, type SdkCall } from '../../lib/local/route-client.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
@@ -14,7 +14,7 @@ import { NEW_YEAR } from './sample-group.js';
 export function localEc2World() {
   const clock = virtualClock(NEW_YEAR);
   const random = seededRandom(1);
-  const faults = scriptedFaults(clock, random);
+  const faults = createRuleBasedFaultInjector(clock, random);
   const ec2 = localEc2({ clock, faults, random, emit: () => {}, pages: { byDefault: 3, atMost: 3 } });
   const calls: SdkCall[] = [];
   const client = routeClientInProcess(new EC2Client({ region: 'eu-west-1' }), ec2.answer, [

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupLeafKeys } from '../../lib/config/document-schema.js';
 import { effectOfFieldChange } from '../../lib/config/reference/field-effects.js';
-import { keyReferenceTables, withKeyReferenceTables } from '../../lib/config/reference/schema-tables.js';
+import {
+  keyReferenceTables,
+  replaceReferenceTablesInPage,
+} from '../../lib/config/reference/schema-tables.js';
 import { schemaTypeText } from '../../lib/config/reference/schema-types.js';
 import { flavorSchemas } from '../../lib/flavors/index.js';
 import { codeSpans, sections, tableRows } from '../architecture/documented.js';
@@ -12,7 +15,7 @@ const tables = keyReferenceTables(flavorSchemas);
 
 describe('docs/reference/config.md', () => {
   it('matches the schema; run `npm run docs` to write it', () => {
-    expect(withKeyReferenceTables(page, tables)).toBe(page);
+    expect(replaceReferenceTablesInPage(page, tables)).toBe(page);
   });
 
   it("has a marker for every key table except combo's, whose properties are a list of flavors", () => {
@@ -55,9 +58,9 @@ describe('docs/reference/config.md', () => {
   });
 
   it('refuses a marker for an unknown table', () => {
-    expect(() => withKeyReferenceTables('<!-- keys of none -->\n<!-- end of keys -->\n', tables)).toThrow(
-      /no keys of "none"; known: group, limits, updating/,
-    );
+    expect(() =>
+      replaceReferenceTablesInPage('<!-- keys of none -->\n<!-- end of keys -->\n', tables),
+    ).toThrow(/no keys of "none"; known: group, limits, updating/);
   });
 });
 

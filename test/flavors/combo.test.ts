@@ -11,7 +11,7 @@ import type {
   Flavor,
   FlavorMember,
   HealthProbe,
-  MemberDeparture,
+  MemberLeaveConditions,
   NodeTask,
   ProbeAnswer,
 } from '../../lib/ports/flavor.js';
@@ -258,7 +258,8 @@ describe('comboFlavor', () => {
       { Plugin: 'drainer' },
     ];
     expect(issues(...properties)).toEqual([]);
-    const steps = (leaving: MemberDeparture) => flavor.drainSteps?.(properties, IN, { id: one }, leaving);
+    const steps = (leaving: MemberLeaveConditions) =>
+      flavor.drainSteps?.(properties, IN, { id: one }, leaving);
     expect(steps({ ending: false, returning: false })).toEqual([leave, task, task]);
     expect(steps({ ending: false, returning: true })).toEqual([halt, task, task]);
   });

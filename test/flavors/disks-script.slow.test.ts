@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { volumeId } from '../../lib/core/base/ids.js';
-import { withDiskMounts } from '../../lib/flavors/node/disks.js';
+import { prependVolumeMountsToScript } from '../../lib/flavors/node/disks.js';
 import { testFolder } from '../support/test-folder.js';
 import { atari, headOf, signatureOf, USED_DISKS } from './used-disks.js';
 
@@ -58,7 +58,7 @@ const machine = ({ systemd = false } = {}) => {
         mount,
         ...(state === 'new' && { blank: true as const }),
       };
-      const script = withDiskMounts([disk], `#!/bin/sh\necho served >>${log}\n`)
+      const script = prependVolumeMountsToScript([disk], `#!/bin/sh\necho served >>${log}\n`)
         .replaceAll('/var/lib/holdfast', `${root}/state`)
         .replaceAll('/etc/fstab', `${root}/fstab`)
         .replaceAll('/dev/xvd', `${root}/xvd`)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
-import { pinPreparedOutputs } from '../../lib/core/spec/prepared.js';
+import { buildPreparedFlavorOutputs } from '../../lib/core/spec/prepared.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { pluginFlavor } from '../../lib/flavors/plugin/plugin-flavor.js';
 import type { FlavorMember, ProbeAnswer } from '../../lib/ports/flavor.js';
@@ -42,7 +42,7 @@ describe('a third-party flavor', () => {
   const id = instanceId('i-1');
 
   it('returns what was prepared at the commit, only for the same properties', () => {
-    const prepared = pinPreparedOutputs([
+    const prepared = buildPreparedFlavorOutputs([
       { flavor, prepared: { init: '#!/bin/sh', tags: { role: 'cache' } } },
     ]);
     const pinned = { ...context, prepared };
@@ -53,7 +53,7 @@ describe('a third-party flavor', () => {
   it('describes an instance with its tags, placement and address, as InfraKit does', () => {
     const slot = logicalId('10.0.1.20');
     const pets = { ...context, allocation: { kind: 'logicalIds', logicalIds: [slot] } } as const;
-    const prepared = pinPreparedOutputs([
+    const prepared = buildPreparedFlavorOutputs([
       { flavor, slot, prepared: { init: '', tags: { role: 'primary' } } },
     ]);
     const probe = own.probe(flavor.properties, { ...pets, prepared }, [

@@ -7,7 +7,7 @@ import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../lib/core/base/json.js';
 import { runnableScriptText } from '../../lib/core/spec/boot-text.js';
 import { flavorRegistry, flavorSchemas } from '../../lib/flavors/index.js';
-import { saveScriptLines } from '../../lib/flavors/node/kept-script.js';
+import { shellLinesThatSaveScript } from '../../lib/flavors/node/kept-script.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 
 const LogicalIDs = ['10.0.1.10', '10.0.1.11', '10.0.1.12'];
@@ -196,5 +196,5 @@ describe('a combo', () => {
 
 it('finds a delimiter for a script that has thousands of the candidates as lines', () => {
   const lines = ['HOLDFAST', ...Array.from({ length: 15_000 }, (_, at) => `HOLDFAST${at + 1}`)];
-  expect(saveScriptLines(lines.join('\n'), 'f')[0]).toBe("cat >f <<'HOLDFAST15001'");
+  expect(shellLinesThatSaveScript(lines.join('\n'), 'f')[0]).toBe("cat >f <<'HOLDFAST15001'");
 });

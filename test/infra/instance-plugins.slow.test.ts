@@ -3,7 +3,7 @@ import { AccountRootPrincipal, Role } from 'aws-cdk-lib/aws-iam';
 import { Code, type IFunction, Function as LambdaFunction, Runtime, Version } from 'aws-cdk-lib/aws-lambda';
 import { describe, expect, it } from 'vitest';
 import { ENVIRONMENT_VARIABLES, FUNCTION_NAMES } from '../../lib/core/deployment.js';
-import { isReadsAlias } from '../../lib/core/spec/instance-rpc.js';
+import { isInvokedThroughReadOnlyAlias } from '../../lib/core/spec/instance-rpc.js';
 import { ControlPlane, Group } from '../../lib/index.js';
 import { instancePluginAliases } from '../../lib/infra/instance-plugins.js';
 import { appLikeOurs, fakeBundles, synthesized, synthesizedFrom } from '../support/synthesized.js';
@@ -38,7 +38,7 @@ describe('instancePlugins', () => {
       );
       const granted = policiesOf(name).filter(({ sid }) => sid === 'InstancePlugins');
       expect(granted.flatMap(({ resources }) => resources)).toEqual(arns);
-      return [name, arns.map((arn) => [arn.split('-').at(-1), isReadsAlias(arn)])];
+      return [name, arns.map((arn) => [arn.split('-').at(-1), isInvokedThroughReadOnlyAlias(arn)])];
     });
     const reads = [['reads', true]];
     expect(Object.fromEntries(aliases)).toEqual({

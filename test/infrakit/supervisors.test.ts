@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthReport, RolloutHealthChecks } from '../../lib/core/member/instance.js';
-import { checksAfterReport, hasEnoughHealthyChecks } from '../../lib/core/rollout/prove.js';
+import { hasEnoughHealthyChecks, nextRolloutHealthChecks } from '../../lib/core/rollout/prove.js';
 import {
   destroyed,
   healthy,
@@ -22,7 +22,7 @@ const checksUntilProved = (
 ): number => {
   let checks: RolloutHealthChecks | undefined;
   for (let asked = 1; asked <= 20; asked += 1) {
-    checks = checksAfterReport(checks, reports[asked - 1] ?? WELL, NOON + asked * 10 * SECOND);
+    checks = nextRolloutHealthChecks(checks, reports[asked - 1] ?? WELL, NOON + asked * 10 * SECOND);
     if (hasEnoughHealthyChecks(checks, updating)) return asked;
   }
   return Number.POSITIVE_INFINITY;

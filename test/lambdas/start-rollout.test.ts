@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { task } from '../../lambdas/start-rollout.js';
 import { systemClock as clock } from '../../lambdas/system.js';
-import { sdkFailureWatch } from '../../lib/aws/calls/sdk-failure-watch.js';
+import { watchSdkClientsForFailures } from '../../lib/aws/calls/sdk-failure-watch.js';
 import { ThrottledError } from '../../lib/core/base/errors.js';
 import type { RolloutExecution, RolloutExecutions } from '../../lib/ports/outbox.js';
 import { memoryGroupStore } from '../support/memory-store.js';
@@ -26,11 +26,14 @@ const recording = (): RolloutExecutions & { readonly started: RolloutExecution[]
 };
 
 const invoke = (machine: RolloutExecutions, input: object) =>
-  task({ machine, clock, store: memoryGroupStore(), failures: sdkFailureWatch([], clock) })(input, {
-    awsRequestId: 'r',
-    invokedFunctionArn: '',
-    getRemainingTimeInMillis: () => 30_000,
-  });
+  task({ machine, clock, store: memoryGroupStore(), failures: watchSdkClientsForFailures([], clock) })(
+    input,
+    {
+      awsRequestId: 'r',
+      invokedFunctionArn: '',
+      getRemainingTimeInMillis: () => 30_000,
+    },
+  );
 
 it('starts the execution that the event asks for', async () => {
   const machine = recording();

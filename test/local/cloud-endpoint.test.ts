@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { type ClockSpeedControl, cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { type AdjustableSpeedClock, adjustableSpeedClock } from '../../lib/local/time/paced-clock.js';
 import { aCloud } from './a-cloud.js';
@@ -18,7 +18,7 @@ const aPacedCloud = async () => {
   clock = paced;
   const speed: ClockSpeedControl = { clock: paced, keeper: { setSpeed: paced.setSpeed } };
   const cloud = await aCloud({ withoutTable: true });
-  const faults = scriptedFaults(cloud.clock, seededRandom(1));
+  const faults = createRuleBasedFaultInjector(cloud.clock, seededRandom(1));
   const endpoint = cloudEndpoint(cloud, faults, 'config', undefined, speed);
   return { paced, ask: (method: string, params: object = {}) => endpoint({ id: 1, method, params }) };
 };
@@ -46,7 +46,11 @@ describe("the local cloud's control endpoint", () => {
 
   it('lets an instance report its job as done before it shuts down', async () => {
     const cloud = await aCloud({ withoutTable: true });
-    const endpoint = cloudEndpoint(cloud, scriptedFaults(cloud.clock, seededRandom(1)), 'config');
+    const endpoint = cloudEndpoint(
+      cloud,
+      createRuleBasedFaultInjector(cloud.clock, seededRandom(1)),
+      'config',
+    );
     const [done = '', other = ''] = [1, 2].map(() => cloud.ec2.others.launchForeign({ tags: {} }));
     await cloud.clock.advance(60_000);
     await endpoint({ id: 1, method: 'Cloud.ShutDown', params: { ID: done, JobDone: true } });

@@ -5,7 +5,7 @@ import { GetCommand, PutCommand, QueryCommand, UpdateCommand } from '@aws-sdk/li
 import { describe, expect, test } from 'vitest';
 import type { AuthorisedCall } from '../../lib/local/authorise.js';
 import type { LocalSdkClients } from '../../lib/local/clients.js';
-import { scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { virtualClock } from '../../lib/local/time/clock.js';
 import { aCloud, START, type TestCloud } from './a-cloud.js';
@@ -110,7 +110,7 @@ describe('call log', () => {
 
 describe('faults of calls', () => {
   const withFaults = async () => {
-    const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+    const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
     const cloud = await aCloud({ faults });
     const put = (ConditionExpression?: string) =>
       cloud.clients('pass').dynamo.send(

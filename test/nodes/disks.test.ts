@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { volumeId } from '../../lib/core/base/ids.js';
-import { withDiskMounts } from '../../lib/flavors/node/disks.js';
+import { prependVolumeMountsToScript } from '../../lib/flavors/node/disks.js';
 import { testFolder } from '../support/test-folder.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 
@@ -43,7 +43,7 @@ const startMachine = () => {
         mount: data,
         ...(state === 'new' && { blank: true as const }),
       };
-      const text = withDiskMounts([disk], `#!/bin/sh\necho mounted\n${script}\n`)
+      const text = prependVolumeMountsToScript([disk], `#!/bin/sh\necho mounted\n${script}\n`)
         .replaceAll('/var/lib/holdfast', `${root}/state`)
         .replaceAll('/etc/fstab', `${root}/fstab`)
         .replaceAll('/run/systemd/system', `${root}/no-systemd`);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { looksLikeGeneratedId } from '../../lib/app/group-resource.js';
+import { looksLikeGeneratedPhysicalId } from '../../lib/app/group-resource.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -129,7 +129,10 @@ describe('a cancelled Create', () => {
   it('is recognized by a long ID whose parts are shortened', () => {
     const address = 'ShopProductionFrankfurtApplication swarmWorkersfrontendGroup1A2B3C4D';
     expect(
-      looksLikeGeneratedId(address, 'ShopProductionFrankfurtAp-swarmWorkersfrontendGrou-1K7Q2ZP0XW3MB'),
+      looksLikeGeneratedPhysicalId(
+        address,
+        'ShopProductionFrankfurtAp-swarmWorkersfrontendGrou-1K7Q2ZP0XW3MB',
+      ),
     ).toBe(true);
   });
 

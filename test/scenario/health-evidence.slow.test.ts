@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { waitForResourceGroup } from '../../lib/app/group-resource.js';
+import { waitForGroupOfCustomResource } from '../../lib/app/group-resource.js';
 import { holdfast } from '../advice/operator.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -190,7 +190,7 @@ scenario(
     await world.commit(web());
     const clock = { now: world.now, sleep: (ms: number) => world.advance(ms / 1000) };
     const deployment = (rollsBack = false) =>
-      waitForResourceGroup(
+      waitForGroupOfCustomResource(
         { api: { call: world.api }, clock, isRollingBack: async () => rollsBack },
         {
           type: 'Update',

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { withTemplateVersion } from '../../lib/local/ec2/add-to-world.js';
+import { addLaunchTemplateVersion } from '../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { ALIAS, publishImage } from '../support/scenario/scenario-images.js';
 import {
@@ -69,7 +69,7 @@ describe('a rollback replaces no pet that runs its target', () => {
     async (world) => {
       const addVersion = (data = {}) =>
         world.cloud.ec2.changeWorld((known) =>
-          withTemplateVersion(known, { name: 'web' }, { ImageId: OLD, ...data }),
+          addLaunchTemplateVersion(known, { name: 'web' }, { ImageId: OLD, ...data }),
         );
       addVersion();
       await deploy(world, db({ LaunchTemplate: { LaunchTemplateName: 'web', Version: '$Latest' } }));

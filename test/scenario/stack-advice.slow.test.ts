@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import { setAtPath } from '../../lib/core/base/json-path.js';
-import { withNetworkInterface } from '../../lib/local/ec2/add-to-world.js';
+import { addNetworkInterfaceToAccount } from '../../lib/local/ec2/add-to-world.js';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
@@ -36,7 +36,9 @@ const store = (members: number, interfaces = members): SpecDocument => {
 /** Four members, each with a copy of every shard, so that none can leave. */
 async function founded(world: World, declare: (spec: SpecDocument) => Promise<unknown>) {
   for (const [index, address] of ADDRESSES.entries())
-    world.cloud.ec2.changeWorld((now) => withNetworkInterface(now, { id: INTERFACES[index] ?? '', address }));
+    world.cloud.ec2.changeWorld((now) =>
+      addNetworkInterfaceToAccount(now, { id: INTERFACES[index] ?? '', address }),
+    );
   const shards = shardedStore(
     { clock: world.clock, cloud: world.cloud, models: world.software() },
     { copies: 4 },

@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-sfn';
 import { ENVIRONMENT_VARIABLES, type StateMachineName } from '../../lib/core/deployment.js';
 import { deployLocalControlPlane } from '../../lib/local/deploy-local.js';
-import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector, type RuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { stateMachineArn } from '../../lib/local/states/local-states.js';
@@ -28,7 +28,7 @@ export interface Played {
 
 export interface TestMachine {
   readonly cloud: TestCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly steps: Asked[];
   readonly checks: Asked[];
   start(machine: StateMachineName, input: object, name?: string): Promise<string>;
@@ -48,7 +48,7 @@ export async function aMachine(script: {
   readonly steps?: readonly unknown[];
   readonly checks?: readonly unknown[];
 }): Promise<TestMachine> {
-  const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+  const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
   const cloud = await aCloud({ pages: 'real', faults });
   const [steps, checks]: [Asked[], Asked[]] = [[], []];
   const answering =

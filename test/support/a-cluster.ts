@@ -3,7 +3,7 @@ import type { ClusterView } from '../../lib/core/cluster/cluster.js';
 import { vanillaFlavor } from '../../lib/flavors/vanilla/index.js';
 import type { ClusterParameters, FoundingClaim } from '../../lib/ports/cluster-parameters.js';
 import type { Flavor, NodeCommand, NodeOutput } from '../../lib/ports/flavor.js';
-import type { NodeAnswer, NodeShell } from '../../lib/ports/node-shell.js';
+import type { CommandStatusOnNode, NodeShell } from '../../lib/ports/node-shell.js';
 
 const command = (document: string): NodeCommand => ({ document, parameters: {}, timeoutSeconds: 30 });
 
@@ -58,10 +58,10 @@ export interface ScriptedShell extends NodeShell {
   /** What was sent, and to whom. */
   readonly sent: { readonly document: string; readonly ids: readonly InstanceId[] }[];
   offline: ReadonlySet<string>;
-  answer: (document: string, id: InstanceId) => NodeAnswer;
+  answer: (document: string, id: InstanceId) => CommandStatusOnNode;
 }
 
-export const done = (output: Partial<NodeOutput> = {}): NodeAnswer => ({
+export const done = (output: Partial<NodeOutput> = {}): CommandStatusOnNode => ({
   kind: 'done',
   output: { exitCode: 0, stdout: '', stderr: '', ...output },
 });

@@ -10,7 +10,7 @@ import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
 import { deployLocalControlPlane } from '../../lib/local/deploy-local.js';
 import type { TrueInstanceState } from '../../lib/local/ec2/index.js';
-import { type ScriptedFaults, scriptedFaults } from '../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector, type RuleBasedFaultInjector } from '../../lib/local/faults/faults.js';
 import type { LambdaHandler } from '../../lib/local/lambda/invoke-function.js';
 import { type LocalCloud, startLocalCloud } from '../../lib/local/local-cloud.js';
 import { models } from '../../lib/local/models/index.js';
@@ -30,7 +30,7 @@ export interface LocalPlane {
   readonly cloud: LocalCloud;
   readonly clock: VirtualClock;
   /** Faults of the cloud's services. */
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   /** The simulated software on its instances. */
   readonly machines: ReturnType<typeof models>;
   /** Its group API's function. */
@@ -90,7 +90,7 @@ export const startLocalPlane = async ({
   };
 } = {}): Promise<LocalPlane> => {
   const clock = virtualClock(START);
-  const faults = scriptedFaults(clock, seededRandom(1));
+  const faults = createRuleBasedFaultInjector(clock, seededRandom(1));
   const cloud = await startLocalCloud({
     clock,
     seed: 1,
@@ -100,7 +100,7 @@ export const startLocalPlane = async ({
   });
   if (auditBucket) cloud.createBucket(auditBucket);
   const machines = models(cloud, {
-    faults: scriptedFaults(clock, seededRandom(1)),
+    faults: createRuleBasedFaultInjector(clock, seededRandom(1)),
     ...(timing && { timing: timing.machines }),
   });
   cloud.ssm.useNodes(machines);

@@ -14,16 +14,16 @@ import type { Rollout } from '../../lib/core/rollout.js';
 import type { StoredLoadProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../../lib/core/spec/group-spec.js';
 import type { ControlPlaneFailureSeries } from '../../lib/core/state/failure.js';
-import type { OpenUpload } from '../../lib/core/state/open-upload.js';
+import type { UnfinishedUpload } from '../../lib/core/state/open-upload.js';
 import { frozenCopy } from '../../lib/local/frozen-copy.js';
-import { type StoreHook, withStoreHook } from '../../lib/local/hooked-store.js';
+import { interceptStoreCalls, type StoreHook } from '../../lib/local/hooked-store.js';
 import type {
   FleetRecord,
   GroupStore,
   GroupSummary,
-  OpenCommit,
-  StoredTrust,
-  WriteGuard,
+  GroupWriteCondition,
+  StoredTrustedSigners,
+  UnfinishedGroupsCommit,
 } from '../../lib/ports/group-store.js';
 import { MAX_OPEN_UPLOADS } from '../../lib/ports/group-store.js';
 import type { LaunchRequest } from '../../lib/ports/instance-provider.js';
@@ -53,11 +53,11 @@ export interface MemoryTable {
   readonly late: Map<string, readonly LateCheckCommand[]>;
   readonly profiles: Map<string, Versioned<StoredLoadProfile>>;
   readonly events: Map<string, Map<string, Versioned<GroupEvent>>>;
-  readonly openUploads: Map<string, OpenUpload>;
-  readonly openCommits: Map<string, Versioned<OpenCommit>>;
+  readonly openUploads: Map<string, UnfinishedUpload>;
+  readonly openCommits: Map<string, Versioned<UnfinishedGroupsCommit>>;
   /** The last place that was taken, by name and pace. */
   readonly lines: Map<string, number>;
-  trust?: StoredTrust;
+  trust?: StoredTrustedSigners;
   fleet: Versioned<FleetRecord> | undefined;
   checkLog?: SweepCheckLog;
   seenAt: Instant | undefined;
@@ -112,7 +112,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     table.groups.set(record.id, stored);
     return stored;
   };
-  const guarded = (id: GroupId, guard: WriteGuard & { readonly revision?: number }): GroupRecord => {
+  const guarded = (id: GroupId, guard: GroupWriteCondition & { readonly revision?: number }): GroupRecord => {
     const record = group(id);
     if (!record) throw new ConflictError(`no group "${id}"`);
     for (const counter of ['fence', 'intent', 'wake', 'edition', 'revision'] as const) {
@@ -362,7 +362,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     },
     sweepFailure: async () => table.sweepFailure,
   };
-  return withStoreHook(store, hook);
+  return interceptStoreCalls(store, hook);
 }
 
 const summary = (record: GroupRecord): GroupSummary => {

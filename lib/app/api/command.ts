@@ -1,19 +1,19 @@
 import { ConflictError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import { groupId, type InstanceId } from '../../core/base/ids.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
-import { editionCondition } from '../../core/group/fields.js';
+import { sharedFieldsWriteCondition } from '../../core/group/fields.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import { type EventName, groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { claimedItemBytes } from '../../core/group/item-size.js';
-import { withStoredAnswer } from '../commit/commit-change.js';
-import { storedAnswerTo } from '../commit/commit-groups.js';
+import { reservedGroupItemBytes } from '../../core/group/item-size.js';
+import { changeToStoreResponse } from '../commit/commit-change.js';
+import { storedResponseToRequest } from '../commit/commit-groups.js';
 import { whyItemTooLarge } from '../commit/item-room.js';
 import { loadRevision } from '../load-revision.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { unlessGroupDamaged } from '../unless-damaged.js';
-import { wakeGroup } from '../wake-group.js';
+import { undefinedIfGroupDamaged } from '../unless-damaged.js';
+import { requestReconcilePass } from '../wake-group.js';
 
 const MAX_ATTEMPTS = 5;
 
@@ -38,9 +38,9 @@ export const runGroupCommand = async <Answer>(
 ): Promise<Answer> => {
   for (let tries = 1; ; tries += 1) {
     const record = await read();
-    const before = pretend ? undefined : storedAnswerTo(record, requestId);
+    const before = pretend ? undefined : storedResponseToRequest(record, requestId);
     if (before !== undefined) {
-      await wakeGroup(runtime, record.id);
+      await requestReconcilePass(runtime, record.id);
       return before as unknown as Answer;
     }
     const { change, answer, event } = await decide(record);
@@ -50,21 +50,21 @@ export const runGroupCommand = async <Answer>(
     try {
       await runtime.store.command(
         record.id,
-        { ...change, ...withStoredAnswer(record, requestId, answer) },
-        { intent: record.intent, ...editionCondition(record, change) },
+        { ...change, ...changeToStoreResponse(record, requestId, answer) },
+        { intent: record.intent, ...sharedFieldsWriteCondition(record, change) },
       );
     } catch (error) {
       if (!(error instanceof ConflictError) || tries >= MAX_ATTEMPTS) throw error;
       continue;
     }
     if (event) await publishCommandEvent(runtime, record, event);
-    await wakeGroup(runtime, record.id);
+    await requestReconcilePass(runtime, record.id);
     return answer;
   }
 };
 
 /** Wraps the `read` of a command after which its group is not found, so that a retry still gets the stored response. */
-export const readEvenIfAnswered =
+export const groupReaderForRetries =
   (
     { store }: Runtime,
     { ID, RequestId }: { readonly ID: string; readonly RequestId: string | undefined },
@@ -73,7 +73,7 @@ export const readEvenIfAnswered =
   (): Promise<GroupRecord> =>
     read().catch(async (error: unknown) => {
       const record = error instanceof NotFoundError ? await store.read(groupId(ID)) : undefined;
-      if (record === undefined || storedAnswerTo(record, RequestId) === undefined) throw error;
+      if (record === undefined || storedResponseToRequest(record, RequestId) === undefined) throw error;
       return record;
     });
 
@@ -113,7 +113,7 @@ export const isRepeatedFleetCommand = async (
 ): Promise<boolean> => {
   if (requestId === undefined) return false;
   const answers = await mapConcurrently(READS_AT_ONCE, await store.list(), async ({ id }) =>
-    storedAnswerTo(await unlessGroupDamaged(store.read(id)), requestId),
+    storedResponseToRequest(await undefinedIfGroupDamaged(store.read(id)), requestId),
   );
   return answers.some((answer) => answer !== undefined);
 };
@@ -128,7 +128,7 @@ const requireItemSpace = async (
   change: GroupChange,
 ): Promise<void> => {
   const changed: Partial<GroupRecord> = { ...record, ...change };
-  if (claimedItemBytes(changed, undefined) <= claimedItemBytes(record, undefined)) return;
+  if (reservedGroupItemBytes(changed, undefined) <= reservedGroupItemBytes(record, undefined)) return;
   // An unwatch creates no more volumes, and must work for a spec that cannot be read.
   const revision = changed.watch === 'watched' ? await loadRevision(runtime, record) : undefined;
   const lack = whyItemTooLarge(record.id, { group: record, revision }, { group: changed, revision });

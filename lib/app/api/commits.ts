@@ -1,16 +1,20 @@
 import { InvalidInputError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import { groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
-import { admissionOf } from '../../core/revision/history.js';
+import { signatureInfoOfRevision } from '../../core/revision/history.js';
 import { scalesOnLoadOrAlarms } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import type { ApiParams, ApiResult, GroupCommitResult } from '../api-types.js';
-import { type CommitPrecondition, preconditionOf, retryOnLatestRevision } from '../commit/basis.js';
+import {
+  type CommitPrecondition,
+  retryOnLatestRevision,
+  unchangedGroupPrecondition,
+} from '../commit/basis.js';
 import { commitChangedGroups } from '../commit/commit-changed.js';
 import { commitGroups } from '../commit/commit-groups.js';
 import type { CommitRequest } from '../commit/commit-request.js';
 import type { CommitOrigin } from '../commit/origin.js';
-import { requireStillSigned } from '../commit/require-signed.js';
+import { requireRevisionStillSigned } from '../commit/require-signed.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 import { parseAllSpecs, parseCommitInput } from './declared.js';
@@ -82,14 +86,14 @@ export const commitRequestedGroups = async (
   };
 };
 
-export const commitSpec = async (
+export const commitSingleSpec = async (
   runtime: Runtime,
   { Spec, ...rest }: ApiParams<'Group.CommitGroup'>,
   again?: RecommittedRevision,
   from?: Pick<CommitOrigin, 'stack'>,
 ): Promise<GroupCommitResult> => {
   const params = { ...(Spec === undefined ? {} : { Specs: [Spec] }), ...rest };
-  return onlyCommitResult(
+  return firstCommitResult(
     await commitRequestedGroups({ ...runtime, ...singleGroupReader(runtime) }, params, again, from),
   );
 };
@@ -107,7 +111,7 @@ const singleGroupReader = ({ readDocument }: Runtime): Pick<Runtime, 'readDocume
         },
       };
 
-export const onlyCommitResult = ({ Groups }: ApiResult<'Group.CommitGroups'>): GroupCommitResult => {
+export const firstCommitResult = ({ Groups }: ApiResult<'Group.CommitGroups'>): GroupCommitResult => {
   const first = Groups[0];
   if (first === undefined) throw new NotFoundError('no group was given');
   return first;
@@ -119,7 +123,7 @@ export const watchGroup = (
   { ID, ...asking }: ApiParams<'Group.Watch'>,
 ): Promise<GroupCommitResult> =>
   ID === undefined
-    ? commitSpec(runtime, asking)
+    ? commitSingleSpec(runtime, asking)
     : retryOnLatestRevision(() => watchAgain(runtime, ID, asking));
 
 const watchAgain = async (
@@ -131,13 +135,13 @@ const watchAgain = async (
   if (record === undefined || record.watch === 'destroyed') {
     throw new NotFoundError(`group "${ID}" was never committed: give its spec`);
   }
-  if (record.watch !== 'watched') requireStillSigned(runtime, record, record.revision);
+  if (record.watch !== 'watched') requireRevisionStillSigned(runtime, record, record.revision);
   const { properties } = await loadRevision(runtime, record);
-  const admission = admissionOf(record, record.revision);
-  return commitSpec(
+  const admission = signatureInfoOfRevision(record, record.revision);
+  return commitSingleSpec(
     runtime,
     { Spec: { ID: record.id, Properties: properties }, ...watchParams },
-    { admission, basis: preconditionOf(record) },
+    { admission, basis: unchangedGroupPrecondition(record) },
   );
 };
 
@@ -158,18 +162,18 @@ const commitNewSize = async (
   }
   if (params.Size < 0) throw new InvalidInputError([{ path: 'Size', message: 'size cannot be negative' }]);
   if (spec.scaling !== undefined && scalesOnLoadOrAlarms(spec.scaling))
-    return pinGroupSize(runtime, params, spec.scaling, preconditionOf(record));
+    return pinGroupSize(runtime, params, spec.scaling, unchangedGroupPrecondition(record));
   rejectSizeDuration(params);
-  const resized: Json = withAllocation(properties, { kind: 'size', size: params.Size });
+  const resized: Json = replaceAllocation(properties, { kind: 'size', size: params.Size });
   const committed = await commitGroups(runtime, {
     specs: parseAllSpecs(runtime, [{ ID: record.id, Properties: resized }], true),
     pretend: params.Pretend ?? false,
     confirm: params.Confirm ?? false,
     asksToGrow: params.AskToGrow ?? false,
-    origin: { name: 'scale', again: true, admission: admissionOf(record, record.revision) },
-    basis: preconditionOf(record),
+    origin: { name: 'scale', again: true, admission: signatureInfoOfRevision(record, record.revision) },
+    basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
-  return onlyCommitResult({ Groups: committed });
+  return firstCommitResult({ Groups: committed });
 };

@@ -13,7 +13,7 @@ import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js
 import { terminatesInstance } from '../../core/order.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { wakeGroup } from '../wake-group.js';
+import { requestReconcilePass } from '../wake-group.js';
 import { isoTimestamp } from './iso.js';
 import { requireKnownGroup } from './require-group.js';
 
@@ -58,7 +58,7 @@ export const completeLifecycleHook = async (
     };
     if (!(await runtime.store.putHook(group.id, member.id, HOOK_ANSWER_FIELDS[Hook], answer, before)))
       continue;
-    if (await runtime.store.wake(group.id)) await wakeGroup(runtime, group.id);
+    if (await runtime.store.wake(group.id)) await requestReconcilePass(runtime, group.id);
     return { ...echoed, Accepted: true, ...extendedDeadlineView(wait, answer) };
   }
   throw new ThrottledError(`others answer for ${Instance} at the same time: answer again`);

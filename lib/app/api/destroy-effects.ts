@@ -10,14 +10,18 @@ import { isLiveMember } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { truncatedListText } from '../../core/text/first-of.js';
 import type { ApiResult } from '../api-types.js';
-import { flavorContext } from '../health/ask-flavor.js';
-import { clusterPlaceOf, foundedClusterPath, joinAddresses } from '../health/ended-cluster.js';
+import { buildFlavorContext } from '../health/ask-flavor.js';
+import {
+  clusterAddressesToJoin,
+  clusterLocationOfRevision,
+  clusterPathIfGroupCanFound,
+} from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
 import {
-  mayBeInMemberList,
+  groupsRunSameClusterSoftware,
+  mayGroupBeInMemberList,
   otherGroupRevisions,
   otherVoterGroups,
-  runSameSoftware,
 } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 
@@ -27,28 +31,28 @@ type DestroyEffectsView = Pick<ApiResult<'Group.Destroy'>, 'Warnings' | 'RisksQu
  * Returns what destroying a cluster's voters does to the cluster's data and to other groups. The groups in `together` are destroyed
  * at the same time.
  */
-export const destroyEffects = async (
+export const clusterEffectsOfDestroy = async (
   runtime: Runtime,
   group: GroupRecord,
   together: readonly string[],
 ): Promise<DestroyEffectsView> => {
   const revision = await loadRevision(runtime, group);
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined) return {};
   const own = { group, revision, records: await runtime.store.instances(group.id) };
   const revisions = await otherGroupRevisions(runtime, [group.id]);
   const others = await otherVoterGroups(runtime, revision, revisions);
   const stays = (it: VoterGroup) => it.group.watch !== 'destroying' && !together.includes(it.group.id);
-  const partners = others.filter((it) => runSameSoftware(runtime, revision, it.revision));
+  const partners = others.filter((it) => groupsRunSameClusterSoftware(runtime, revision, it.revision));
   const staying = partners.filter(
-    (it) => stays(it) && listedVoterCount(it) > 0 && mayBeInMemberList(runtime, it),
+    (it) => stays(it) && listedVoterCount(it) > 0 && mayGroupBeInMemberList(runtime, it),
   );
   const risk = quorumRisk(runtime, own, [own, ...partners.filter((it) => !stays(it))], staying);
   const continues = staying.some(hasGroupJoinedCluster);
   const dependents = revisions.filter(
     (it) =>
       !together.includes(it.spec.id) &&
-      foundedClusterPath(runtime, it) !== path &&
+      clusterPathIfGroupCanFound(runtime, it) !== path &&
       (namesMember(it, revision) || (!continues && usesCluster(runtime, it, path))),
   );
   const losesData =
@@ -94,7 +98,7 @@ const quorumRisk = (
   if (staying.length === 0 || votersOf(own) === 0) return undefined;
   const isLost = [...ending, ...staying].some(({ group }) => group.status.quorumLost !== undefined);
   const keepsVotes = ({ revision }: VoterGroup) =>
-    Boolean(revision.volumes?.length) && joinAddresses(runtime, revision.spec).length === 0;
+    Boolean(revision.volumes?.length) && clusterAddressesToJoin(runtime, revision.spec).length === 0;
   const left = sumOverGroups(isLost ? ending : ending.filter(keepsVotes), votersOf);
   const [healthy, listed] = [
     sumOverGroups(staying, healthyVoterCount),
@@ -119,8 +123,8 @@ const quorumRisk = (
 /** Whether the other group has nodes in the cluster, as workers do, or is its client. */
 const usesCluster = (runtime: Runtime, other: Revision, path: string): boolean => {
   const { plugin, properties } = other.spec.flavor;
-  const used = runtime.flavors.find(plugin)?.usesCluster?.(properties, flavorContext(runtime, other));
-  return used === path || clusterPlaceOf(runtime, other)?.path === path;
+  const used = runtime.flavors.find(plugin)?.usesCluster?.(properties, buildFlavorContext(runtime, other));
+  return used === path || clusterLocationOfRevision(runtime, other)?.path === path;
 };
 
 /** Whether the other group's flavor names the address of a member, as in `Join` or in a user's command. */

@@ -4,7 +4,7 @@ import { aliasPermitsCall, type InvokedAlias, neededAlias } from '../api-access.
 import { type ApiMethod, RPC_CODES, type RpcFailure, type RpcResponse } from '../api-types.js';
 import { ConfirmationNeededError } from '../commit/require-planned.js';
 import { errorForCaller } from '../failures/for-caller.js';
-import { requireTeamGroups } from '../require-team.js';
+import { requireRequestOnTeamGroups } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
 import { fitResponseToLimit } from './fit-response.js';
 import { API_HANDLERS } from './methods.js';
@@ -34,7 +34,7 @@ const respondToRequest = async (
   }
   try {
     if (runtime.team !== undefined && neededAlias(method, request.params) !== 'read')
-      requireTeamGroups(runtime.team, method, request.params);
+      requireRequestOnTeamGroups(runtime.team, method, request.params);
     const handler = API_HANDLERS[method] as (runtime: Runtime, params: unknown) => unknown;
     return fitResponseToLimit(method, { jsonrpc: '2.0', id, result: await handler(runtime, request.params) });
   } catch (error) {

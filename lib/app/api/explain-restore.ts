@@ -5,7 +5,7 @@ import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js
 import { isRolloutSuspended } from '../../core/rollout.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { poolsForLogicalId } from '../../core/spec/pools.js';
-import { openRestoreOf } from '../../core/volumes/pet-restore.js';
+import { restoreInProgressOf } from '../../core/volumes/pet-restore.js';
 import type { ChosenRestore, RestoreSource } from '../../core/volumes/restore-sources.js';
 import { isoTimestamp } from './iso.js';
 
@@ -20,7 +20,7 @@ interface PlanFacts {
 export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
   const { slot, sources, replaced, unchanged, lacking } = chosen;
   const { record, revision, members, now } = facts;
-  const open = openRestoreOf(record, slot);
+  const open = restoreInProgressOf(record, slot);
   if (sources.length === 0)
     return [
       open === undefined

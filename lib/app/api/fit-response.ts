@@ -1,4 +1,4 @@
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 import { jsonBytes, shortenToFit } from '../../core/text/shorten.js';
 import { type ApiMethod, RPC_CODES, type RpcResponse } from '../api-types.js';
 
@@ -28,7 +28,7 @@ export const fitResponseToLimit = (method: ApiMethod, response: RpcResponse): Rp
   const fitted =
     remedy === undefined ? shortenToFit(response, MAX_RESPONSE_BYTES, SHORTENABLE_TEXTS) : response;
   if (jsonBytes(fitted) <= MAX_RESPONSE_BYTES) return fitted;
-  const message = `the answer to ${method} has ${withThousandsSeparators(bytes)} bytes, and Lambda returns at most ${withThousandsSeparators(MAX_RESPONSE_BYTES)}: ${remedy ?? 'ask for less at once'}`;
+  const message = `the answer to ${method} has ${formatThousands(bytes)} bytes, and Lambda returns at most ${formatThousands(MAX_RESPONSE_BYTES)}: ${remedy ?? 'ask for less at once'}`;
   return {
     jsonrpc: '2.0',
     id: response.id,

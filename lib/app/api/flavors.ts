@@ -8,25 +8,25 @@ import { quotedValue } from '../../core/text/schema-issues.js';
 import type { Flavor } from '../../ports/flavor.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { requireGroupPlanCurrent } from '../commit/require-planned.js';
-import { checkFlavorHealth, flavorContext, toFlavorMember } from '../health/ask-flavor.js';
-import { foundedClusterPath, viewIfOriginalsTerminated } from '../health/ended-cluster.js';
+import { buildFlavorContext, checkFlavorHealth, toFlavorMember } from '../health/ask-flavor.js';
+import { clusterPathIfGroupCanFound, markClusterLostIfAllTerminated } from '../health/ended-cluster.js';
 import { COMMAND_OVERDUE_MS } from '../health/late-answers.js';
 import { otherGroupsInCluster } from '../health/neighbours.js';
-import { userHealthCheckFor } from '../health/own-check.js';
+import { loadUserHealthCheckScope } from '../health/own-check.js';
 import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
-import { prepareSlotPins } from '../plugin-pins.js';
+import { prepareMissingPluginOutputs } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
 import { clusterReport, postgresGaugesView } from '../views/cluster-report.js';
 import { overrideBreakerForRepairs } from './lifecycle.js';
-import { partnerGroupsOf } from './partners.js';
+import { groupsSharingClusterData } from './partners.js';
 import {
   loadCluster,
   readRecoveryProgress,
   requireClusterOperation,
   requireRunningMember,
 } from './recover.js';
-import { requireIdRepeated, requireKnownGroup } from './require-group.js';
+import { requireGroupIdConfirmation, requireKnownGroup } from './require-group.js';
 import { survivorViews, whyClusterUnrecoverable } from './survivors.js';
 
 const flavorNamed = (runtime: Runtime, name: string): Flavor => {
@@ -72,8 +72,8 @@ export const prepareFlavor = async (
     flavor: { plugin: flavor.name, properties: params.Properties },
     instance: { plugin: '', properties: {} },
   };
-  const pins = { prepared: await prepareSlotPins(runtime, spec, slot) };
-  const context = flavorContext(runtime, { spec, pins });
+  const pins = { prepared: await prepareMissingPluginOutputs(runtime, spec, slot) };
+  const context = buildFlavorContext(runtime, { spec, pins });
   const prepared = flavor.prepare(params.Properties, context, slot);
   return { Init: runnableScriptText(prepared.init), Tags: prepared.tags };
 };
@@ -106,16 +106,18 @@ export const runFlavorHealthCheck = async (
     { ...runtime, waitMs: COMMAND_OVERDUE_MS },
     flavor,
     revision,
-    all.map(toFlavorMember(revision, undefined, await userHealthCheckFor(runtime, revision, all, record))),
+    all.map(
+      toFlavorMember(revision, undefined, await loadUserHealthCheckScope(runtime, revision, all, record)),
+    ),
     record.status.current,
   );
-  const cluster = await viewIfOriginalsTerminated(runtime, revision, all, answers, record);
+  const cluster = await markClusterLostIfAllTerminated(runtime, revision, all, answers, record);
   const NoRecovery =
     cluster?.kind === 'lost' && !cluster.allEnded && whyClusterUnrecoverable(flavor, revision);
   const OtherGroups =
     cluster?.kind === 'lost' && cluster.allEnded
       ? await otherGroupsInCluster(runtime, record.id, revision)
-      : (await partnerGroupsOf({ runtime, group: record, revision })).map(({ id }) => id);
+      : (await groupsSharingClusterData({ runtime, group: record, revision })).map(({ id }) => id);
   return {
     Instances: members.map((member) => {
       const report = reports.get(member.id);
@@ -153,12 +155,12 @@ export const requestClusterRecovery = async (
   { BasedOn, ...params }: ApiParams<'Flavor.Recover'>,
 ): Promise<ApiResult<'Flavor.Recover'>> => {
   const { ID, Instance } = params;
-  requireIdRepeated(params, 'its cluster is recreated');
+  requireGroupIdConfirmation(params, 'its cluster is recreated');
   const cluster = await loadCluster(runtime, ID);
   if (params.Resume !== undefined) return readRecoveryProgress(cluster, Instance, params.Resume);
   requireGroupPlanCurrent(BasedOn, cluster.group);
   // Any flavor can found a new cluster once all members are gone, even without `recover`.
-  if (foundedClusterPath(runtime, cluster.revision) === undefined)
+  if (clusterPathIfGroupCanFound(runtime, cluster.revision) === undefined)
     requireClusterOperation(cluster, 'recover');
   requireRunningMember(cluster, Instance);
   const result = (await runtime.functions.call('reconcile', {

@@ -1,10 +1,10 @@
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { accountStep } from '../../core/state/advice/step.js';
+import { adviceOutsideHoldfast } from '../../core/state/advice/step.js';
 import { truncatedListText } from '../../core/text/first-of.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { stepView } from '../views/problem-views.js';
+import { adviceStepView } from '../views/problem-views.js';
 
 const MAX_NAMED_UNMANAGED = 5;
 
@@ -24,7 +24,9 @@ export const unmanagedInstanceNotices = async (
       Groups: [id],
       Diagnosis: { Kind: 'unmanaged-instance', Resource: id },
       Steps: [
-        stepView(accountStep('tags', `remove the tags ${STACK_TAG} and ${GROUP_TAG} from the instance`)),
+        adviceStepView(
+          adviceOutsideHoldfast('tags', `remove the tags ${STACK_TAG} and ${GROUP_TAG} from the instance`),
+        ),
       ],
       Next: [],
     }));

@@ -1,10 +1,10 @@
 import type { GroupId } from '../../core/base/ids.js';
 import { HEALTH_SOURCES, type HealthSource, type SweepCheckLog } from '../../core/group/check-log.js';
-import { type AdviceStep, accountStep, inspectStep } from '../../core/state/advice/step.js';
+import { type AdviceStep, adviceOutsideHoldfast, adviceToInspect } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsAmongSteps, stepView } from '../views/problem-views.js';
+import { adviceStepView, commandsAmongSteps } from '../views/problem-views.js';
 import { isoTimestamp } from './iso.js';
 
 const HEALTH_SOURCE_NAMES: Readonly<Record<HealthSource, string>> = {
@@ -13,7 +13,7 @@ const HEALTH_SOURCE_NAMES: Readonly<Record<HealthSource, string>> = {
   nodes: 'node checks',
 };
 
-const RAISE_RATE = accountStep(
+const RAISE_RATE = adviceOutsideHoldfast(
   'rate-limit',
   "reduce the account's other calls to this API, ask AWS Support for a higher rate, or raise probeInterval",
 );
@@ -58,8 +58,11 @@ const staleHealthProblems = (
       ...stepsView([
         oldest.throttled
           ? RAISE_RATE
-          : accountStep('control-plane', 'fix the cause of this error; the sweep retries by itself'),
-        inspectStep(`flavor healthy ${oldest.id}`, 'runs a health check on each member'),
+          : adviceOutsideHoldfast(
+              'control-plane',
+              'fix the cause of this error; the sweep retries by itself',
+            ),
+        adviceToInspect(`flavor healthy ${oldest.id}`, 'runs a health check on each member'),
       ]),
     },
   ];
@@ -88,6 +91,6 @@ const slowedCheckProblems = (
 };
 
 const stepsView = (steps: readonly AdviceStep[]): Pick<FleetProblemView, 'Next' | 'Steps'> => {
-  const Steps = steps.map(stepView);
+  const Steps = steps.map(adviceStepView);
   return { Next: commandsAmongSteps(Steps), Steps };
 };

@@ -3,7 +3,7 @@ import { baseRevision } from '../../core/revision/based-on.js';
 import type { ScalingSpec } from '../../core/spec/group-spec.js';
 import { plural } from '../../core/text/plural.js';
 import type { ApiParams, GroupCommitResult } from '../api-types.js';
-import { type CommitPrecondition, isPreconditionMet, StaleBasisError } from '../commit/basis.js';
+import { type CommitPrecondition, GroupChangedMeanwhileError, isPreconditionMet } from '../commit/basis.js';
 import { requireGroupPlanCurrent } from '../commit/require-planned.js';
 import type { Runtime } from '../runtime.js';
 import { sizeLimitsInForce } from '../window/limits-in-force.js';
@@ -28,7 +28,7 @@ export const pinGroupSize = (
     requestId: RequestId,
     read: () => requireWatchedGroup(runtime, ID),
     decide: async (record) => {
-      if (!isPreconditionMet(basis, record)) throw new StaleBasisError(record.id);
+      if (!isPreconditionMet(basis, record)) throw new GroupChangedMeanwhileError(record.id);
       const now = runtime.clock.now();
       const { min, max } = sizeLimitsInForce(scaling, now) ?? scaling;
       if (Size < min || Size > max)

@@ -13,7 +13,7 @@ import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 
 /** The members whose termination by this request may lose data, and the warning that says so. */
-export const dataLossOfTerminating = async (
+export const terminationDataLoss = async (
   runtime: Runtime,
   record: GroupRecord,
   ids: readonly string[],

@@ -1,11 +1,11 @@
 import { InvalidInputError } from '../../core/base/errors.js';
-import { withCpuSample } from '../../core/scaling/cpu-load.js';
+import { fillInCpuSamples } from '../../core/scaling/cpu-load.js';
 import { loadSourceText } from '../../core/scaling/load-source.js';
 import { epochMinuteOf } from '../../core/scaling/service-log.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { loadTotalsByMinute } from '../load/needs-over.js';
 import { readPastSizes } from '../load/past-sizes.js';
-import { runtimeFrozenAt } from '../load/read-metrics.js';
+import { runtimeWithFixedClock } from '../load/read-metrics.js';
 import type { Runtime } from '../runtime.js';
 import { isoTimestamp } from './iso.js';
 
@@ -30,9 +30,9 @@ export const readLoadHistory = async (
   const record = track.some((source) => 'cpu' in source) ? await store.read(id) : undefined;
   const members = record === undefined ? [] : await store.instances(id);
   const sizeAt = record && (await readPastSizes(runtime, record, first * 60_000));
-  const reading = runtimeFrozenAt(runtime, now);
+  const reading = runtimeWithFixedClock(runtime, now);
   const Loads = await Promise.all(
-    withCpuSample(track, members, now).map(async (source) => {
+    fillInCpuSamples(track, members, now).map(async (source) => {
       const totals = await loadTotalsByMinute(
         reading,
         source,

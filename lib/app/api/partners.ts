@@ -1,7 +1,7 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import { foundedClusterPath } from '../health/ended-cluster.js';
+import { clusterPathIfGroupCanFound } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
 
 export interface ClusterGroupContext {
@@ -14,12 +14,12 @@ export interface ClusterGroupContext {
  * Returns the other groups whose members have the data of this group's cluster, including unwatched groups. A group that remembers
  * another cluster under the same path is omitted: its data must outlive a recovery of this cluster.
  */
-export const partnerGroupsOf = async ({
+export const groupsSharingClusterData = async ({
   runtime,
   group,
   revision,
 }: ClusterGroupContext): Promise<readonly GroupSummary[]> => {
-  const path = revision.quorum && foundedClusterPath(runtime, revision);
+  const path = revision.quorum && clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined) return [];
   const own = group.status.identity?.id;
   return (await runtime.store.list()).filter(

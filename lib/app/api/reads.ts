@@ -1,5 +1,5 @@
 import type { Actor } from '../../core/access/actor.js';
-import type { SignatureAdmission } from '../../core/access/signature.js';
+import type { RevisionSignatureInfo } from '../../core/access/signature.js';
 import { DamagedItemError } from '../../core/base/errors.js';
 import { type GroupId, groupId, type Instant } from '../../core/base/ids.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
@@ -9,13 +9,13 @@ import { failedRevisions } from '../../core/revision/failed-revisions.js';
 import { isRolledBack } from '../../core/revision/history.js';
 import { rollbackTarget } from '../../core/revision/rollback-target.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
-import { storedStateFacts } from '../../core/state/group-state.js';
+import { groupStateInputFromRecord } from '../../core/state/group-state.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { ApiParams, ApiResult, AuthorView, GroupSummaryView, RevisionView } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
-import { unlessGroupDamaged } from '../unless-damaged.js';
+import { undefinedIfGroupDamaged } from '../unless-damaged.js';
 import { groupStateView, memberCountsView } from '../views/state-views.js';
 import { revisionAtCurrentSize } from '../window/limits-in-force.js';
 import { fleetProblems } from './fleet-problems.js';
@@ -24,7 +24,7 @@ import { isoTimestamp } from './iso.js';
 import { requireKnownGroup } from './require-group.js';
 import { requireStoredRevision } from './revision-before.js';
 import { rolloutFailureView, rolloutOutcomeView, untriedRevisionView } from './rollout-view.js';
-import { withRollbackSignatureCheck } from './signed-advice.js';
+import { flagUnsignedRollbackTarget } from './signed-advice.js';
 import { damagedItemProblem } from './table-problems.js';
 import { currentSweepFailure, fleetUnobservedSince, groupUnobservedSince } from './unobserved.js';
 
@@ -44,7 +44,8 @@ export const inspectGroupSpec = async (
 export const inspectWatchedGroups = async (runtime: Runtime): Promise<ApiResult<'Group.InspectGroups'>> => {
   const groups: ApiResult<'Group.Inspect'>[] = [];
   for (const { id, watch } of await runtime.store.list()) {
-    const group = watch === 'watched' && (await unlessGroupDamaged(inspectGroupSpec(runtime, { ID: id })));
+    const group =
+      watch === 'watched' && (await undefinedIfGroupDamaged(inspectGroupSpec(runtime, { ID: id })));
     if (group) groups.push(group);
   }
   return { Groups: groups };
@@ -102,9 +103,9 @@ const withSignatures = async (runtime: Runtime, group: GroupSummary): Promise<Gr
     ? group
     : {
         ...group,
-        status: withRollbackSignatureCheck(
+        status: flagUnsignedRollbackTarget(
           runtime,
-          await unlessGroupDamaged(runtime.store.read(group.id)),
+          await undefinedIfGroupDamaged(runtime.store.read(group.id)),
           group.status,
         ),
       };
@@ -116,7 +117,7 @@ const lineOf = (
   sweepFailure: SweepFailure | undefined,
   now: Instant,
 ): GroupSummaryView => {
-  const facts = { ...storedStateFacts(group, group.openOrders, unobserved), sweepFailure };
+  const facts = { ...groupStateInputFromRecord(group, group.openOrders, unobserved), sweepFailure };
   const { status } = group;
   const freeze = freezeView(group, now);
   const State = groupStateView(group.id, facts, now, signers !== undefined);
@@ -149,7 +150,7 @@ const byView = ({ by }: { readonly by?: Actor }): { readonly By?: AuthorView } =
 const admissionView = ({
   signatures,
   unsigned,
-}: SignatureAdmission): Pick<RevisionView, 'Signatures' | 'Unsigned'> => ({
+}: RevisionSignatureInfo): Pick<RevisionView, 'Signatures' | 'Unsigned'> => ({
   ...(signatures === undefined
     ? {}
     : {

@@ -9,28 +9,28 @@ import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { staleDataLossText } from '../../core/volumes/stale-loss.js';
 import type { Flavor, NodeTask } from '../../ports/flavor.js';
 import type { ApiResult } from '../api-types.js';
-import { checkFlavorHealth, flavorContext, toFlavorMember } from '../health/ask-flavor.js';
-import { viewIfOriginalsTerminated } from '../health/ended-cluster.js';
-import { memberDataIn, type NodeNotes } from '../health/node-notes.js';
-import { restoreSecondsIn } from '../health/restore-notes.js';
+import { buildFlavorContext, checkFlavorHealth, toFlavorMember } from '../health/ask-flavor.js';
+import { markClusterLostIfAllTerminated } from '../health/ended-cluster.js';
+import { type HealthCheckStderrByNode, parseMemberDataReports } from '../health/node-notes.js';
+import { remainingRestoreSecondsByNode } from '../health/restore-notes.js';
 import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import { nodeCommandOutcome } from '../node-outcome.js';
 import { pickNodeForTask } from '../pass/drain/run-task.js';
 import { publishEvents } from '../publish-events.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
-import { wakeGroup } from '../wake-group.js';
-import { partnerGroupsOf } from './partners.js';
+import { requestReconcilePass } from '../wake-group.js';
+import { groupsSharingClusterData } from './partners.js';
 import {
+  allowNewEmptyCluster,
   type NodeCommandState,
   readResumedCommand,
-  refoundCluster,
-  refoundEmptyCluster,
-  refoundingRunningError,
-  refuseConcurrentRefounding,
+  recoveryInProgressError,
+  recreateCluster,
+  refuseConcurrentRecovery,
 } from './refound.js';
 import { requireWatchedGroup } from './require-group.js';
-import { silentMembers, whyClusterUnrecoverable } from './survivors.js';
+import { unresponsiveMemberIds, whyClusterUnrecoverable } from './survivors.js';
 
 const POLL_MS = 500;
 /** Time reserved at the end of an invocation to report the result. */
@@ -89,38 +89,38 @@ export const runClusterRecovery = async (
   const cluster = await loadCluster(given, ID);
   const { runtime, revision, flavor, records } = cluster;
   const survivor = toFlavorMember(revision)(requireRunningMember(cluster, Instance));
-  await refuseConcurrentRefounding(runtime, cluster.group, survivor.id);
+  await refuseConcurrentRecovery(runtime, cluster.group, survivor.id);
   const check = await checkQuorum(cluster);
   const { view, answered } = check;
   refuseIfRestoring(ID, check.notes);
   if (view?.kind === 'lost' && view.allEnded) {
     await refuseIfPartitionPossible(cluster, answered);
-    const [partner] = await partnerGroupsOf(cluster);
+    const [partner] = await groupsSharingClusterData(cluster);
     if (partner !== undefined)
       throw new RefusedError(
         `members of group "${partner.id}" have the data of this cluster: recover that group, or destroy it first`,
       );
     const Reason = `a new, empty cluster is founded by the first member that asks, since ${view.reason}`;
-    await refoundEmptyCluster(cluster);
-    await publishClusterEventAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
+    await allowNewEmptyCluster(cluster);
+    await publishClusterEventAndReconcile(cluster, 'cluster.recovered', Reason, survivor.id);
     return { ID, Instance, Reason, AllEnded: true };
   }
   const recover = requireClusterOperation(cluster, 'recover');
   const loss = await requireLostQuorum(cluster, survivor.id, check);
   const { properties } = revision.spec.flavor;
   const { current } = cluster.group.status;
-  const data = memberDataIn(check.notes);
+  const data = parseMemberDataReports(check.notes);
   const task = recover.call(
     flavor,
     properties,
-    { ...flavorContext(runtime, revision), current, loss: view },
+    { ...buildFlavorContext(runtime, revision), current, loss: view },
     survivor,
     records.map((record) => ({
       ...toFlavorMember(revision)(record),
       ...(['voter', 'learner'].includes(data.get(record.id)?.role ?? 'none') && { hasData: true as const }),
     })),
   );
-  const silent = silentMembers(records, answered).map(
+  const silent = unresponsiveMemberIds(records, answered).map(
     (id) => `${id} runs but cannot be reached, and may have newer data`,
   );
   const { volumes = [] } = cluster.group;
@@ -128,7 +128,7 @@ export const runClusterRecovery = async (
     data.get(survivor.id)?.role === 'stale' ? [staleDataLossText(volumes, survivor.logicalId)] : [];
   const notes = [...stale, ...silent, ...(revision.volumes ? [SECOND_COPY_NOTE] : [])];
   const does = [`${singleMemberClusterText(Instance)}, since ${loss}`, ...notes].join('; ');
-  const { done, command, warnings } = await refoundCluster(
+  const { done, command, warnings } = await recreateCluster(
     cluster,
     { kind: 'recovery', instance: survivor.id, does, since },
     () =>
@@ -136,7 +136,7 @@ export const runClusterRecovery = async (
         await requireLostQuorum(cluster, survivor.id, await checkQuorum(cluster));
       }),
   );
-  await wakeClusterGroup(cluster);
+  await requestClusterGroupReconcile(cluster);
   if (done) return { ID, Instance, Reason: [does, ...warnings].join('; ') };
   const unfinished = `${singleMemberClusterText(Instance)}, which has not finished, since ${loss}`;
   return {
@@ -170,9 +170,9 @@ const SECOND_COPY_NOTE =
 const COMMAND_MAY_EXPIRE_NOTE =
   'if the command has not reached the node yet, it may expire and change nothing';
 
-const refuseIfRestoring = (group: string, notes: NodeNotes | undefined): void => {
-  const [busy] = [...restoreSecondsIn(notes)].find(([, seconds]) => seconds > 0) ?? [];
-  if (busy !== undefined) throw refoundingRunningError(group, busy);
+const refuseIfRestoring = (group: string, notes: HealthCheckStderrByNode | undefined): void => {
+  const [busy] = [...remainingRestoreSecondsByNode(notes)].find(([, seconds]) => seconds > 0) ?? [];
+  if (busy !== undefined) throw recoveryInProgressError(group, busy);
 };
 
 const checkQuorum = async ({ runtime, group, revision, flavor, records }: LoadedCluster) => {
@@ -184,7 +184,7 @@ const checkQuorum = async ({ runtime, group, revision, flavor, records }: Loaded
     group.status.current,
   );
   return {
-    view: await viewIfOriginalsTerminated(runtime, revision, records, { cluster, notes }, group),
+    view: await markClusterLostIfAllTerminated(runtime, revision, records, { cluster, notes }, group),
     answered,
     notes,
   };
@@ -206,7 +206,7 @@ const requireLostQuorum = async (
   }
   await refuseIfPartitionPossible(cluster, answered);
   await refuseIfPartnerMayDecide(cluster);
-  const unfit = whyUnfitAsSurvivor(survivor, memberDataIn(notes), view.leaderless);
+  const unfit = whyUnfitAsSurvivor(survivor, parseMemberDataReports(notes), view.leaderless);
   if (unfit !== undefined) throw new RefusedError(unfit);
   return view.reason;
 };
@@ -220,7 +220,7 @@ const refuseIfPartitionPossible = async (
   { runtime, group, records }: LoadedCluster,
   answered: ReadonlySet<InstanceId>,
 ): Promise<void> => {
-  const online = await runtime.shell.online(silentMembers(records, answered));
+  const online = await runtime.shell.online(unresponsiveMemberIds(records, answered));
   if (online.size === 0) return;
   throw new RefusedError(
     `${[...online].join(', ')} of group "${group.id}" did not answer and may decide without the survivor: try again, or stop it first`,
@@ -233,7 +233,7 @@ const refuseIfPartitionPossible = async (
  * @throws {RefusedError}
  */
 const refuseIfPartnerMayDecide = async (cluster: LoadedCluster): Promise<void> => {
-  for (const { id, watch } of await partnerGroupsOf(cluster)) {
+  for (const { id, watch } of await groupsSharingClusterData(cluster)) {
     if (watch !== 'watched') continue;
     const partner = await loadCluster(cluster.runtime, id);
     const { view, answered, notes } = await checkQuorum(partner);
@@ -255,10 +255,10 @@ export const runTokenRotation = async (
   const cluster = await loadCluster(runtime, ID);
   const rotate = requireClusterOperation(cluster, 'rotate');
   const { revision, flavor } = cluster;
-  const task = rotate.call(flavor, revision.spec.flavor.properties, flavorContext(runtime, revision));
+  const task = rotate.call(flavor, revision.spec.flavor.properties, buildFlavorContext(runtime, revision));
   if (!(await runClusterTask(cluster, task, undefined, invocation)).done)
     throw new UnansweredError('its node has not finished');
-  await publishClusterEventAndWake(
+  await publishClusterEventAndReconcile(
     cluster,
     'cluster.tokens-rotated',
     'requested by a user; nothing can join with the old ones',
@@ -315,7 +315,7 @@ export const runClusterTask = async (
   }
 };
 
-export const publishClusterEventAndWake = async (
+export const publishClusterEventAndReconcile = async (
   cluster: LoadedCluster,
   name: EventName,
   reason: string,
@@ -325,10 +325,10 @@ export const publishClusterEventAndWake = async (
   const about = instance === undefined ? {} : { instance };
   const event = groupEvent(runtime.clock.now(), name, group.id, reason, about);
   await publishEvents(runtime, [event]);
-  await wakeClusterGroup(cluster);
+  await requestClusterGroupReconcile(cluster);
 };
 
-export const wakeClusterGroup = async ({ runtime, group }: LoadedCluster): Promise<void> => {
+export const requestClusterGroupReconcile = async ({ runtime, group }: LoadedCluster): Promise<void> => {
   await runtime.store.wake(group.id);
-  await wakeGroup(runtime, group.id);
+  await requestReconcilePass(runtime, group.id);
 };

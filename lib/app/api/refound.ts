@@ -1,20 +1,20 @@
 import { RefusedError, UnansweredError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
-import type { ClusterRefounding, RunningRefounding } from '../../core/cluster/identity.js';
+import type { ClusterRecoveryOrRestore, RunningRecoveryOrRestore } from '../../core/cluster/identity.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { truncateText } from '../../core/text/issue-path.js';
 import {
   followRecoveryOrRestore,
-  publishRefoundingOutcome,
-  readRefoundingOutcome,
+  publishRecoveryOrRestoreOutcome,
+  readRecoveryOrRestoreOutcome,
 } from '../follow-refounding.js';
-import { foundedClusterPath } from '../health/ended-cluster.js';
+import { clusterPathIfGroupCanFound } from '../health/ended-cluster.js';
 import { type NodeCommandOutcome, nodeCommandOutcome } from '../node-outcome.js';
-import { unlessCallFails } from '../pass/unless-call-fails.js';
+import { undefinedIfAwsCallFails } from '../pass/unless-call-fails.js';
 import type { Runtime } from '../runtime.js';
 import { runGroupCommand } from './command.js';
 import { overrideBreakerForRepairs } from './lifecycle.js';
-import { type ClusterGroupContext, partnerGroupsOf } from './partners.js';
+import { type ClusterGroupContext, groupsSharingClusterData } from './partners.js';
 import { requireKnownGroup } from './require-group.js';
 
 /** The state of a node's command at the end of a call. */
@@ -25,7 +25,7 @@ export interface NodeCommandState {
   readonly warnings: readonly string[];
 }
 
-interface RefoundingRequest extends Pick<RunningRefounding, 'kind' | 'instance' | 'does'> {
+interface RefoundingRequest extends Pick<RunningRecoveryOrRestore, 'kind' | 'instance' | 'does'> {
   /** When the caller began to check the cluster. */
   readonly since: Instant;
 }
@@ -37,7 +37,7 @@ const LONGEST_STORED_REASON = 400;
  * cluster, so that no other member begins one, and their passes accept the new ID even if the node outlasts this function. After a
  * failure in that step nothing has been sent, and a retry stores all again.
  */
-export const refoundCluster = async (
+export const recreateCluster = async (
   subject: ClusterGroupContext,
   { since, ...asked }: RefoundingRequest,
   work: () => Promise<NodeCommandState>,
@@ -45,9 +45,9 @@ export const refoundCluster = async (
   const { runtime, group, revision } = subject;
   const { kind, instance, does } = asked;
   const open = { ...asked, group: group.id };
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   const begun = { at: runtime.clock.now(), ...(kind === 'recovery' && { survivor: instance }) };
-  const partners = path === undefined ? [] : await partnerGroupsOf(subject);
+  const partners = path === undefined ? [] : await groupsSharingClusterData(subject);
   const groups = [group, ...partners];
   // The IDs are sorted, so that two callers in different groups conflict at the first group.
   const ids = groups.map(({ id }) => id).sort();
@@ -55,9 +55,9 @@ export const refoundCluster = async (
   const rival = path !== undefined && hasConflict && (await runtime.clusters.claim(path)).id;
   const permitted = { ...begun, ...(rival && { except: rival }) };
   const stored = { ...open, does: truncateText(does, LONGEST_STORED_REASON) };
-  const update = async (refounding: ClusterRefounding) => {
+  const update = async (refounding: ClusterRecoveryOrRestore) => {
     for (const id of ids)
-      await unlessCallFails(
+      await undefinedIfAwsCallFails(
         { runtime },
         updateOwnRefounding(runtime, id, { at: begun.at, instance }, refounding),
       );
@@ -66,7 +66,7 @@ export const refoundCluster = async (
   try {
     for (const id of ids)
       await saveRefounding(runtime, id, { ...permitted, open: stored }, (it) =>
-        refuseConcurrentRefounding(runtime, it, instance, since),
+        refuseConcurrentRecovery(runtime, it, instance, since),
       );
     // The breakers of the other groups are overridden now, because all their members fail at once. A retry could not do this later,
     // because the quorum is back by then.
@@ -76,9 +76,9 @@ export const refoundCluster = async (
   } catch (error) {
     await update(permitted);
     if (error instanceof UnansweredError)
-      await unlessCallFails(
+      await undefinedIfAwsCallFails(
         { runtime },
-        publishRefoundingOutcome(runtime, open, { failure: error.message, warnings: [] }),
+        publishRecoveryOrRestoreOutcome(runtime, open, { failure: error.message, warnings: [] }),
       );
     throw error;
   }
@@ -86,13 +86,13 @@ export const refoundCluster = async (
     await update({ ...permitted, open: { ...stored, command: ran.command } });
     return ran;
   }
-  const after = path && (await unlessCallFails({ runtime }, runtime.clusters.claim(path)));
+  const after = path && (await undefinedIfAwsCallFails({ runtime }, runtime.clusters.claim(path)));
   await update(after && after.id !== undefined ? { ...begun, id: after.id } : permitted);
-  await publishRefoundingOutcome(runtime, open, { warnings: ran.warnings });
+  await publishRecoveryOrRestoreOutcome(runtime, open, { warnings: ran.warnings });
   return ran;
 };
 
-export const refoundingRunningError = (group: string, instance: InstanceId): RefusedError =>
+export const recoveryInProgressError = (group: string, instance: InstanceId): RefusedError =>
   new RefusedError(
     `a recovery or restore of group "${group}" is still running on ${instance}: wait for it, or stop that instance if it is dead`,
   );
@@ -102,7 +102,7 @@ export const refoundingRunningError = (group: string, instance: InstanceId): Ref
  * second command waits for the first.
  * @param since when the caller checked the cluster. A command that began later has outdated that check.
  */
-export const refuseConcurrentRefounding = async (
+export const refuseConcurrentRecovery = async (
   runtime: Runtime,
   { id, refounding }: GroupRecord,
   instance: InstanceId,
@@ -111,8 +111,8 @@ export const refuseConcurrentRefounding = async (
   if (refounding === undefined) return;
   const { at, open, survivor = open?.instance } = refounding;
   if (survivor === instance) return;
-  if (open !== undefined && (await readRefoundingOutcome(runtime, at, open)) === undefined)
-    throw refoundingRunningError(open.group, open.instance);
+  if (open !== undefined && (await readRecoveryOrRestoreOutcome(runtime, at, open)) === undefined)
+    throw recoveryInProgressError(open.group, open.instance);
   if (survivor !== undefined && at > since)
     throw new RefusedError(
       `a recovery or restore of group "${id}" has just run on ${survivor}: check "holdfast flavor healthy ${id}"`,
@@ -128,14 +128,14 @@ export const readResumedCommand = async (
   const answer = await runtime.shell.read(resume, instance);
   if (answer.kind === 'running') return undefined;
   // The outcome is published before the answer, so that a script that reads the events next finds it.
-  await unlessCallFails({ runtime }, followRecoveryOrRestore(runtime, group));
+  await undefinedIfAwsCallFails({ runtime }, followRecoveryOrRestore(runtime, group));
   return nodeCommandOutcome(answer, instance);
 };
 
 /** Lets the waiting members found an empty cluster. */
-export const refoundEmptyCluster = async (subject: ClusterGroupContext): Promise<void> => {
+export const allowNewEmptyCluster = async (subject: ClusterGroupContext): Promise<void> => {
   const { runtime, revision } = subject;
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined) return;
   await saveRefounding(runtime, subject.group.id, { at: runtime.clock.now(), isEmpty: true });
   await runtime.clusters.unfound(path);
@@ -144,7 +144,7 @@ export const refoundEmptyCluster = async (subject: ClusterGroupContext): Promise
 const saveRefounding = (
   runtime: Runtime,
   id: GroupId,
-  refounding: ClusterRefounding,
+  refounding: ClusterRecoveryOrRestore,
   check?: (record: GroupRecord) => Promise<void>,
 ): Promise<void> =>
   runGroupCommand(runtime, {
@@ -160,7 +160,7 @@ const updateOwnRefounding = (
   runtime: Runtime,
   id: GroupId,
   own: { readonly at: Instant; readonly instance: InstanceId },
-  refounding: ClusterRefounding,
+  refounding: ClusterRecoveryOrRestore,
 ): Promise<void> =>
   runGroupCommand(runtime, {
     read: () => requireKnownGroup(runtime, id),

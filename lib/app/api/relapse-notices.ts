@@ -1,9 +1,9 @@
 import { DIVERGED_AFTER_MS } from '../../core/group/group-status.js';
-import { inspectStep } from '../../core/state/advice/step.js';
+import { adviceToInspect } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsAmongSteps, stepView } from '../views/problem-views.js';
+import { adviceStepView, commandsAmongSteps } from '../views/problem-views.js';
 import { isoTimestamp } from './iso.js';
 
 /** Explains the alarm of a group that is divergent at every sweep, but whose short pauses keep it from being `diverged`. */
@@ -15,7 +15,7 @@ export const repeatedDivergenceNotices = async (
     if (watch !== 'watched' || relapsingSince === undefined || divergentSince === undefined) return [];
     const limit = clock.now() - DIVERGED_AFTER_MS;
     if (relapsingSince > limit || divergentSince <= limit) return [];
-    const Steps = [stepView(inspectStep(`group events ${id}`, 'shows what happened'))];
+    const Steps = [adviceStepView(adviceToInspect(`group events ${id}`, 'shows what happened'))];
     return [
       {
         Level: 'notice',

@@ -5,7 +5,7 @@ import type { BlockedTerminationTexts } from '../../core/group/group-status.js';
  * Returns the warnings of a command that ends a freeze, a pause or an open breaker: they name the pets and quorum members that may
  * now be terminated.
  */
-export const warningsOnLiftedHold = (
+export const unblockedTerminationWarnings = (
   hold: keyof BlockedTerminationTexts,
   groups: readonly GroupRecord[],
 ): { readonly Warnings?: readonly string[] } => {

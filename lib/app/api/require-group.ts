@@ -13,9 +13,9 @@ export const requireKnownGroup = async (runtime: Runtime, id: string): Promise<G
 
 /** Reads a watched group. @throws {NotFoundError} in InfraKit's words. */
 export const requireWatchedGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> =>
-  requireWatched(await requireKnownGroup(runtime, id));
+  requireGroupIsWatched(await requireKnownGroup(runtime, id));
 
-export const requireWatched = (record: GroupRecord): GroupRecord => {
+export const requireGroupIsWatched = (record: GroupRecord): GroupRecord => {
   const { id } = record;
   if (record.watch === 'destroying') throw new RefusedError(`group "${id}" is being destroyed`);
   if (record.watch !== 'watched') throw notWatched(id);
@@ -29,7 +29,7 @@ const notWatched = (id: GroupId | string): NotFoundError =>
  * Checks that `Confirm` repeats the group's ID.
  * @param that what the user confirms by typing the ID again.
  */
-export const requireIdRepeated = (
+export const requireGroupIdConfirmation = (
   { ID, Confirm }: { readonly ID: string; readonly Confirm: string },
   that: string,
 ): void => {

@@ -1,10 +1,10 @@
-import { admissionOf } from '../../core/revision/history.js';
+import { signatureInfoOfRevision } from '../../core/revision/history.js';
 import type { ApiParams, GroupCommitResult } from '../api-types.js';
-import { preconditionOf } from '../commit/basis.js';
+import { unchangedGroupPrecondition } from '../commit/basis.js';
 import { commitGroups } from '../commit/commit-groups.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { onlyCommitResult } from './commits.js';
+import { firstCommitResult } from './commits.js';
 import { parseAllSpecs } from './declared.js';
 import { requireWatchedGroup } from './require-group.js';
 
@@ -23,11 +23,11 @@ export const restartGroup = async (
       name: 'restart',
       restart: true,
       again: true,
-      admission: admissionOf(record, record.revision),
+      admission: signatureInfoOfRevision(record, record.revision),
     },
-    basis: preconditionOf(record),
+    basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
-  return onlyCommitResult({ Groups: groups });
+  return firstCommitResult({ Groups: groups });
 };

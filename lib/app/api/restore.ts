@@ -5,24 +5,24 @@ import { requireEc2 } from '../../core/spec/ec2-only.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { requireGroupPlanCurrent } from '../commit/require-planned.js';
-import { flavorContext } from '../health/ask-flavor.js';
+import { buildFlavorContext } from '../health/ask-flavor.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
 import { overrideBreakerForRepairs } from './lifecycle.js';
-import { partnerGroupsOf } from './partners.js';
+import { groupsSharingClusterData } from './partners.js';
 import {
   type LoadedCluster,
   loadCluster,
+  requestClusterGroupReconcile,
   requireRunningMember,
   runClusterTask,
-  wakeClusterGroup,
 } from './recover.js';
 import {
   type NodeCommandState,
   readResumedCommand,
-  refoundCluster,
-  refoundingRunningError,
+  recoveryInProgressError,
+  recreateCluster,
 } from './refound.js';
-import { requireIdRepeated } from './require-group.js';
+import { requireGroupIdConfirmation } from './require-group.js';
 
 /**
  * Validates a restore request, to fail early, and passes it to `reconcile`. The members check that the cluster is empty, right
@@ -33,7 +33,7 @@ export const requestClusterRestore = async (
   { BasedOn, ...params }: ApiParams<'Flavor.Restore'>,
 ): Promise<ApiResult<'Flavor.Restore'>> => {
   const { ID, From } = params;
-  requireIdRepeated(params, 'its cluster is recreated');
+  requireGroupIdConfirmation(params, 'its cluster is recreated');
   const cluster = await loadCluster(runtime, ID);
   taskOf(cluster, From);
   if (params.Resume !== undefined) return readRestore(cluster, From, params.Resume);
@@ -52,10 +52,10 @@ export const requestClusterRestore = async (
  * same member, the second command waits.
  */
 const refuseIfAnotherRestores = async (cluster: LoadedCluster, member: InstanceRecord): Promise<void> => {
-  for (const { id, watch, status } of [cluster.group, ...(await partnerGroupsOf(cluster))]) {
+  for (const { id, watch, status } of [cluster.group, ...(await groupsSharingClusterData(cluster))]) {
     const { instance, until = 0 } = status.cluster?.restoring ?? {};
     if (watch === 'watched' && instance && instance !== member.id && cluster.runtime.clock.now() < until)
-      throw refoundingRunningError(id, instance);
+      throw recoveryInProgressError(id, instance);
   }
 };
 
@@ -102,14 +102,14 @@ export const runClusterRestore = async (
   const task = taskOf(cluster, From);
   const { id } = await memberFor(cluster);
   const request = { kind: 'restore', instance: id, does: restoredText(id, From), since } as const;
-  const ran = await refoundCluster(cluster, request, () => runClusterTask(cluster, task, id, invocation));
-  await wakeClusterGroup(cluster);
+  const ran = await recreateCluster(cluster, request, () => runClusterTask(cluster, task, id, invocation));
+  await requestClusterGroupReconcile(cluster);
   return resultOf(cluster, id, From, ran);
 };
 
 const taskOf = ({ runtime, group, revision, flavor }: LoadedCluster, from: string): NodeTask => {
   requireEc2(revision.spec, 'flavor restore');
-  const task = flavor.restore?.(revision.spec.flavor.properties, flavorContext(runtime, revision), from);
+  const task = flavor.restore?.(revision.spec.flavor.properties, buildFlavorContext(runtime, revision), from);
   if (task !== undefined) return task;
   if (flavor.archive?.(revision.spec.flavor.properties) !== undefined)
     throw new RefusedError(

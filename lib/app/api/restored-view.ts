@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { restoredFromOf } from '../../core/revision/history.js';
+import { restoreOriginOf } from '../../core/revision/history.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { volumesWithNewestData } from '../../core/volumes/newest-data.js';
 import type { GroupView } from '../api-types.js';
@@ -9,7 +9,7 @@ export const restoredFromView = (
   record: GroupRecord,
   revision: Revision,
 ): Pick<GroupView, 'RestoredFrom'> => {
-  const source = restoredFromOf(record);
+  const source = restoreOriginOf(record);
   if (source === undefined) return {};
   const hasLed = record.status.current !== undefined || volumesWithNewestData(record, revision).length > 0;
   return {

@@ -4,11 +4,16 @@ import { quotedValue } from '../../core/text/schema-issues.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { requireGroupPlanCurrent } from '../commit/require-planned.js';
-import { flavorContext } from '../health/ask-flavor.js';
-import { joinAddresses } from '../health/ended-cluster.js';
+import { buildFlavorContext } from '../health/ask-flavor.js';
+import { clusterAddressesToJoin } from '../health/ended-cluster.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
-import { type LoadedCluster, loadCluster, publishClusterEventAndWake, runClusterTask } from './recover.js';
-import { requireIdRepeated } from './require-group.js';
+import {
+  type LoadedCluster,
+  loadCluster,
+  publishClusterEventAndReconcile,
+  runClusterTask,
+} from './recover.js';
+import { requireGroupIdConfirmation } from './require-group.js';
 
 /**
  * Validates a request to remove a member that `Join` names, to fail early, and passes it to `reconcile`. The members check the
@@ -19,7 +24,7 @@ export const requestMemberRetirement = async (
   { BasedOn, ...params }: ApiParams<'Flavor.Retire'>,
 ): Promise<ApiResult<'Flavor.Retire'>> => {
   const { ID, Address } = params;
-  requireIdRepeated(params, 'a member leaves its cluster');
+  requireGroupIdConfirmation(params, 'a member leaves its cluster');
   const cluster = await loadCluster(runtime, ID);
   requireGroupPlanCurrent(BasedOn, cluster.group);
   taskOf(cluster, Address);
@@ -35,7 +40,7 @@ export const runMemberRetirement = async (
   const cluster = await loadCluster(runtime, ID);
   if (!(await runClusterTask(cluster, taskOf(cluster, Address), undefined, invocation)).done)
     throw new UnansweredError(`${Address} has not left yet: try again`);
-  await publishClusterEventAndWake(
+  await publishClusterEventAndReconcile(
     cluster,
     'cluster.retired',
     `${Address} has left the cluster, requested by a user`,
@@ -45,7 +50,7 @@ export const runMemberRetirement = async (
 
 const taskOf = ({ runtime, group, revision, flavor, records }: LoadedCluster, address: string): NodeTask => {
   const { spec } = revision;
-  const old = joinAddresses(runtime, spec);
+  const old = clusterAddressesToJoin(runtime, spec);
   if (!old.includes(address))
     throw new RefusedError(
       `${quotedValue(address)} is not in Join of group "${group.id}", which names ${old.join(', ') || 'nobody'}`,
@@ -56,7 +61,7 @@ const taskOf = ({ runtime, group, revision, flavor, records }: LoadedCluster, ad
     throw new RefusedError(
       `group "${group.id}" has not converged, ${healthy} of ${declared} are healthy: try again after "holdfast group wait ${group.id}"`,
     );
-  const task = flavor.retire?.(spec.flavor.properties, flavorContext(runtime, revision), address);
+  const task = flavor.retire?.(spec.flavor.properties, buildFlavorContext(runtime, revision), address);
   if (task !== undefined) return task;
   throw new RefusedError(`a member of this cluster leaves when its server is stopped: do that on ${address}`);
 };

@@ -3,7 +3,7 @@ import type { GroupRecord, SteadyRevision } from '../../core/group/group-record.
 import { isOfDestroyedGroup } from '../../core/revision/history.js';
 import {
   type RevisionHistory,
-  revisionLeftForNewerConfig,
+  revisionReplacedByRevert,
   rollbackTarget,
 } from '../../core/revision/rollback-target.js';
 
@@ -41,7 +41,7 @@ const noRollbackTargetError = (
   const choice =
     numbers.length === 0
       ? ''
-      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} ${revisionLeftForNewerConfig(record)?.number ?? 'REVISION'}`;
+      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} ${revisionReplacedByRevert(record)?.number ?? 'REVISION'}`;
   return new RefusedError(`nothing to roll back to: ${why}${choice}`);
 };
 

@@ -6,24 +6,24 @@ import { isOfDestroyedGroup } from '../../core/revision/history.js';
 import { mayRunOtherImages } from '../../core/revision/kept-members.js';
 import { revisionOriginOf } from '../../core/revision/origin.js';
 import { fileRevertTarget } from '../../core/revision/rollback-target.js';
-import type { PinnedValues } from '../../core/spec/group-spec.js';
+import type { ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import { hasSameLaunchDefaults } from '../../core/spec/launch-defaults.js';
 import type { ApiParams, GroupCommitResult } from '../api-types.js';
-import { preconditionOf } from '../commit/basis.js';
-import { commitGroups, storedAnswerTo } from '../commit/commit-groups.js';
+import { unchangedGroupPrecondition } from '../commit/basis.js';
+import { commitGroups, storedResponseToRequest } from '../commit/commit-groups.js';
 import type { CommitOrigin } from '../commit/origin.js';
-import { isAdmissionStillValid, requireStillSigned } from '../commit/require-signed.js';
+import { areStoredSignaturesStillValid, requireRevisionStillSigned } from '../commit/require-signed.js';
 import {
+  planLinesOfRollbackSpec,
   type RollbackContext,
   type RollbackSpec,
   rollbackSpecCandidates,
   rollbackSpecForRevision,
-  rollbackSpecPlanLines,
 } from '../commit/restorations.js';
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
-import { onlyCommitResult } from './commits.js';
+import { firstCommitResult } from './commits.js';
 import { parseAllSpecs } from './declared.js';
 import { requireWatchedGroup } from './require-group.js';
 import { requireRollbackTarget, requireStoredRevision } from './revision-before.js';
@@ -37,7 +37,7 @@ export const rollBackGroup = async (
   params: ApiParams<'Group.Rollback'>,
 ): Promise<GroupCommitResult> => {
   const record = await requireWatchedGroup(runtime, params.ID);
-  const repeated = storedAnswerTo(record, params.RequestId);
+  const repeated = storedResponseToRequest(record, params.RequestId);
   if (repeated !== undefined) return repeated as unknown as GroupCommitResult;
   const wanted =
     params.Revision === undefined
@@ -45,7 +45,7 @@ export const rollBackGroup = async (
           ...failedRevisions(record, await readRollouts(runtime, record)).keys(),
         ])
       : requireStoredRevision(record, params.Revision);
-  requireStillSigned(runtime, record, wanted.number);
+  requireRevisionStillSigned(runtime, record, wanted.number);
   const [good, current] = [
     await loadRevision(runtime, { id: record.id, specHash: wanted.specHash, revision: wanted.number }),
     await loadRevision(runtime, record),
@@ -56,12 +56,12 @@ export const rollBackGroup = async (
   let issues: readonly InputIssue[] = [];
   let refusal: unknown;
   for (const candidate of await rollbackSpecCandidates(runtime, span, (it) =>
-    isAdmissionStillValid(runtime, it),
+    areStoredSignaturesStillValid(runtime, it),
   )) {
     try {
       return await commitRollbackSpec(runtime, params, span, {
         ...candidate,
-        says: rollbackSpecPlanLines(candidate, issues),
+        says: planLinesOfRollbackSpec(candidate, issues),
       });
     } catch (error) {
       if (!(error instanceof InvalidInputError)) throw error;
@@ -111,11 +111,11 @@ const commitRollbackSpec = async (
     pretend: params.Pretend ?? false,
     confirm: params.Confirm ?? false,
     origin,
-    basis: preconditionOf(record),
+    basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
-  return onlyCommitResult({ Groups: groups });
+  return firstCommitResult({ Groups: groups });
 };
 
 /**
@@ -135,7 +135,7 @@ const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string =>
   return `The config of the instances stays as it is${restoresImages ? ': only images, template versions and scripts of plugins return' : ''}${way}`;
 };
 
-const pinsDiffer = (a: PinnedValues, b: PinnedValues): boolean =>
+const pinsDiffer = (a: ValuesResolvedAtCommit, b: ValuesResolvedAtCommit): boolean =>
   !hasSameLaunchDefaults(a, b) ||
   a.launchTemplateVersion !== b.launchTemplateVersion ||
   JSON.stringify(a.prepared) !== JSON.stringify(b.prepared) ||

@@ -1,5 +1,5 @@
 import type { RevisionFacts } from '../../core/revision/revision-standing.js';
-import { revisionStanding } from '../../core/revision/revision-standing.js';
+import { trackRecordOfRevision } from '../../core/revision/revision-standing.js';
 import { canarySize } from '../../core/rollout/advance-rollout.js';
 import { type Rollout, type RolloutFailure, rolloutFailureOf, waitsForApproval } from '../../core/rollout.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
@@ -72,4 +72,4 @@ export const rolloutOutcomeView = (rollout: Rollout): NonNullable<RevisionView['
 });
 
 export const untriedRevisionView = (group: RevisionFacts, revision: number): Pick<RevisionView, 'Untried'> =>
-  revisionStanding(group, revision).evidence === 'untried' ? { Untried: true } : {};
+  trackRecordOfRevision(group, revision).evidence === 'untried' ? { Untried: true } : {};

@@ -5,11 +5,11 @@ import type { InstanceRecord } from '../../core/member/instance.js';
 import { retainedInstanceIds } from '../../core/member/retained.js';
 import {
   DEFAULT_SET_ASIDE_MS,
+  describeSetAsideEntry,
+  describeSetAsideKind,
   MAX_SET_ASIDE_ENTRIES,
   type SetAsideEntry,
   type SetAsideKind,
-  setAsideKindText,
-  setAsideText,
 } from '../../core/member/set-aside.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
@@ -23,7 +23,7 @@ import { parseDurationUpToWeek } from './lifecycle.js';
 import { requireWatchedGroup } from './require-group.js';
 
 /** Sets or renews a set-aside, also at the request of the instance itself. @throws {InvalidInputError} for a non-member, or over a week. */
-export const setMemberAside = (
+export const protectStandbyOrDetachMember = (
   runtime: Runtime,
   params: ApiParams<'Group.SetAside'>,
 ): Promise<ApiResult<'Group.SetAside'>> => {
@@ -57,14 +57,14 @@ export const setMemberAside = (
       return {
         change: { aside: [...others, entry] },
         answer: { ID, Instance, As, Until: isoTimestamp(entry.until) },
-        event: ['instance.set-aside', setAsideText(entry), entry.instance],
+        event: ['instance.set-aside', describeSetAsideEntry(entry), entry.instance],
       };
     },
   });
 };
 
 /** Ends a set-aside early. A detached instance is adopted again. */
-export const takeMemberBack = (
+export const returnMemberToNormalState = (
   runtime: Runtime,
   { ID, Instance, As, RequestId }: ApiParams<'Group.TakeBack'>,
 ): Promise<ApiResult<'Group.TakeBack'>> =>
@@ -87,7 +87,7 @@ export const takeMemberBack = (
         answer,
         event: [
           'instance.taken-back',
-          `no longer ${setAsideKindText(As)}: taken back by a user`,
+          `no longer ${describeSetAsideKind(As)}: taken back by a user`,
           entry.instance,
         ],
       };

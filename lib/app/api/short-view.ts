@@ -3,7 +3,7 @@ import type { GroupStatus } from '../../core/group/group-status.js';
 import { forecastReserveOf } from '../../core/scaling/follow-forecast.js';
 import { MINUTES_PER_DAY } from '../../core/scaling/forecaster.js';
 import { nextPlannedScaleOut } from '../../core/scaling/pattern/next-growths.js';
-import type { PatternOutlook } from '../../core/scaling/pattern/outlook.js';
+import type { LoadPatternSummary } from '../../core/scaling/pattern/outlook.js';
 import { epochMinuteOf } from '../../core/scaling/service-log.js';
 import type { ScalingSpec } from '../../core/spec/group-spec.js';
 import type { ShortageForecastView } from '../views/api-views.js';
@@ -38,7 +38,7 @@ export const shortageForecastView = (
 };
 
 const patternView = (
-  outlooks: readonly PatternOutlook[],
+  outlooks: readonly LoadPatternSummary[],
   min: number,
   now: Instant,
 ): Pick<ShortageForecastView, 'Pattern'> => {

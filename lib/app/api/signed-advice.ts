@@ -8,7 +8,7 @@ import type { Runtime } from '../runtime.js';
  * Adds to a status that the rollback's target lacks signatures (docs/internals/protocol/health.md#advice). A pass cannot store that: it does
  * not know the signers, and a deployment changes them without a wake.
  */
-export const withRollbackSignatureCheck = (
+export const flagUnsignedRollbackTarget = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: GroupRecord | undefined,
   given: GroupStatus,

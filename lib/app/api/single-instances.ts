@@ -11,18 +11,18 @@ import {
   LOGICAL_ID_TAG,
   RESERVED_TAGS,
 } from '../../core/member/tags.js';
-import type { PinnedValues } from '../../core/spec/group-spec.js';
+import type { ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import { poolsToValidate } from '../../core/spec/instance-types.js';
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 import { jsonBytes } from '../../core/text/shorten.js';
 import {
+  cliArgumentsToPreserveVolume,
   deletedOnTerminationText,
   mappingsDeletedOnTermination,
-  preserveVolumeArguments,
 } from '../../core/volumes/delete-on-termination.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { uncachedDryRunFindings } from '../commit/check/check-launches.js';
-import { requireTeamSnapshots, teamProfileRefusal } from '../require-team.js';
+import { requireSnapshotsAllowedForTeam, teamProfileRefusal } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
 import { MAX_RESPONSE_BYTES } from './fit-response.js';
 
@@ -56,7 +56,7 @@ const launchRequestWithoutFlavor = (
   runtime: Runtime,
   group: string,
   properties: Json,
-  pins: PinnedValues = { images: {}, subnets: [] },
+  pins: ValuesResolvedAtCommit = { images: {}, subnets: [] },
   instanceType?: string,
 ): JsonObject =>
   runtime.instances.render({
@@ -90,7 +90,7 @@ export const requestSingleLaunch = async (
     const request = launchRequestWithoutFlavor(runtime, group, params.Properties);
     const refusal = teamProfileRefusal(runtime.team, request);
     if (refusal !== undefined) throw refusal;
-    await requireTeamSnapshots(
+    await requireSnapshotsAllowedForTeam(
       runtime,
       runtime.team,
       flattenProperties({ Instance: { Properties: { RunInstancesInput: request } } }),
@@ -115,7 +115,7 @@ const requireBelowLimit = async ({ limits, instances }: Runtime): Promise<void> 
   const there = (await instances.fleet()).length;
   if (there >= most)
     throw new RefusedError(
-      `${withThousandsSeparators(there)} instances are there, and this control plane allows ${withThousandsSeparators(most)} (limits.instances)`,
+      `${formatThousands(there)} instances are there, and this control plane allows ${formatThousands(most)} (limits.instances)`,
     );
 };
 
@@ -212,7 +212,7 @@ const requireVolumesStay = async ({ volumes }: Runtime, instance: InstanceDescri
   );
   if (mapping !== undefined)
     throw new RefusedError(
-      `${deletedOnTerminationText(instance.id, mapping)}; first run: aws ec2 ${preserveVolumeArguments(instance.id, mapping.device)}`,
+      `${deletedOnTerminationText(instance.id, mapping)}; first run: aws ec2 ${cliArgumentsToPreserveVolume(instance.id, mapping.device)}`,
     );
 };
 

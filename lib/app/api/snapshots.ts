@@ -10,7 +10,7 @@ import { snapshotSetName, snapshotSets } from '../../core/volumes/snapshots.js';
 import type { ApiParams, ApiResult } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { unlessGroupDamaged } from '../unless-damaged.js';
+import { undefinedIfGroupDamaged } from '../unless-damaged.js';
 import { snapshotSetView } from '../views/snapshot-views.js';
 import { runGroupCommand } from './command.js';
 import { requireWatchedGroup } from './require-group.js';
@@ -24,7 +24,7 @@ export const listSnapshotSets = async (
   const listed = await (name === undefined
     ? runtime.snapshots.ofGroup(id)
     : runtime.snapshots.ofSets(id, { name }));
-  const record = await unlessGroupDamaged(runtime.store.read(id));
+  const record = await undefinedIfGroupDamaged(runtime.store.read(id));
   const Refused = record && name !== undefined ? await refusalsOf(runtime, record, name) : [];
   return {
     ID,

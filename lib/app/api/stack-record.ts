@@ -1,9 +1,9 @@
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import {
+  recordStackResourceRequest,
   type StackDeclaration,
   stackResourcesOf,
-  withStackResource,
 } from '../../core/revision/stack-resources.js';
 import type { GroupCommitResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
@@ -18,13 +18,13 @@ export const noopCommitResult = (ID: string): GroupCommitResult => ({
   Warnings: [],
 });
 
-export const stackDeclarationChange = (
+export const changeForStackDeclaration = (
   group: GroupRecord,
   declaration: StackDeclaration | undefined,
 ): GroupChange =>
   declaration === undefined
     ? {}
-    : { stackResources: withStackResource(stackResourcesOf(group), declaration) };
+    : { stackResources: recordStackResourceRequest(stackResourcesOf(group), declaration) };
 
 /**
  * Writes a stack's request to the group's record. A commit that changes nothing writes nothing, so its request is recorded

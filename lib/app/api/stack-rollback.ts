@@ -10,26 +10,26 @@ import {
   differingKeys,
   hasSameConfig,
   INSTANCE_CONFIG_KEYS,
+  recordUnrestoredKeys,
   revertedProperties,
   type StackUpdate,
   stackUpdatesToUndo,
   takeoverUpdatesToUndo,
-  withUnrestoredKeys,
 } from '../../core/revision/stack-updates.js';
 import { configHashOf, hashedConfigParts } from '../../core/spec/config-hash.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import type { ApiParams, GroupCommitResult, SpecDocument } from '../api-types.js';
-import { preconditionOf } from '../commit/basis.js';
-import { withStoredAnswer } from '../commit/commit-change.js';
-import { commitGroups, storedAnswerTo } from '../commit/commit-groups.js';
+import { unchangedGroupPrecondition } from '../commit/basis.js';
+import { changeToStoreResponse } from '../commit/commit-change.js';
+import { commitGroups, storedResponseToRequest } from '../commit/commit-groups.js';
 import type { CommitOrigin } from '../commit/origin.js';
 import { loadRevision } from '../load-revision.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { onlyCommitResult } from './commits.js';
+import { firstCommitResult } from './commits.js';
 import { parseAllSpecs } from './declared.js';
-import { noopCommitResult, recordStackRequest, stackDeclarationChange } from './stack-record.js';
+import { changeForStackDeclaration, noopCommitResult, recordStackRequest } from './stack-record.js';
 
 type StackRollbackRequest = ApiParams<'Group.CommitGroup'>;
 
@@ -51,7 +51,7 @@ export const rollBackStack = async (
     if (!Pretend) await reportNotRestored(runtime, group.id, Leaves);
     return noopCommitResult(ID);
   }
-  const repeated = storedAnswerTo(group, RequestId);
+  const repeated = storedResponseToRequest(group, RequestId);
   if (repeated !== undefined) return repeated as unknown as GroupCommitResult;
   const updates = group.stackUpdates ?? [];
   const takeover = declaration?.isNew ? declaration.resource.id : undefined;
@@ -60,20 +60,20 @@ export const rollBackStack = async (
     : stackUpdatesToUndo(updates, version);
   if (undone.length === 0) return noopCommitResult(ID);
   if (!takeover && !Pretend)
-    await recordStackRequest(runtime, ID, (current) => stackDeclarationChange(current, declaration));
+    await recordStackRequest(runtime, ID, (current) => changeForStackDeclaration(current, declaration));
   const remaining = (unrestored: readonly string[]) =>
-    withUnrestoredKeys(updates.slice(undone.length), version, unrestored);
+    recordUnrestoredKeys(updates.slice(undone.length), version, unrestored);
   const withdrawn = await withdrawnConfigs(runtime, group, undone);
   const undo =
     group.watch === 'watched' ? await undoCandidatesFor(runtime, group, undone, template) : undefined;
   const commit = async ({ properties, origin, unrestoredKeys }: UndoCommit): Promise<GroupCommitResult> =>
-    onlyCommitResult({
+    firstCommitResult({
       Groups: await commitGroups(runtime, {
         specs: parseAllSpecs(runtime, [{ ID, Properties: properties }], origin.again === true),
         pretend: Pretend,
         // The basis ties this consent to the revision that the result was computed from.
         confirm: true,
-        basis: preconditionOf(group),
+        basis: unchangedGroupPrecondition(group),
         origin: {
           ...origin,
           ...(unsigned === undefined ? {} : { admission: { unsigned } }),
@@ -96,7 +96,8 @@ export const rollBackStack = async (
   if (!answer.Changed)
     await recordStackRequest(runtime, ID, (current) => ({
       stackUpdates: remaining(kept),
-      ...(storedAnswerTo(current, RequestId) === undefined && withStoredAnswer(current, RequestId, answer)),
+      ...(storedResponseToRequest(current, RequestId) === undefined &&
+        changeToStoreResponse(current, RequestId, answer)),
     }));
   if (refusal !== undefined && kept.length > 0)
     await reportNotRestored(runtime, group.id, `it could not restore ${kept.join(' and ')}: ${refusal}`);
@@ -205,7 +206,7 @@ const undoCandidatesFor = async (
     const earlier =
       before && (await loadRevision(runtime, { id, specHash: before.specHash, revision: before.number }));
     // Such an update may have adopted instances, so its allocation stays.
-    const restored = earlier?.properties ?? withAllocation(template.Properties, made.spec.allocation);
+    const restored = earlier?.properties ?? replaceAllocation(template.Properties, made.spec.allocation);
     const next = revertedProperties(properties, made.properties, restored);
     if (!hasSameConfig(next, properties) || restoresBucket(properties, next, restored)) source = earlier;
     isStored &&= earlier !== undefined;

@@ -8,11 +8,11 @@ import { staleDataLossText } from '../../core/volumes/stale-loss.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
 import { type Flavor, recoveryMethodOf } from '../../ports/flavor.js';
 import type { FlavorCheckResult } from '../health/ask-flavor.js';
-import { memberDataIn } from '../health/node-notes.js';
-import type { SurvivorView } from '../views/cluster-report.js';
+import { parseMemberDataReports } from '../health/node-notes.js';
+import type { RecoveryCandidateView } from '../views/cluster-report.js';
 
 /** Running members that did not answer a health check. */
-export const silentMembers = (
+export const unresponsiveMemberIds = (
   records: readonly InstanceRecord[],
   answered: ReadonlySet<InstanceId>,
 ): readonly InstanceId[] =>
@@ -23,8 +23,8 @@ export const survivorViews = (
   records: readonly InstanceRecord[],
   { notes, answered, cluster }: Pick<FlavorCheckResult, 'cluster' | 'notes' | 'answered'>,
   volumes: readonly VolumeRecord[] = [],
-): readonly SurvivorView[] => {
-  const reports = memberDataIn(notes);
+): readonly RecoveryCandidateView[] => {
+  const reports = parseMemberDataReports(notes);
   const stale = leastStaleMember(reports, records, volumes);
   const recommended =
     stale && dataRecencyOfPet(volumes, stale.logicalId) > 0 ? stale.id : recommendedSurvivor(reports);

@@ -1,12 +1,12 @@
 import type { GroupId } from '../../core/base/ids.js';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { accountStep, inspectStep } from '../../core/state/advice/step.js';
+import { adviceOutsideHoldfast, adviceToInspect } from '../../core/state/advice/step.js';
 import { truncatedListText } from '../../core/text/first-of.js';
 import { plural } from '../../core/text/plural.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { commandsAmongSteps, stepView } from '../views/problem-views.js';
+import { adviceStepView, commandsAmongSteps } from '../views/problem-views.js';
 
 const MAX_NAMED_ORPHANS = 10;
 const RESTORE_RUNBOOK_TEXT = 'follow "Restore the control plane" in docs/reference/runbooks.md';
@@ -18,7 +18,11 @@ export const damagedItemProblem = ([id, { message }]: readonly [GroupId, Error])
   Cause: message,
   Groups: [id],
   Diagnosis: { Kind: 'damaged-item', Resource: id },
-  Steps: [stepView(accountStep('table', `delete the item; then, for this group, ${RESTORE_RUNBOOK_TEXT}`))],
+  Steps: [
+    adviceStepView(
+      adviceOutsideHoldfast('table', `delete the item; then, for this group, ${RESTORE_RUNBOOK_TEXT}`),
+    ),
+  ],
   Next: [],
 });
 
@@ -35,10 +39,10 @@ export const orphanedInstanceProblems = async (
     ({ group, count, first }) => `${group} (${first}${count > 1 ? ` and ${count - 1} more` : ''})`,
   );
   const steps = [
-    inspectStep('instance describe', `lists the EC2 instances; the tag ${GROUP_TAG} names their groups`),
-    accountStep('table', `if the table has lost these groups, ${RESTORE_RUNBOOK_TEXT}`),
-    accountStep('tags', `otherwise remove the tag ${STACK_TAG} from the instances`),
-  ].map(stepView);
+    adviceToInspect('instance describe', `lists the EC2 instances; the tag ${GROUP_TAG} names their groups`),
+    adviceOutsideHoldfast('table', `if the table has lost these groups, ${RESTORE_RUNBOOK_TEXT}`),
+    adviceOutsideHoldfast('tags', `otherwise remove the tag ${STACK_TAG} from the instances`),
+  ].map(adviceStepView);
   return [
     {
       Level: 'blocked',

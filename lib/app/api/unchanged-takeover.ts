@@ -18,7 +18,7 @@ interface TakeoverProperties {
 const ALLOCATION_SIZE_PATH = ['Allocation', 'Size'];
 
 /** Whether a new resource declares a watched group exactly as its predecessor does, or else its last document. The group may have changed since. */
-export const isUnchangedTakeover = async (
+export const isRedeclaredWithoutChange = async (
   runtime: Runtime,
   group: GroupRecord | undefined,
   { properties, document, version }: TakeoverProperties,

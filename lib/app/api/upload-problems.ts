@@ -1,10 +1,10 @@
-import { PROPOSED_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
-import { accountStep } from '../../core/state/advice/step.js';
+import { PROPOSED_UPLOADS_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
+import { adviceOutsideHoldfast } from '../../core/state/advice/step.js';
 import { uploadError } from '../../core/state/open-upload.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { stepView } from '../views/problem-views.js';
+import { adviceStepView } from '../views/problem-views.js';
 import { isoTimestamp } from './iso.js';
 
 const UPLOAD_REMEDIES = {
@@ -28,12 +28,12 @@ export const uploadProblems = async (
     ];
     return [
       {
-        Level: key.startsWith(PROPOSED_PREFIX) ? 'notice' : 'warning',
+        Level: key.startsWith(PROPOSED_UPLOADS_PREFIX) ? 'notice' : 'warning',
         Name: `upload ${error.kind}`,
         Cause: error.namesFile ? error.why : `${key}: ${error.why}`,
         ...(upload.groups && { Groups: upload.groups.filter((id) => known.has(id)) }),
         Diagnosis: { Kind: `upload-${error.kind}`, Resource: key, Since: isoTimestamp(upload.since) },
-        Steps: steps.map((does) => stepView(accountStep('upload', does))),
+        Steps: steps.map((does) => adviceStepView(adviceOutsideHoldfast('upload', does))),
         Next: [],
       },
     ];

@@ -6,16 +6,17 @@ import type { CommitOrigin } from './origin.js';
 import type { CommitProposal } from './propose-commit.js';
 
 /** Returns the change that clears the problems which a commit resolves, even if it changes no spec. */
-export const acknowledgementChange = (proposal: CommitProposal): GroupChange => ({
+export const changeToClearResolvedProblems = (proposal: CommitProposal): GroupChange => ({
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
-  ...((proposal.origin.name === 'api' || proposal.origin.upload) && clearedStackNotices(proposal.record)),
+  ...((proposal.origin.name === 'api' || proposal.origin.upload) &&
+    changeToClearStackNotices(proposal.record)),
 });
 
 /**
  * Returns the change that clears two notices of a stack: a skipped Delete, since a commit shows that the group is still wanted, and
  * a rollback that left the group different from its template. A scale or a `Refresh` may be automatic, and clears neither.
  */
-export const clearedStackNotices = (record: GroupRecord | undefined): GroupChange => {
+export const changeToClearStackNotices = (record: GroupRecord | undefined): GroupChange => {
   const [{ unrestored, ...newest } = { version: '' }, ...older] = record?.stackUpdates ?? [];
   return {
     ...(record?.skippedDelete !== undefined && { skippedDelete: undefined }),

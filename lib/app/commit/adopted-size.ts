@@ -3,7 +3,7 @@ import { specHash } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { disruptionBudgetOf } from '../../core/spec/amount.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
 import { revisionAtCurrentSize } from '../window/limits-in-force.js';
@@ -15,7 +15,7 @@ import { type CommitFindings, mergeFindings } from './findings.js';
  * Raises the size to the number of the group's own cattle, as a scale would: the group had scaled or surged before it was unwatched, or
  * before its record was lost. A size that the load or a schedule already gives needs no change.
  */
-export const withAdoptedSize = (
+export const raiseSizeToAdoptedCount = (
   runtime: Runtime,
   draft: RevisionDraft,
   adoption: InstanceAdoption,
@@ -50,7 +50,7 @@ const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): R
   const { record } = draft;
   const parsed = parser.group(
     draft.stored.id,
-    withAllocation(draft.parsed.properties, { kind: 'size', size }),
+    replaceAllocation(draft.parsed.properties, { kind: 'size', size }),
     true,
   );
   if (!parsed.ok) return draft;

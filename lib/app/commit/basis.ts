@@ -16,10 +16,13 @@ interface StoredBasis {
   readonly watch?: WatchState;
 }
 
-export const preconditionOf = ({ revision, watch }: GroupRecord): StoredBasis => ({ revision, watch });
+export const unchangedGroupPrecondition = ({ revision, watch }: GroupRecord): StoredBasis => ({
+  revision,
+  watch,
+});
 
 /** Another command changed the group after a command had read it. Nothing was written. */
-export class StaleBasisError extends ConflictError {
+export class GroupChangedMeanwhileError extends ConflictError {
   constructor(id: GroupId) {
     super(`group "${id}" was changed meanwhile: review it and try again`);
   }
@@ -38,7 +41,7 @@ export const retryOnLatestRevision = async <Answer>(run: () => Promise<Answer>):
     try {
       return await run();
     } catch (error) {
-      if (!(error instanceof StaleBasisError) || tries >= MAX_STALE_BASIS_TRIES) throw error;
+      if (!(error instanceof GroupChangedMeanwhileError) || tries >= MAX_STALE_BASIS_TRIES) throw error;
     }
   }
 };

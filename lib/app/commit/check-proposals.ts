@@ -1,13 +1,13 @@
 import type { InputIssue } from '../../core/base/issue.js';
 import type { Runtime } from '../runtime.js';
-import { duplicateClaimIssues } from './check/check-claims.js';
+import { addressConflictIssues } from './check/check-claims.js';
 import { clusterPluginIssues } from './check/check-cluster-plugin.js';
 import { clusterSizeIssues, type PlannedRevision } from './check/check-cluster-size.js';
-import { itemSpaceIssues } from './commit-change.js';
+import { groupItemSizeIssues } from './commit-change.js';
 import type { CommitRequest } from './commit-request.js';
 import { fleetLimitIssues } from './growth.js';
 import type { CommitProposal } from './propose-commit.js';
-import { unconfirmedIssues } from './require-confirmed.js';
+import { unconfirmedStrictCommitIssues } from './require-confirmed.js';
 
 type JointCheck = (runtime: Runtime, planned: readonly PlannedRevision[]) => Promise<readonly InputIssue[]>;
 
@@ -16,7 +16,7 @@ const JOINT_CHECKS: readonly JointCheck[] = [
   clusterSizeIssues,
   clusterPluginIssues,
   fleetLimitIssues,
-  duplicateClaimIssues,
+  addressConflictIssues,
 ];
 
 /**
@@ -29,8 +29,8 @@ export const groupCommitIssues = (
   proposal: CommitProposal,
 ): readonly InputIssue[] => [
   ...proposal.issues,
-  ...unconfirmedIssues(request, proposal),
-  ...itemSpaceIssues(runtime, request, proposal),
+  ...unconfirmedStrictCommitIssues(request, proposal),
+  ...groupItemSizeIssues(runtime, request, proposal),
 ];
 
 /**

@@ -6,28 +6,28 @@ import type { CommittedRevision, Freeze, GroupRecord } from '../../core/group/gr
 import { applyLifecycleEvent } from '../../core/group/lifecycle.js';
 import { type AppliedDocument, documentFingerprintOf } from '../../core/revision/applied-document.js';
 import {
+  recordStackResourceRequest,
   stackResourcesOf,
   UNKNOWN_STACK_RESOURCES,
-  withStackResource,
 } from '../../core/revision/stack-resources.js';
-import { withStackUpdate } from '../../core/revision/stack-updates.js';
+import { prependStackUpdate } from '../../core/revision/stack-updates.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { volumeResets } from '../../core/volumes/wanted-shape.js';
+import { markVolumesForPerformanceReset } from '../../core/volumes/wanted-shape.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { GroupCommitResult } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
-import { acknowledgementChange } from './acknowledge.js';
+import { changeToClearResolvedProblems } from './acknowledge.js';
 import type { CommitRequest } from './commit-request.js';
 import { whyItemTooLarge } from './item-room.js';
 import type { CommitOrigin } from './origin.js';
 import type { CommitProposal } from './propose-commit.js';
-import { signedAtChange, uploadSequencers } from './signed-record.js';
+import { changeToStoreSignatureTime, uploadSequencers } from './signed-record.js';
 import { storeRevertedDocument } from './store-document.js';
 
 const MAX_STORED_ANSWERS = 16;
 
 /** The change that a commit writes to its group's record. */
-export const commitRecordChange = async (
+export const groupChangeForCommit = async (
   runtime: Runtime,
   request: CommitRequest,
   proposal: CommitProposal,
@@ -39,15 +39,15 @@ export const commitRecordChange = async (
   return {
     ...lifecycleChange(request, proposal, entry, runtime.clock.now()),
     fleetFreeze: fleet.freeze,
-    ...volumeResets(record?.volumes, proposal.current, proposal.revision),
-    ...withStoredAnswer(record, request.requestId, committed),
-    ...lastFileChange(record, request.origin, specAsSent(request, parsed), {
+    ...markVolumesForPerformanceReset(record?.volumes, proposal.current, proposal.revision),
+    ...changeToStoreResponse(record, request.requestId, committed),
+    ...changeToRecordAppliedFile(record, request.origin, specAsSent(request, parsed), {
       revision: entry.number,
       specHash:
         (await storeRevertedDocument(runtime, request.origin, specAsSent(request, parsed))) ?? entry.specHash,
     }),
-    ...acknowledgementChange(proposal),
-    ...signedAtChange(record, request.origin),
+    ...changeToClearResolvedProblems(proposal),
+    ...changeToStoreSignatureTime(record, request.origin),
     ...stackUpdatesAfter(request, record, entry),
     ...stackResourcesAfter(request, proposal, fleet.freeze),
     ...(restoresSpec(request, proposal, fleet.freeze) && { restored: true }),
@@ -68,7 +68,7 @@ const restoresSpec = (
   Boolean(adoption.hasOwn || (restoresGroups && fleetFreeze));
 
 /** Records a document as the group's last file. */
-export const lastFileChange = (
+export const changeToRecordAppliedFile = (
   record: GroupRecord | undefined,
   { name, mark, upload }: CommitOrigin,
   written: ParsedSpec,
@@ -100,7 +100,7 @@ const stackUpdatesAfter = (
     before: { number: known.revision, specHash: known.specHash },
   };
   return {
-    stackUpdates: withStackUpdate(known?.stackUpdates, {
+    stackUpdates: prependStackUpdate(known?.stackUpdates, {
       ...stack.update,
       committed: specHash,
       at,
@@ -125,7 +125,7 @@ const stackResourcesAfter = (
   const initial = isRestored || (stack && !declaration) ? UNKNOWN_STACK_RESOURCES : [];
   if (exists && !declaration) return {};
   const before = exists ? stackResourcesOf(record) : initial;
-  return { stackResources: declaration ? withStackResource(before, declaration) : before };
+  return { stackResources: declaration ? recordStackResourceRequest(before, declaration) : before };
 };
 
 /** The commit's entry in the history. */
@@ -190,7 +190,7 @@ const lifecycleChange = (
   );
 
 /** Refuses a commit that leaves too little space in its group's item. A revision that was stored before is not refused. */
-export const itemSpaceIssues = (
+export const groupItemSizeIssues = (
   runtime: Runtime,
   request: CommitRequest,
   proposal: CommitProposal,
@@ -216,7 +216,7 @@ export const specAsSent = (request: CommitRequest, parsed: ParsedSpec): ParsedSp
   request.specs.find((sent) => sent.spec.id === parsed.spec.id) ?? parsed;
 
 /** Prepends an answer to the stored ones, which make retries of a request idempotent. */
-export const withStoredAnswer = (
+export const changeToStoreResponse = (
   record: GroupRecord | undefined,
   requestId: string | undefined,
   answer: unknown,

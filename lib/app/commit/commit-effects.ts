@@ -8,21 +8,21 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
 import { revisionAtCurrentSize } from '../window/limits-in-force.js';
-import { withAdoptedSize } from './adopted-size.js';
+import { raiseSizeToAdoptedCount } from './adopted-size.js';
 import { findInstancesToAdopt, type InstanceAdoption } from './adoption.js';
 import type { FallbackRevision } from './commit-fallback.js';
-import { configsBarredForCaller, fallbackOfCommit } from './commit-fallback.js';
+import { configsBarredForCaller, fallbackRevisionForCommit } from './commit-fallback.js';
 import { compareMembersToConfig, type MemberComparison } from './compare-members.js';
 import type { RevisionDraft } from './draft-revision.js';
-import { explainSetAsideMembers } from './explain/explain-aside.js';
-import { planHeadline } from './explain/explain-members.js';
+import { explainProtectedAndStandby } from './explain/explain-aside.js';
+import { planHeadlineText } from './explain/explain-members.js';
 import { rolloutTargetsConfig } from './explain/explain-rollout.js';
 import type { CommitFindings } from './findings.js';
 import { type GroupVolumes, readGroupVolumes } from './group-volumes.js';
 import { suspiciousGrowthText } from './growth.js';
 import { isRollbackOrigin } from './origin.js';
 import { missingSignatures } from './require-signed.js';
-import { restoredFromAfterCommit } from './restored-from.js';
+import { restoreSourceForNewGroup } from './restored-from.js';
 import { rollbackAdvice } from './rollback-advice.js';
 
 /** A drafted revision, and its effects on the group's members. */
@@ -55,9 +55,12 @@ export interface CommitEffects extends RevisionDraft {
 }
 
 /** Reads the members and the instances to adopt, and compares them with the drafted revision. */
-export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): Promise<CommitEffects> => {
+export const determineCommitEffects = async (
+  runtime: Runtime,
+  drafted: RevisionDraft,
+): Promise<CommitEffects> => {
   const adoption = await adoptionOf(runtime, drafted);
-  const draft = withAdoptedSize(runtime, drafted, adoption);
+  const draft = raiseSizeToAdoptedCount(runtime, drafted, adoption);
   const { origin, parsed, record, before, revision, isRepeated } = draft;
   const { id } = parsed.spec;
   const all = record === undefined ? [] : await runtime.store.instances(id);
@@ -100,7 +103,7 @@ export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): P
     parsed.spec.updating.strategy === 'rolling' &&
     (rollsAnew || !rolloutTargetsConfig(record?.rollout, revision));
   const { allocation } = becomes.spec;
-  const aside = explainSetAsideMembers({
+  const aside = explainProtectedAndStandby({
     record,
     records,
     declared: inForce,
@@ -109,7 +112,12 @@ export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): P
     now,
   });
   const rolled = begins ? outdated - aside.skipped : 0;
-  const headline = planHeadline(was, becomes, { ...members, count: members.count - aside.skipped }, rolled);
+  const headline = planHeadlineText(
+    was,
+    becomes,
+    { ...members, count: members.count - aside.skipped },
+    rolled,
+  );
   const leap = suspiciousGrowthText(was, becomes);
   const unsigned = missingSignatures(
     runtime,
@@ -133,9 +141,9 @@ export const commitEffects = async (runtime: Runtime, drafted: RevisionDraft): P
     beginsRollout: begins,
     headline,
     aside,
-    ...(await fallbackOfCommit(runtime, draft, records, declaredSize(allocation))),
+    ...(await fallbackRevisionForCommit(runtime, draft, records, declaredSize(allocation))),
     barredConfigs: await configsBarredForCaller(runtime, draft, records),
-    restoredFrom: await restoredFromAfterCommit(runtime, draft, members.count),
+    restoredFrom: await restoreSourceForNewGroup(runtime, draft, members.count),
     growthWarning: leap,
     unsigned,
   };

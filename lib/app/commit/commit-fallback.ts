@@ -1,13 +1,17 @@
 import type { ConfigHash } from '../../core/base/ids.js';
-import type { FallbackLimit, GroupRecord, SteadyRevision } from '../../core/group/group-record.js';
+import type {
+  GroupRecord,
+  SteadyRevision,
+  SteadyRevisionInstanceLimit,
+} from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { isLiveMember } from '../../core/member/instance.js';
-import { fallbackLimitOfConfig } from '../../core/revision/fallback-limit.js';
+import { maxInstancesOfEarlierConfig } from '../../core/revision/fallback-limit.js';
 import {
   currentRollback,
   nextSteadyRevision,
   steadyRevisionForRelease,
-  withdrawnFallbackNumber,
+  withdrawnRevisionStillLaunched,
 } from '../../core/revision/rollback-target.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
@@ -20,20 +24,20 @@ import { teamLaunchRefusal } from './team-limits.js';
 /** The steady revision, from which missing instances are launched until the committed one is verified. */
 export interface FallbackRevision {
   readonly revision: Revision;
-  readonly limit: FallbackLimit | undefined;
+  readonly limit: SteadyRevisionInstanceLimit | undefined;
   /** A rollback has withdrawn this revision, and a release has interrupted that rollback. */
   readonly isWithdrawn?: boolean;
 }
 
 /** Decides whether the caller could roll back to the fallback. The answer is stored, because a pass knows neither signers nor teams. */
-export const fallbackOfCommit = async (
+export const fallbackRevisionForCommit = async (
   runtime: Runtime,
   draft: RevisionDraft,
   members: readonly InstanceRecord[],
   size: number,
 ): Promise<{
   readonly fallback: FallbackRevision | undefined;
-  readonly fallbackLimit: FallbackLimit | undefined;
+  readonly fallbackLimit: SteadyRevisionInstanceLimit | undefined;
 }> => {
   const { record, revision, origin } = draft;
   const isRelease =
@@ -45,7 +49,7 @@ export const fallbackOfCommit = async (
   const isWithdrawn =
     record !== undefined &&
     (isRelease || currentRollback(record) === undefined) &&
-    withdrawnFallbackNumber({ ...record, steady }) !== undefined;
+    withdrawnRevisionStillLaunched({ ...record, steady }) !== undefined;
   return {
     fallback: fallback && { ...fallback, isWithdrawn },
     fallbackLimit: fallback?.limit ? { ...fallback.limit, ...(next && { next }) } : next,
@@ -71,7 +75,7 @@ const fallbackTo = async (
   if (revision === undefined) return undefined;
   // A commit that keeps the config, such as a scale, does not lift the limit.
   const earlier =
-    before.spec.configHash === spec.configHash ? fallbackLimitOfConfig(record, configHash) : undefined;
+    before.spec.configHash === spec.configHash ? maxInstancesOfEarlierConfig(record, configHash) : undefined;
   if (mayUse(runtime, record, origin, revision) && earlier === undefined)
     return { revision, limit: undefined };
   const running = members.filter((it) => isLiveMember(it) && it.configHash === configHash).length;

@@ -1,7 +1,7 @@
 import { ConflictError, InvalidInputError } from '../../core/base/errors.js';
 import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
-import { editionCondition } from '../../core/group/fields.js';
+import { sharedFieldsWriteCondition } from '../../core/group/fields.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { newGroup } from '../../core/group/new-group.js';
@@ -10,29 +10,29 @@ import { lastDocumentSize } from '../../core/scaling/kept-size.js';
 import type { GroupCommitResult } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { wakeGroup } from '../wake-group.js';
-import { acknowledgementChange } from './acknowledge.js';
-import { isPreconditionMet, StaleBasisError } from './basis.js';
+import { requestReconcilePass } from '../wake-group.js';
+import { changeToClearResolvedProblems } from './acknowledge.js';
+import { GroupChangedMeanwhileError, isPreconditionMet } from './basis.js';
 import { crossGroupIssues, groupCommitIssues } from './check-proposals.js';
 import {
-  commitRecordChange,
+  changeToRecordAppliedFile,
+  changeToStoreResponse,
+  groupChangeForCommit,
   historyEntryOf,
-  lastFileChange,
   specAsSent,
-  withStoredAnswer,
 } from './commit-change.js';
 import { type CommitRequest, commitRequestForGroup } from './commit-request.js';
-import { isCommitAlreadyOpen, recordOpenCommit } from './open-commit.js';
-import { proposeAllGroups } from './propose-all.js';
+import { isCommitAlreadyRecorded, recordCommitBeforeWrites } from './open-commit.js';
+import { planCommitOfAllGroups } from './propose-all.js';
 import { type CommitProposal, proposeCommit } from './propose-commit.js';
-import { requireConfirmed } from './require-confirmed.js';
+import { requireCommitConfirmed } from './require-confirmed.js';
 import { requirePlansCurrent } from './require-planned.js';
 import { newestSignatureTime, requireProposalsSigned } from './require-signed.js';
-import { admissionText } from './signed-record.js';
+import { signersOrExemptionText } from './signed-record.js';
 import { isSupersededUpload, isUploadApplied } from './upload-order.js';
-import { withCannotJoinWarnings } from './warn-cannot-join.js';
-import { withNoFounderWarnings } from './warn-unmanaged.js';
-import { writeAllProposals } from './write-all.js';
+import { addCannotJoinClusterWarnings } from './warn-cannot-join.js';
+import { addMissingClusterWarnings } from './warn-unmanaged.js';
+import { writeAllGroupsOfCommit } from './write-all.js';
 
 const MAX_ATTEMPTS = 4;
 
@@ -45,14 +45,17 @@ export const commitGroups = async (
   runtime: Runtime,
   request: CommitRequest,
 ): Promise<readonly GroupCommitResult[]> => {
-  const proposed = await proposeAllGroups(runtime, request);
-  const first = await withNoFounderWarnings(runtime, await withCannotJoinWarnings(runtime, proposed));
+  const proposed = await planCommitOfAllGroups(runtime, request);
+  const first = await addMissingClusterWarnings(
+    runtime,
+    await addCannotJoinClusterWarnings(runtime, proposed),
+  );
   const fresh = first.filter(({ record }) => !isRepeat(record, request));
   const restoresGroups = fresh.some(({ record, adoption }) => record === undefined && adoption.hasOwn);
   const own = ({ parsed }: CommitProposal) =>
     commitRequestForGroup({ ...request, restoresGroups }, parsed.spec.id);
   const joint = await crossGroupIssues(runtime, fresh);
-  const resumes = joint.length > 0 && (await isCommitAlreadyOpen(runtime, request.requestId, fresh));
+  const resumes = joint.length > 0 && (await isCommitAlreadyRecorded(runtime, request.requestId, fresh));
   const issues = [
     ...fresh.flatMap((proposal) => groupCommitIssues(runtime, own(proposal), proposal)),
     ...(resumes ? [] : joint),
@@ -63,12 +66,12 @@ export const commitGroups = async (
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireProposalsSigned(fresh);
   if (request.pretend) return first.map(plannedOf);
   requirePlansCurrent(request.basedOn, fresh);
-  requireConfirmed(request, fresh);
+  requireCommitConfirmed(request, fresh);
   // An upload needs no open commit: Lambda retries an interrupted one.
   const open =
-    request.origin.upload === undefined ? await recordOpenCommit(runtime, fresh, request) : undefined;
+    request.origin.upload === undefined ? await recordCommitBeforeWrites(runtime, fresh, request) : undefined;
   const allProposals = resumes || open !== undefined ? 'open' : fresh;
-  return writeAllProposals(
+  return writeAllGroupsOfCommit(
     runtime,
     first,
     (within, proposal) => commitOneGroup(within, own(proposal), proposal, allProposals),
@@ -89,9 +92,9 @@ const alreadyCommitted = (groups: number, all: number): readonly InputIssue[] =>
 
 /** Whether this request was already applied, or a newer upload was. */
 const isRepeat = (record: GroupRecord | undefined, request: CommitRequest): boolean =>
-  storedAnswerTo(record, request.requestId) !== undefined || isUploadApplied(record, request.origin);
+  storedResponseToRequest(record, request.requestId) !== undefined || isUploadApplied(record, request.origin);
 
-export const storedAnswerTo = (
+export const storedResponseToRequest = (
   record: GroupRecord | undefined,
   requestId: string | undefined,
 ): Json | undefined =>
@@ -132,14 +135,14 @@ export const commitOneGroup = async (
   const written = specAsSent(request, first.parsed);
   let proposal = first;
   for (let tries = 1; ; tries += 1) {
-    const before = storedAnswerTo(proposal.record, request.requestId);
+    const before = storedResponseToRequest(proposal.record, request.requestId);
     if (before !== undefined) {
-      await wakeGroup(runtime, id);
+      await requestReconcilePass(runtime, id);
       return before as unknown as GroupCommitResult;
     }
     if (await isSupersededUpload(runtime, proposal.record, request.origin))
       return { ...committedOf(proposal), Plan: 'Noop', Changed: false };
-    if (!isPreconditionMet(request.basis, proposal.record)) throw new StaleBasisError(id);
+    if (!isPreconditionMet(request.basis, proposal.record)) throw new GroupChangedMeanwhileError(id);
     const issues = [...groupCommitIssues(runtime, request, proposal)];
     if (tries > 1 && allProposals !== 'open') {
       const others = allProposals.filter((other) => other !== first);
@@ -148,7 +151,7 @@ export const commitOneGroup = async (
     if (issues.length > 0) throw new InvalidInputError(issues);
     requireProposalsSigned([proposal]);
     requirePlansCurrent(request.basedOn, [proposal]);
-    requireConfirmed(request, [proposal]);
+    requireCommitConfirmed(request, [proposal]);
     try {
       return await writeProposal(runtime, { ...request, origin: proposal.origin }, proposal);
     } catch (error) {
@@ -167,7 +170,7 @@ const recordDocument = async (
   const { record, documentSize: size } = proposal;
   if (record === undefined) return;
   const isNewSize = size !== undefined && size !== lastDocumentSize(record);
-  const acknowledged = acknowledgementChange(proposal);
+  const acknowledged = changeToClearResolvedProblems(proposal);
   const wakes = request.origin.mark !== undefined || Object.keys(acknowledged).length > 0;
   if (!isNewSize && !wakes) return;
   await runtime.store.command(
@@ -175,15 +178,15 @@ const recordDocument = async (
     {
       ...acknowledged,
       ...(isNewSize && { lastDocument: { size, declared: record.declared } }),
-      ...lastFileChange(record, request.origin, specAsSent(request, proposal.parsed), {
+      ...changeToRecordAppliedFile(record, request.origin, specAsSent(request, proposal.parsed), {
         revision: record.revision,
         specHash: record.specHash,
       }),
-      ...withStoredAnswer(record, request.requestId, committedOf(proposal)),
+      ...changeToStoreResponse(record, request.requestId, committedOf(proposal)),
     },
     { intent: record.intent },
   );
-  if (wakes) await wakeGroup(runtime, record.id);
+  if (wakes) await requestReconcilePass(runtime, record.id);
 };
 
 const writeProposal = async (
@@ -205,7 +208,7 @@ const writeProposal = async (
   const { id } = proposal.parsed.spec;
   await runtime.store.putSpec(revision.specHash, stored);
   const entry = historyEntryOf(runtime, request, revision, now);
-  const change = await commitRecordChange(runtime, request, proposal, entry, committed);
+  const change = await groupChangeForCommit(runtime, request, proposal, entry, committed);
   // Leftover records refuse a write with a lower fencing number than their own. The current time exceeds any count of passes, so it
   // is a safe start.
   const fence = proposal.adoption.hasLeftovers ? now : 0;
@@ -214,19 +217,20 @@ const writeProposal = async (
     await runtime.store.command(
       id,
       { ...change, basedOn: record.revision },
-      { intent: record.intent, ...editionCondition(record, change) },
+      { intent: record.intent, ...sharedFieldsWriteCondition(record, change) },
     );
   const event = groupEvent(
     now,
     'group.committed',
     id,
-    `revision ${revision.number}${admissionText(request.origin)}: ${proposal.plan.replaceAll('\n', '; ')}`,
+    `revision ${revision.number}${signersOrExemptionText(request.origin)}: ${proposal.plan.replaceAll('\n', '; ')}`,
     {
       what: request.origin.name,
     },
   );
   await publishEvents(runtime, [event]);
-  const acknowledges = Object.keys(acknowledgementChange(proposal)).length > 0;
-  if (proposal.changed || names || request.origin.mark || acknowledges) await wakeGroup(runtime, id);
+  const acknowledges = Object.keys(changeToClearResolvedProblems(proposal)).length > 0;
+  if (proposal.changed || names || request.origin.mark || acknowledges)
+    await requestReconcilePass(runtime, id);
   return committed;
 };

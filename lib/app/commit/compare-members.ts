@@ -17,12 +17,12 @@ export interface MemberComparison {
   readonly asAdopted: readonly InstanceId[];
   readonly adopts: boolean;
   /** Members plus pending launches. */
-  readonly filled: FilledPlaces;
+  readonly filled: MembersAndPendingLaunches;
   /** The value of `filled` once a pass has processed the last commit. */
-  readonly expected: FilledPlaces;
+  readonly expected: MembersAndPendingLaunches;
 }
 
-export interface FilledPlaces {
+export interface MembersAndPendingLaunches {
   readonly count: number;
   /** The logical IDs that are taken; absent while they are unknown. */
   readonly slots?: ReadonlySet<LogicalId>;
@@ -43,7 +43,7 @@ export const compareMembersToConfig = (
     (order): order is LaunchOrder => order.kind === 'launch' && !order.warm,
   );
   const slots = [...members.map((member) => member.logicalId), ...launches.map((order) => order.slot)];
-  const filled: FilledPlaces = {
+  const filled: MembersAndPendingLaunches = {
     count: count + launches.reduce((sum, order) => sum + order.count, 0),
     ...(adoption.ids.length > 0 ? {} : { slots: new Set(slots.filter((slot) => slot !== undefined)) }),
   };
@@ -65,7 +65,10 @@ export const compareMembersToConfig = (
  * Returns the places that are filled after the next pass. It launches up to the declared size, or only up to `basis` during a
  * rollout: a group grows after it has rolled.
  */
-const afterNextPass = ({ basis, declared }: GroupRecord, { count, slots }: FilledPlaces): FilledPlaces => {
+const afterNextPass = (
+  { basis, declared }: GroupRecord,
+  { count, slots }: MembersAndPendingLaunches,
+): MembersAndPendingLaunches => {
   if (basis === undefined) return { count: Math.max(count, declared) };
   const grown = { count: Math.max(count, declaredSize(basis)) };
   if (basis.kind === 'size' || slots === undefined) return grown;

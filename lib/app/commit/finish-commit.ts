@@ -1,13 +1,13 @@
 import { HoldfastError } from '../../core/base/errors.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
-import type { OpenCommit } from '../../ports/group-store.js';
+import type { UnfinishedGroupsCommit } from '../../ports/group-store.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
 import { type CommitPrecondition, isPreconditionMet } from './basis.js';
 import { commitOneGroup } from './commit-groups.js';
 import { COMMIT_WRITES_AT_ONCE, LATE_WRITE_MARGIN_MS } from './open-commit.js';
 import { type CommitProposal, proposeCommit } from './propose-commit.js';
 import { runtimeWithSharedReads } from './shared-reads.js';
-import { isTransientWriteError, writeAllProposals } from './write-all.js';
+import { isTransientWriteError, writeAllGroupsOfCommit } from './write-all.js';
 
 /** After this long, an unfinished commit is too stale to retry. */
 const GIVE_UP_AFTER_MS = 24 * 3600_000;
@@ -34,7 +34,7 @@ export const finishInterruptedCommit = async (
   ).flat();
   const bases = new Map(commit.groups.map((group) => [group.id, basisOf(group)]));
   try {
-    await writeAllProposals(runtime, left, (within, proposal) => {
+    await writeAllGroupsOfCommit(runtime, left, (within, proposal) => {
       const basis = bases.get(proposal.parsed.spec.id) ?? { revision: 0 };
       const request = {
         specs: [proposal.parsed],
@@ -68,7 +68,11 @@ export const finishInterruptedCommit = async (
   await store.putOpenCommit(id, undefined);
 };
 
-const originOf = (commit: OpenCommit, { id, pins }: CommitProposal['stored'], limitsFallback?: true) => {
+const originOf = (
+  commit: UnfinishedGroupsCommit,
+  { id, pins }: CommitProposal['stored'],
+  limitsFallback?: true,
+) => {
   const { file, documentSize, mark, reverts, document } =
     commit.groups.find((group) => group.id === id) ?? {};
   const admission = file === undefined ? commit.admission : commit.admissions?.[file];
@@ -84,7 +88,7 @@ const originOf = (commit: OpenCommit, { id, pins }: CommitProposal['stored'], li
   };
 };
 
-const basisOf = ({ before, watch }: OpenCommit['groups'][number]): CommitPrecondition => ({
+const basisOf = ({ before, watch }: UnfinishedGroupsCommit['groups'][number]): CommitPrecondition => ({
   revision: before,
   ...(watch === undefined ? {} : { watch }),
 });
@@ -95,8 +99,8 @@ const basisOf = ({ before, watch }: OpenCommit['groups'][number]): CommitPrecond
  */
 const proposeAgain = async (
   runtime: Runtime,
-  commit: OpenCommit,
-  group: OpenCommit['groups'][number],
+  commit: UnfinishedGroupsCommit,
+  group: UnfinishedGroupsCommit['groups'][number],
 ): Promise<readonly CommitProposal[]> => {
   const { id, specHash } = group;
   const record = await runtime.store.read(id);

@@ -1,6 +1,6 @@
 import type { VolumeDescription } from '../../core/volumes/volume.js';
 import type { Runtime } from '../runtime.js';
-import { petVolumes } from '../views/volume-roles.js';
+import { volumesInUseByPets } from '../views/volume-roles.js';
 import type { InstanceAdoption } from './adoption.js';
 import type { RevisionDraft } from './draft-revision.js';
 import { isOfAnotherControlPlane } from './explain/explain-namesakes.js';
@@ -31,7 +31,7 @@ export const readGroupVolumes = async (
   const ours = tagged.filter((it) => !isOfAnotherControlPlane(it, stack));
   return {
     ours,
-    petVolumes: petVolumes(ours, record?.volumes),
+    petVolumes: volumesInUseByPets(ours, record?.volumes),
     theirs: tagged.filter((it) => isOfAnotherControlPlane(it, stack)),
   };
 };

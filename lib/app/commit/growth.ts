@@ -5,7 +5,7 @@ import {
   type Revision,
   scalesOnLoadOrAlarms,
 } from '../../core/spec/group-spec.js';
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 
@@ -17,7 +17,7 @@ export const suspiciousGrowthText = (before: Revision | undefined, after: Revisi
   if (before === undefined) return undefined;
   const [from, to] = [declaredSize(before.spec.allocation), declaredSize(after.spec.allocation)];
   return to > 2 * from && to - from > SUSPICIOUS_GROWTH
-    ? `grows from ${withThousandsSeparators(from)} to ${withThousandsSeparators(to)} instances: check that the size is not a typo`
+    ? `grows from ${formatThousands(from)} to ${formatThousands(to)} instances: check that the size is not a typo`
     : undefined;
 };
 
@@ -37,13 +37,13 @@ export const fleetLimitIssues = async (
   const tooLarge = growing.flatMap(({ revision: { spec } }) => {
     const size = maxSizeOf(spec);
     if (size <= perGroup) return [];
-    const message = `${withThousandsSeparators(size)} instances are more than this control plane allows a group: ${withThousandsSeparators(perGroup)} (limits.perGroup)`;
+    const message = `${formatThousands(size)} instances are more than this control plane allows a group: ${formatThousands(perGroup)} (limits.perGroup)`;
     return [{ path: `groups.${spec.id}.Properties.Allocation`, message }];
   });
   if (instances === undefined) return tooLarge;
   const total = totalWith(await store.list(), proposals);
   if (total <= instances) return tooLarge;
-  const message = `all groups would have ${withThousandsSeparators(total)} instances, and this control plane allows ${withThousandsSeparators(instances)} (limits.instances)`;
+  const message = `all groups would have ${formatThousands(total)} instances, and this control plane allows ${formatThousands(instances)} (limits.instances)`;
   const [only] = growing;
   const path = only && growing.length === 1 ? `groups.${only.revision.spec.id}.Properties.Allocation` : '';
   return [...tooLarge, { path, message }];

@@ -1,13 +1,13 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import {
-  claimedItemBytes,
   countGroupVolumes,
   dynamoDbBytes,
   MAX_ITEM_BYTES,
   maxReachableItemBytes,
+  reservedGroupItemBytes,
 } from '../../core/group/item-size.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 
 interface GroupItemState {
   readonly group: Partial<GroupRecord>;
@@ -15,7 +15,7 @@ interface GroupItemState {
 }
 
 const reservedItemBytes = ({ group, revision }: GroupItemState): number =>
-  claimedItemBytes(group, revision) + dynamoDbBytes(group.adopting);
+  reservedGroupItemBytes(group, revision) + dynamoDbBytes(group.adopting);
 
 /**
  * Returns why the group's DynamoDB item has no space for a change; `undefined` if it has, or if the change needs no more space than
@@ -28,7 +28,7 @@ export const whyItemTooLarge = (
 ): string | undefined => {
   const bytes = maxReachableItemBytes(after.group, after.revision);
   if (bytes <= MAX_ITEM_BYTES || reservedItemBytes(after) <= reservedItemBytes(before)) return undefined;
-  const kilobytes = (count: number) => withThousandsSeparators(Math.ceil(count / 1024));
+  const kilobytes = (count: number) => formatThousands(Math.ceil(count / 1024));
   return `the state of group "${id}" could grow to ${kilobytes(bytes)} KB, and DynamoDB stores at most ${kilobytes(MAX_ITEM_BYTES)} KB: ${itemSizeRemedy(id, after)}`;
 };
 

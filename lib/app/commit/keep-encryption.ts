@@ -6,11 +6,11 @@ import {
   declaredEncryption,
   type EncryptionStep,
   nextEncryptionStep,
-  withEncryption,
+  setEncryptionStep,
 } from '../../core/spec/encryption.js';
 import type { GroupSpec, Revision } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
-import { joinAddresses } from '../health/ended-cluster.js';
+import { clusterAddressesToJoin } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitFindings } from './findings.js';
 import type { CommitOrigin } from './origin.js';
@@ -54,12 +54,12 @@ export const decideEncryption = async (
   if (!canEncrypt(requested.spec)) return { parsed: requested, says: [], issues: [] };
   const declared = declaredEncryption(requested.properties);
   const as = (step: EncryptionStep, ...says: readonly string[]): EncryptionDecision => {
-    const properties = withEncryption(requested.properties, step);
+    const properties = setEncryptionStep(requested.properties, step);
     const parsed =
       properties === requested.properties ? undefined : runtime.parser.group(requested.spec.id, properties);
     return { parsed: parsed?.ok ? parsed.value : requested, says, issues: [] };
   };
-  const joins = joinAddresses(runtime, requested.spec).length > 0;
+  const joins = clusterAddressesToJoin(runtime, requested.spec).length > 0;
   const exists = record !== undefined && record.watch !== 'destroyed';
   if (exists && current !== undefined && current.quorum !== undefined) {
     const from = current.spec.encryption ?? 'none';

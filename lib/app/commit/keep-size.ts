@@ -7,7 +7,7 @@ import {
   type Revision,
   scalesOnLoadOrAlarms,
 } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitFindings } from './findings.js';
@@ -22,7 +22,7 @@ interface StoredSizeContext {
 }
 
 /** Gives a document the group's current size, if the document does not ask for another. */
-export const withCurrentSize = (
+export const carryOverCurrentSize = (
   runtime: Runtime,
   requested: ParsedSpec,
   stored: StoredSizeContext,
@@ -31,7 +31,7 @@ export const withCurrentSize = (
   if (allocation === undefined) return { parsed: requested, says };
   const parsed = runtime.parser.group(
     requested.spec.id,
-    withAllocation(requested.properties, allocation),
+    replaceAllocation(requested.properties, allocation),
     true,
   );
   return parsed.ok ? { parsed: parsed.value, says } : { parsed: requested };

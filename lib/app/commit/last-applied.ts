@@ -13,7 +13,7 @@ import { revisionOriginOf } from '../../core/revision/origin.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import { type CommitOrigin, groupFileKeyOf } from './origin.js';
-import { readRevisionSteps } from './read-steps.js';
+import { readChangesSinceRevision } from './read-steps.js';
 
 /** The last document that was committed with `--changed`, or else an upload that no other document has followed. */
 export const lastAppliedFile = ({ applied, upload, history }: GroupRecord): AppliedDocument | undefined => {
@@ -124,7 +124,7 @@ export const wasSizeRolledBack = async (
     (it) => it.number > revision && revisionOriginOf(it) === 'rollback',
   );
   if (since === undefined || !hasRollback) return false;
-  const steps = await readRevisionSteps(runtime, record, since);
+  const steps = await readChangesSinceRevision(runtime, record, since);
   const resized = steps.find(({ before, after }) => !areEqualAtPath(before, after, ['Allocation']));
   return revisionOriginOf(resized?.entry) === 'rollback' && !resized?.hasGap;
 };

@@ -1,5 +1,5 @@
 import { forEachConcurrently, mapConcurrently } from '../../core/base/in-flight.js';
-import type { OpenCommit } from '../../ports/group-store.js';
+import type { UnfinishedGroupsCommit } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import { specAsSent } from './commit-change.js';
 import type { CommitRequest } from './commit-request.js';
@@ -16,11 +16,11 @@ export const LATE_WRITE_MARGIN_MS = 10_000;
 const WRITING_MS = 60_000;
 
 /** Records a commit of several groups before the first write, so that it can be finished after a crash. One group needs no record. */
-export const recordOpenCommit = async (
+export const recordCommitBeforeWrites = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],
   request: CommitRequest,
-): Promise<OpenCommit | undefined> => {
+): Promise<UnfinishedGroupsCommit | undefined> => {
   const { origin, requestId, message, signed, marks } = request;
   const changing = proposals.filter(({ changed }) => changed);
   if (changing.length < 2) return undefined;
@@ -43,7 +43,7 @@ export const recordOpenCommit = async (
     const mark = marks?.get(spec.id);
     return mark && { mark: { allocation: mark.allocation, rest: mark.rest } };
   };
-  const commit: OpenCommit = {
+  const commit: UnfinishedGroupsCommit = {
     origin: origin.name,
     ...(origin.admission === undefined ? {} : { admission: origin.admission }),
     ...(admissions.length === 0 ? {} : { admissions }),
@@ -76,7 +76,7 @@ export const recordOpenCommit = async (
 };
 
 /** Whether an earlier try of this request opened a commit that includes every change of `proposals`. */
-export const isCommitAlreadyOpen = async (
+export const isCommitAlreadyRecorded = async (
   runtime: Runtime,
   requestId: string | undefined,
   proposals: readonly CommitProposal[],

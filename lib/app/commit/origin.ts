@@ -1,11 +1,11 @@
-import type { SignatureAdmission } from '../../core/access/signature.js';
+import type { RevisionSignatureInfo } from '../../core/access/signature.js';
 import type { ConfigHash, SpecHash } from '../../core/base/ids.js';
-import { GROUPS_PREFIX, PROPOSED_PREFIX } from '../../core/deployment.js';
+import { GROUPS_PREFIX, PROPOSED_UPLOADS_PREFIX } from '../../core/deployment.js';
 import type { DocumentFingerprint } from '../../core/revision/applied-document.js';
 import type { RevisionOriginName } from '../../core/revision/origin.js';
 import type { StackDeclaration } from '../../core/revision/stack-resources.js';
 import type { StackUpdate } from '../../core/revision/stack-updates.js';
-import type { PinnedValues } from '../../core/spec/group-spec.js';
+import type { ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 
 /** Where a commit comes from. An upload carries its object, so that it is applied once and in order. */
 export interface CommitOrigin {
@@ -20,7 +20,7 @@ export interface CommitOrigin {
   /** Everything launched before now is replaced, whatever its config. A rollback keeps the members that run its target. */
   readonly restart?: true;
   /** The pins of the revision to restore, so that a rollback launches the same images. */
-  readonly pins?: PinnedValues;
+  readonly pins?: ValuesResolvedAtCommit;
   /** The number of the revision that a rollback restores. */
   readonly restores?: number;
   /** The config hash of the restored revision, if a preserved subnet changes the hash. */
@@ -28,7 +28,7 @@ export interface CommitOrigin {
   /** The rollback keeps `Scaling.Max`. */
   readonly keepsMax?: true;
   /** The signatures or exemption that admit the commit, where signing is required. */
-  readonly admission?: SignatureAdmission;
+  readonly admission?: RevisionSignatureInfo;
   /** Why other signatures do not count. */
   readonly rejected?: readonly string[];
   /** The commit repeats a stored revision, possibly with another size. `admission` is that revision's. */
@@ -44,7 +44,7 @@ export interface CommitOrigin {
   /** With `--strict`: a conflict is refused, and a plan fails if its commit would. */
   readonly strict?: true;
   /** The document is committed as a rollback, with these images. It is checked like any other document. */
-  readonly reverts?: PinnedValues;
+  readonly reverts?: ValuesResolvedAtCommit;
   /** The commit finishes an interrupted one, whose stored spec may hold another size than its document did. */
   readonly resumed?: {
     readonly documentSize: number | undefined;
@@ -71,8 +71,8 @@ export interface CommitOrigin {
 
 /** Returns the key of the uploaded file. For a proposal, it is the key of the file of the same name under `groups/`. */
 export const groupFileKeyOf = ({ upload }: CommitOrigin): string | undefined =>
-  upload?.key.startsWith(PROPOSED_PREFIX)
-    ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_PREFIX.length)}`
+  upload?.key.startsWith(PROPOSED_UPLOADS_PREFIX)
+    ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_UPLOADS_PREFIX.length)}`
     : upload?.key;
 
 /** Whether the history records the commit as a rollback. */

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/base/json.js';
 import { getAtPath } from '../../core/base/json-path.js';
-import type { GroupSpec, PinnedValues, PluginSpec, Revision } from '../../core/spec/group-spec.js';
+import type { GroupSpec, PluginSpec, Revision, ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import {
   defaultHopLimit,
   hasLaunchTemplate,
@@ -9,11 +9,11 @@ import {
   type PinnedLaunchDefaults,
   rootDeviceToEncrypt,
 } from '../../core/spec/launch-defaults.js';
-import { flavorContext } from '../health/ask-flavor.js';
+import { buildFlavorContext } from '../health/ask-flavor.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitFindings } from './findings.js';
 import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
-import { unlessEc2Unavailable } from './unoffered-zones.js';
+import { undefinedIfEc2Unavailable } from './unoffered-zones.js';
 
 const HOP_LIMIT_PATH =
   'Properties.Instance.Properties.RunInstancesInput.MetadataOptions.HttpPutResponseHopLimit';
@@ -38,12 +38,12 @@ interface LaunchDefaultsContext {
  * volumes. A config that the group already runs keeps its pins: a rollback compares only hashes and images, so it could not undo a
  * default that a restart had added.
  */
-export const pinLaunchDefaults = async (
+export const chooseLaunchDefaults = async (
   runtime: Runtime,
   spec: GroupSpec,
-  pins: PinnedValues,
+  pins: ValuesResolvedAtCommit,
   { running, origin }: LaunchDefaultsContext,
-): Promise<CommitFindings & { readonly pins: PinnedValues }> => {
+): Promise<CommitFindings & { readonly pins: ValuesResolvedAtCommit }> => {
   const { properties } = spec.instance;
   if (hasLaunchTemplate(properties)) return { pins };
   const lookUp = () => {
@@ -51,7 +51,7 @@ export const pinLaunchDefaults = async (
     if (stored !== undefined) return stored;
     const lookup = runtime.pins.rootDevices(properties, pins);
     // A rollback continues without the default if EC2 does not answer.
-    return isGroupOrStackRollback(origin) ? unlessEc2Unavailable(lookup) : lookup;
+    return isGroupOrStackRollback(origin) ? undefinedIfEc2Unavailable(lookup) : lookup;
   };
   const same = running.find((it) => it.spec.configHash === spec.configHash);
   if (same !== undefined) {
@@ -83,14 +83,17 @@ export const pinLaunchDefaults = async (
 const storedRootDevices = (
   images: readonly string[],
   running: readonly Revision[],
-): PinnedValues['rootDevices'] => {
+): ValuesResolvedAtCommit['rootDevices'] => {
   const stored = new Map(running.flatMap(({ pins }) => Object.entries(pins.rootDevices ?? {})));
   return images.length > 0 && images.every((id) => stored.has(id))
     ? Object.fromEntries([...stored].filter(([id]) => images.includes(id)))
     : undefined;
 };
 
-const withDefaults = (pins: PinnedValues, { hopLimit, rootDevices }: PinnedLaunchDefaults): PinnedValues => ({
+const withDefaults = (
+  pins: ValuesResolvedAtCommit,
+  { hopLimit, rootDevices }: PinnedLaunchDefaults,
+): ValuesResolvedAtCommit => ({
   ...pins,
   ...(hopLimit !== undefined && { hopLimit }),
   ...(rootDevices !== undefined && { rootDevices }),
@@ -99,7 +102,7 @@ const withDefaults = (pins: PinnedValues, { hopLimit, rootDevices }: PinnedLaunc
 const isCluster = (runtime: Runtime, spec: GroupSpec): boolean =>
   runtime.flavors
     .find(spec.flavor.plugin)
-    ?.cluster?.(spec.flavor.properties, flavorContext(runtime, { spec })) !== undefined;
+    ?.cluster?.(spec.flavor.properties, buildFlavorContext(runtime, { spec })) !== undefined;
 
 /** Whether the flavor, or a part of a combo, runs containers whose health it does not check. */
 const runsContainers = (runtime: Runtime, { plugin, properties }: PluginSpec): boolean => {
@@ -116,7 +119,7 @@ const runsContainers = (runtime: Runtime, { plugin, properties }: PluginSpec): b
 /** Names each default that the current revision does not apply. A new group outside a cluster keeps InfraKit's plan of one line. */
 const explainDefaults = (
   properties: Json,
-  pins: PinnedValues,
+  pins: ValuesResolvedAtCommit,
   current: Revision | undefined,
 ): readonly string[] => {
   if (current === undefined && pins.hopLimit === undefined) return [];
@@ -124,7 +127,7 @@ const explainDefaults = (
   return appliedDefaults(properties, pins).filter((line) => !earlier.includes(line));
 };
 
-const appliedDefaults = (properties: Json, pins: PinnedValues): readonly string[] => {
+const appliedDefaults = (properties: Json, pins: ValuesResolvedAtCommit): readonly string[] => {
   const encrypts = Object.keys(pins.rootDevices ?? {}).some((id) =>
     rootDeviceToEncrypt(properties, pins, id),
   );

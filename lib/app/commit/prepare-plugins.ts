@@ -1,15 +1,19 @@
 import { HoldfastError, InvalidInputError, RefusedError } from '../../core/base/errors.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { InputIssue } from '../../core/base/issue.js';
-import type { PinnedValues, PreparedFlavorOutputs } from '../../core/spec/group-spec.js';
-import { type PrepareTarget, pinPreparedOutputs, preparedOutputFor } from '../../core/spec/prepared.js';
+import type { PreparedFlavorOutputs, ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
+import {
+  buildPreparedFlavorOutputs,
+  type FlavorToPrepare,
+  preparedOutputFor,
+} from '../../core/spec/prepared.js';
 import { type DocumentPath, parsePath, pathText } from '../../core/text/issue-path.js';
 import { nearestSpelling } from '../../core/text/nearest.js';
 import { commaListText, quotedValue } from '../../core/text/schema-issues.js';
-import type { PreparedBoot, UsedFlavorPlugin } from '../../ports/flavor.js';
+import type { BootScriptAndTags, UsedFlavorPlugin } from '../../ports/flavor.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import { isInconclusiveError } from '../health/start-command.js';
-import { flavorPluginsOf, prepareSlotByPlugin } from '../plugin-pins.js';
+import { callFlavorPluginPrepare, flavorPluginsOf } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitFindings } from './findings.js';
 import type { CommitOrigin } from './origin.js';
@@ -19,10 +23,10 @@ const PETS_PREPARED_AT_ONCE = 10;
 const PREPARING_MS = 25_000;
 
 export interface FlavorPluginResults extends CommitFindings {
-  readonly pins: Pick<PinnedValues, 'prepared'>;
+  readonly pins: Pick<ValuesResolvedAtCommit, 'prepared'>;
 }
 
-interface PluginSlot extends PrepareTarget {
+interface PluginSlot extends FlavorToPrepare {
   readonly flavor: UsedFlavorPlugin;
 }
 
@@ -68,7 +72,7 @@ export const prepareByFlavorPlugins = async (
     return { ...place, prepared: 'message' in prepared ? { init: '', tags: {} } : prepared };
   });
   if (issues.length > 0) throw new InvalidInputError(issues);
-  return { pins: { prepared: pinPreparedOutputs(all) }, says, warnings };
+  return { pins: { prepared: buildPreparedFlavorOutputs(all) }, says, warnings };
 };
 
 const flavorPluginIssue = (
@@ -114,14 +118,14 @@ const tryToPrepare = async (
   spec: ParsedSpec['spec'],
   place: PluginSlot,
   until: number,
-): Promise<PreparedBoot | { readonly message: string }> => {
+): Promise<BootScriptAndTags | { readonly message: string }> => {
   const where = place.slot === undefined ? '' : ` for ${place.slot}`;
   if (runtime.clock.now() >= until)
     return {
       message: `${place.flavor.plugin} took too long to prepare all places: nothing is there${where}`,
     };
   try {
-    return await prepareSlotByPlugin(runtime, spec, place);
+    return await callFlavorPluginPrepare(runtime, spec, place);
   } catch (error) {
     if (!isInconclusiveError(error) || !(error instanceof HoldfastError)) throw error;
     return { message: `nothing is prepared${where}: ${error.message}` };
@@ -143,6 +147,6 @@ const explainDrift = async (
   ];
 };
 
-const isSame = (one: PreparedBoot, other: PreparedBoot): boolean =>
+const isSame = (one: BootScriptAndTags, other: BootScriptAndTags): boolean =>
   one.init === other.init &&
   JSON.stringify(Object.entries(one.tags).sort()) === JSON.stringify(Object.entries(other.tags).sort());

@@ -14,7 +14,7 @@ const PROPOSALS_AT_ONCE = 16;
  * Proposes the commit of each group, concurrently. Read-only.
  * @throws {InvalidInputError} with the issues of all groups, if any of them cannot be proposed.
  */
-export const proposeAllGroups = async (
+export const planCommitOfAllGroups = async (
   runtime: Runtime,
   request: CommitRequest,
 ): Promise<readonly CommitProposal[]> => {

@@ -3,7 +3,7 @@ import type { RevisionStep } from '../../core/revision/revision-step.js';
 import type { Runtime } from '../runtime.js';
 
 /** The changes since a revision, newest first. The specs are not parsed, so one that this release refuses is no obstacle. */
-export const readRevisionSteps = async (
+export const readChangesSinceRevision = async (
   { store }: Pick<Runtime, 'store'>,
   { id, history }: Pick<GroupRecord, 'id' | 'history'>,
   since: SteadyRevision,

@@ -1,14 +1,14 @@
 import {
   hasEnoughSignatures,
   newestSignaturePerKey,
+  type RevisionSignatureInfo,
   type Signature,
-  type SignatureAdmission,
   signerNamesText,
 } from '../../core/access/signature.js';
 import { NotSignedError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { admissionOf } from '../../core/revision/history.js';
+import { signatureInfoOfRevision } from '../../core/revision/history.js';
 import type { DocumentSigners } from '../../ports/document-signers.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitOrigin } from './origin.js';
@@ -74,14 +74,14 @@ export const requireProposalsSigned = (proposals: readonly { readonly unsigned?:
  * signed with a stolen key, committed in an emergency, or committed before signing was required.
  * @throws {NotSignedError}
  */
-export const requireStillSigned = (
+export const requireRevisionStillSigned = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: Pick<GroupRecord, 'id' | 'history'>,
   number: number,
 ): void => {
   const { signers } = runtime;
   if (signers === undefined || isRevisionStillSigned(runtime, record, number)) return;
-  const by = trustedSignatures(signers, admissionOf(record, number).signatures ?? []);
+  const by = trustedSignatures(signers, signatureInfoOfRevision(record, number).signatures ?? []);
   const few = by.length === 0 ? 'no signature that counts' : `only that of ${signerNamesText(by)}`;
   const has = by.length < signers.threshold ? few : 'tags or target groups with too few signatures';
   throw new NotSignedError(
@@ -93,11 +93,11 @@ export const isRevisionStillSigned = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: Pick<GroupRecord, 'history'>,
   number: number,
-): boolean => isAdmissionStillValid(runtime, admissionOf(record, number));
+): boolean => areStoredSignaturesStillValid(runtime, signatureInfoOfRevision(record, number));
 
-export const isAdmissionStillValid = (
+export const areStoredSignaturesStillValid = (
   { signers, unsigned }: Pick<Runtime, 'signers' | 'unsigned'>,
-  admission: SignatureAdmission,
+  admission: RevisionSignatureInfo,
 ): boolean => signers === undefined || unsigned !== undefined || hasEnoughSignatures(signers, admission);
 
 /** The time of the commit's newest signature; `undefined` if it brings none. */

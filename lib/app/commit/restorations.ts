@@ -1,35 +1,35 @@
-import { type SignatureAdmission, withInheritedSigners } from '../../core/access/signature.js';
+import { addInheritedSigners, type RevisionSignatureInfo } from '../../core/access/signature.js';
 import type { ConfigHash, Instant } from '../../core/base/ids.js';
 import type { InputIssue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import { areEqualAtPath, getAtPath } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { admissionOf, wasScaledSince } from '../../core/revision/history.js';
+import { signatureInfoOfRevision, wasScaledSince } from '../../core/revision/history.js';
 import { subnetsForRollback } from '../../core/revision/kept-subnets.js';
 import {
+  applyCarriedOverValues,
   type CarriedOverValue,
+  type ChangesSinceRollbackTarget,
   carriedValueNeedsSignatures,
   enlargedVolumeSizes,
-  type RollbackSpan,
   valuesCarriedOverRollback,
-  wasChangedLater,
-  withCarriedOverValues,
+  wasChangedOutsideRelease,
 } from '../../core/revision/later-changes.js';
-import { declaredSize, type PinnedValues, type Revision } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { declaredSize, type Revision, type ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import { keyPathsText } from '../../core/text/key-names.js';
 import { sanitizedLine } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
-import { terminationsOfShrink } from './commit-rules.js';
-import { loadSizeToPreserve, maxToPreserve } from './kept-max.js';
-import { readRevisionSteps } from './read-steps.js';
+import { countShrinkTerminations } from './commit-rules.js';
+import { scaledSizeToKeepInRollback, scalingMaxToKeepInRollback } from './kept-max.js';
+import { readChangesSinceRevision } from './read-steps.js';
 
 /** A spec that a rollback can commit. */
 export interface RollbackSpec {
   readonly properties: Json;
-  readonly pins: PinnedValues;
-  readonly admission: SignatureAdmission;
+  readonly pins: ValuesResolvedAtCommit;
+  readonly admission: RevisionSignatureInfo;
   /** The target's config hash, if a preserved subnet changes the hash. */
   readonly targetConfig?: ConfigHash;
   /** The target's `Max`, or its `Size` if it has no `Scaling`, is below the size in force. */
@@ -69,18 +69,21 @@ export const rollbackSpecForRevision = (rollback: RollbackContext): RollbackSpec
 export const rollbackSpecCandidates = async (
   runtime: Pick<Runtime, 'store'>,
   rollback: RollbackContext,
-  counts: (admission: SignatureAdmission) => boolean,
+  counts: (admission: RevisionSignatureInfo) => boolean,
 ): Promise<readonly RollbackSpec[]> => {
   const { record, good, current } = rollback;
-  const steps = await readRevisionSteps(runtime, record, { ...good, configHash: good.spec.configHash });
+  const steps = await readChangesSinceRevision(runtime, record, {
+    ...good,
+    configHash: good.spec.configHash,
+  });
   const span = { target: good.properties, current: current.properties, steps };
   const wasScaled = wasScaledSince(record, good.number);
   // A later commit has confirmed the release's growth, and may rely on it.
   const wouldShrink =
-    terminationsOfShrink(current.spec.allocation, good.spec.allocation, { count: record.declared }) > 0;
+    countShrinkTerminations(current.spec.allocation, good.spec.allocation, { count: record.declared }) > 0;
   const keepsSize =
     !areEqualAtPath(span.target, span.current, ['Allocation']) &&
-    (wasChangedLater(span, ['Allocation']) || (wasScaled && wouldShrink));
+    (wasChangedOutsideRelease(span, ['Allocation']) || (wasScaled && wouldShrink));
   const all = [
     ...(['keys', 'blocks'] as const).map((unit) =>
       keepingSigned(rollback, span, keepsSize, valuesCarriedOverRollback(span, unit), counts),
@@ -101,10 +104,10 @@ export const rollbackSpecCandidates = async (
  */
 const keepingSigned = (
   rollback: RollbackContext,
-  { steps, current }: RollbackSpan,
+  { steps, current }: ChangesSinceRollbackTarget,
   keepsSize: boolean,
   later: readonly CarriedOverValue[],
-  counts: (admission: SignatureAdmission) => boolean,
+  counts: (admission: RevisionSignatureInfo) => boolean,
 ): RollbackSpec => {
   const signedIn = ({ path }: CarriedOverValue) =>
     steps.find(({ entry, after }) => counts(entry) && areEqualAtPath(after, current, path))?.entry;
@@ -118,7 +121,7 @@ const keepingSigned = (
   const dropped = `Does not keep ${keyPathsText(unsigned.map(({ path }) => path))}: the change has too few valid signatures`;
   return {
     ...restored,
-    admission: withInheritedSigners(
+    admission: addInheritedSigners(
       restored.admission,
       guarded.flatMap((it) => signedIn(it) ?? []),
     ),
@@ -141,23 +144,24 @@ const buildRollbackSpec = (
     !areEqualAtPath(good.properties, current.properties, ['Allocation']);
   const interfaces = { path: INTERFACE_IDS_PATH, value: getAtPath(current.properties, INTERFACE_IDS_PATH) };
   const placed = keepsSize ? subnetsForRollback(record, good, current) : subnetsOfMovedVolumes(rollback);
-  const sized = keepsSize ? withAllocation(good.properties, allocation) : good.properties;
-  const grown = loadSizeToPreserve(rollback, withCarriedOverValues(sized, later));
-  const keepsMax = (good.spec.scaling ? maxToPreserve(rollback, good.properties) : grown).length > 0;
+  const sized = keepsSize ? replaceAllocation(good.properties, allocation) : good.properties;
+  const grown = scaledSizeToKeepInRollback(rollback, applyCarriedOverValues(sized, later));
+  const keepsMax =
+    (good.spec.scaling ? scalingMaxToKeepInRollback(rollback, good.properties) : grown).length > 0;
   const preserved = [
     ...later,
     ...grown,
-    ...maxToPreserve(rollback, withCarriedOverValues(good.properties, later), keepsSize),
+    ...scalingMaxToKeepInRollback(rollback, applyCarriedOverValues(good.properties, later), keepsSize),
     ...(placed?.values ?? []),
     ...(keepsInterfaces && current.interfaces !== undefined ? [interfaces] : []),
   ];
   const { subnets, interfaces: places } = current.pins;
   return {
-    properties: withCarriedOverValues(sized, preserved),
+    properties: applyCarriedOverValues(sized, preserved),
     pins: preserved.includes(interfaces)
       ? { ...good.pins, subnets, interfaces: places }
       : { ...good.pins, ...(placed && { subnets: placed.subnets }) },
-    admission: admissionOf(record, good.number),
+    admission: signatureInfoOfRevision(record, good.number),
     ...(keepsMax && { keepsMax }),
     ...(placed && { targetConfig: good.spec.configHash }),
     says: [
@@ -174,7 +178,7 @@ const buildRollbackSpec = (
 };
 
 /** Returns the plan lines of a rollback's spec, given the issues for which the better candidates were refused. */
-export const rollbackSpecPlanLines = (
+export const planLinesOfRollbackSpec = (
   { says, isFallback }: Pick<RollbackSpec, 'says' | 'isFallback'>,
   [issue]: readonly InputIssue[],
 ): readonly string[] =>

@@ -1,10 +1,10 @@
 /** The archive that a group's data comes from (docs/internals/protocol/clusters.md#backups-and-recoveries). */
 
 import type { RestoreOrigin } from '../../core/group/group-record.js';
-import { isOfDestroyedGroup, restoredFromOf } from '../../core/revision/history.js';
+import { isOfDestroyedGroup, restoreOriginOf } from '../../core/revision/history.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { dataRecencyOf } from '../../core/volumes/newest-data.js';
-import { seedSnapshots } from '../../core/volumes/restore.js';
+import { snapshotsToStartClusterFrom } from '../../core/volumes/restore.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
 import type { LogArchive } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
@@ -20,7 +20,7 @@ export const declaredArchiveRestore = (
   return flavor && flavors.find(flavor.plugin)?.archive?.(flavor.properties)?.restore;
 };
 
-export const isSameRestore = (one: LogArchive['restore'], other: LogArchive['restore']): boolean =>
+export const isSameArchiveRestore = (one: LogArchive['restore'], other: LogArchive['restore']): boolean =>
   one?.from === other?.from && one?.time === other?.time;
 
 /** The declared volume with the newest data on record. */
@@ -42,13 +42,13 @@ const resumesData = (draft: RevisionDraft): boolean => {
  * The `Restore` with which a destroyed group was last created, if the commit returns to that group's data. If the record
  * lacks it, the group's oldest revision in the history stands in.
  */
-export const restoreOfDestroyedGroup = async (
+export const archiveRestoreOfDestroyedGroup = async (
   runtime: Runtime,
   draft: RevisionDraft,
 ): Promise<LogArchive['restore']> => {
   const { record } = draft;
   if (record === undefined || !resumesData(draft)) return undefined;
-  const recorded = restoredFromOf(record);
+  const recorded = restoreOriginOf(record);
   if (recorded !== undefined) return { from: recorded.from, time: recorded.time };
   const first = record.history.findLast(({ number }) => !isOfDestroyedGroup(record, number));
   const stored = first && { id: record.id, specHash: first.specHash, revision: first.number };
@@ -56,7 +56,7 @@ export const restoreOfDestroyedGroup = async (
 };
 
 /** The value of `restoredFrom` for a commit that creates its group. It is absent unless the data is known to come from that archive. */
-export const restoredFromAfterCommit = async (
+export const restoreSourceForNewGroup = async (
   runtime: Runtime,
   draft: RevisionDraft,
   members: number,
@@ -64,14 +64,16 @@ export const restoredFromAfterCommit = async (
   const { record, revision } = draft;
   if (record !== undefined && record.watch !== 'destroyed') return undefined;
   const restore = declaredArchiveRestore(runtime, revision);
-  const recorded = record && restoredFromOf(record);
+  const recorded = record && restoreOriginOf(record);
   if (restore === undefined && recorded === undefined) return undefined;
   // A deleted volume stays on record, and one that is not on record may have data.
   const recordsOfVolumes = (await existingDeclaredVolumes(runtime, revision)).map(({ id }) =>
     record?.volumes?.find((it) => it.id === id),
   );
   const startsEmpty =
-    members === 0 && seedSnapshots(revision).length === 0 && !recordsOfVolumes.includes(undefined);
+    members === 0 &&
+    snapshotsToStartClusterFrom(revision).length === 0 &&
+    !recordsOfVolumes.includes(undefined);
   const hasData = recordsOfVolumes.some((it) => it !== undefined && dataRecencyOf(it) > 0);
   const source = hasData ? resumesData(draft) && recorded : startsEmpty && restore;
   if (!source) return undefined;

@@ -1,7 +1,7 @@
 import type { RevisionDraft } from './draft-revision.js';
 
 /** Whether a commit returns to the last converged config, and so reverts a release that has not finished. */
-export const returnsToSteadyConfig = ({
+export const returnsToLastConvergedConfig = ({
   origin,
   record,
   current,

@@ -1,11 +1,11 @@
 import { mayRunOtherImages } from '../../core/revision/kept-members.js';
 import {
   fileRevertTarget,
-  revisionLeftForNewerConfig,
+  revisionReplacedByRevert,
   rollbackTarget,
 } from '../../core/revision/rollback-target.js';
 import type { Runtime } from '../runtime.js';
-import { checkAlarms } from './check/check-alarms.js';
+import { checkRolloutAlarms } from './check/check-alarms.js';
 import type { CommitEffects } from './commit-effects.js';
 import { loadRevisionIfReadable } from './draft-revision.js';
 import type { CommitOrigin } from './origin.js';
@@ -15,7 +15,7 @@ import type { CommitOrigin } from './origin.js';
  * `fileRevertTarget` or `revisionLeftForNewerConfig`. That alarm may not clear before the release is undone.
  * @returns `undefined` for any other commit.
  */
-export const rollbackOriginIfRevert = async (
+export const rollbackOriginForRevertedFile = async (
   runtime: Runtime,
   { origin, record, before, beginsRollout, records, parsed: { spec } }: CommitEffects,
 ): Promise<CommitOrigin | undefined> => {
@@ -24,12 +24,12 @@ export const rollbackOriginIfRevert = async (
   const target = [
     'why' in usual ? undefined : usual,
     fileRevertTarget(record),
-    revisionLeftForNewerConfig(record),
+    revisionReplacedByRevert(record),
   ].find((it) => it?.configHash === spec.configHash);
   if (target === undefined || record.configHash === spec.configHash) return undefined;
   const isRefused =
     origin.resumed?.reverts ||
-    (beginsRollout && (await checkAlarms(runtime, spec.updating.alarms)).issues?.length);
+    (beginsRollout && (await checkRolloutAlarms(runtime, spec.updating.alarms)).issues?.length);
   const stored = isRefused
     ? await loadRevisionIfReadable(runtime, {
         id: record.id,

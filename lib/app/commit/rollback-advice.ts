@@ -1,7 +1,7 @@
 import type { ConfigHash } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { hasRevisionConverged, isRevisionWithdrawn } from '../../core/revision/revision-standing.js';
-import { revisionLeftForNewerConfig, rollbackTarget } from '../../core/revision/rollback-target.js';
+import { revisionReplacedByRevert, rollbackTarget } from '../../core/revision/rollback-target.js';
 import type { Runtime } from '../runtime.js';
 import { isRevisionStillSigned } from './require-signed.js';
 
@@ -21,7 +21,7 @@ export const rollbackAdvice = (
   );
   const named = [
     ...others.filter(({ configHash, imagesLeft }) => configHash === wanted && !imagesLeft),
-    revisionLeftForNewerConfig(record),
+    revisionReplacedByRevert(record),
     ...others.filter(({ number }) => !isRevisionWithdrawn(record, number)),
   ].find((it) => it !== undefined && isRevisionStillSigned(runtime, record, it.number));
   if (named === undefined) return undefined;

@@ -4,14 +4,14 @@ import type { CommitOrigin } from './origin.js';
 import { newestSignatureTime } from './require-signed.js';
 
 /** Describes a commit's signers or emergency exemption, for its event. */
-export const admissionText = ({ again, admission = {} }: CommitOrigin): string => {
+export const signersOrExemptionText = ({ again, admission = {} }: CommitOrigin): string => {
   if (again) return '';
   if (admission.unsigned === 'emergency') return ', without signatures in an emergency';
   return admission.signatures?.length ? `, signed by ${signerNamesText(admission.signatures)}` : '';
 };
 
 /** The time of the newest signature that the group has accepted. It never decreases. */
-export const signedAtChange = (
+export const changeToStoreSignatureTime = (
   record: GroupRecord | undefined,
   origin: CommitOrigin,
 ): Pick<GroupRecord, 'signedAt'> => {

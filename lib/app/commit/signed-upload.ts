@@ -1,4 +1,4 @@
-import { type SignatureAdmission, signerNamesText } from '../../core/access/signature.js';
+import { type RevisionSignatureInfo, signerNamesText } from '../../core/access/signature.js';
 import { RefusedError } from '../../core/base/errors.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitOrigin } from './origin.js';
@@ -8,7 +8,7 @@ import { signatureShortfall } from './require-signed.js';
 export const SIGNATURE_FILE_SUFFIX = '.sig';
 
 /** Maps the upload of a signature file to the signed file, which is then processed again. */
-export const documentOfUpload = (
+export const redirectSignatureUpload = (
   { signers }: Pick<Runtime, 'signers'>,
   upload: ConfigUpload,
 ): ConfigUpload =>
@@ -57,7 +57,9 @@ export const verifyUploadSignatures = async (
 };
 
 /** Returns the names of the signers, for the file under `results/`. */
-export const signedByView = ({ signatures = [] }: SignatureAdmission = {}): { readonly signedBy?: string } =>
+export const signedByView = ({
+  signatures = [],
+}: RevisionSignatureInfo = {}): { readonly signedBy?: string } =>
   signatures.length === 0 ? {} : { signedBy: signerNamesText(signatures) };
 
 /** An S3 event for an object that was created or deleted in the config bucket. */

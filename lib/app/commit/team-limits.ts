@@ -16,14 +16,14 @@ import { nextSteadyRevision } from '../../core/revision/rollback-target.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { quotedValue } from '../../core/text/schema-issues.js';
-import { clusterPlaceOf, joinAddresses } from '../health/ended-cluster.js';
+import { clusterAddressesToJoin, clusterLocationOfRevision } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
-import { renderLaunch } from '../render-launch.js';
+import { renderLaunchRequestOfRevision } from '../render-launch.js';
 import {
   isTeamGroup,
   isTeamProfile,
+  requireSnapshotsAllowedForTeam,
   requireTeamGroup,
-  requireTeamSnapshots,
   teamNotAllowedError,
   teamPluginRefusal,
   teamProfileRefusal,
@@ -81,7 +81,7 @@ export const requireTeamMayCommit = async (runtime: Runtime, commit: TeamCommit)
     const refusal = teamLaunchRefusal(runtime, team, revision);
     if (refusal !== undefined) throw refusal;
   }
-  await requireTeamSnapshots(runtime, team, introduced);
+  await requireSnapshotsAllowedForTeam(runtime, team, introduced);
   const joined = introduced.filter(({ kind }) => kind === 'cluster member').map(({ value }) => String(value));
   if (joined.length > 0) await requireOwnAddresses(runtime, team, revision.spec.id, joined);
   const acting = differing.find(actsOnRunning);
@@ -119,7 +119,7 @@ export const teamLaunchRefusal = (
   const plugin = instancePluginOf(revision.spec);
   const refusal =
     plugin === undefined
-      ? teamProfileRefusal(team, renderLaunch(runtime, revision, slot))
+      ? teamProfileRefusal(team, renderLaunchRequestOfRevision(runtime, revision, slot))
       : teamPluginRefusal(team, plugin);
   const cluster = foreignCluster(runtime, team, revision);
   if (refusal !== undefined || cluster === undefined) return refusal;
@@ -130,7 +130,7 @@ export const teamLaunchRefusal = (
 };
 
 const foreignCluster = (runtime: Runtime, team: Team, revision: Revision): string | undefined => {
-  const cluster = clusterPlaceOf(runtime, revision)?.path.split('/').at(-1);
+  const cluster = clusterLocationOfRevision(runtime, revision)?.path.split('/').at(-1);
   return cluster === undefined || team.clusters.some((pattern) => matchesIdPattern(pattern, cluster))
     ? undefined
     : cluster;
@@ -208,7 +208,7 @@ const requireOwnAddresses = async (
     if (isTeamGroup(team, id) && foreignCluster(runtime, team, theirs) === undefined) return;
     const { allocation } = theirs.spec;
     const declared = allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
-    const taken = [...declared, ...joinAddresses(runtime, theirs.spec)].find((one) =>
+    const taken = [...declared, ...clusterAddressesToJoin(runtime, theirs.spec)].find((one) =>
       addresses.includes(one),
     );
     if (taken !== undefined) throw refusal(taken, id);

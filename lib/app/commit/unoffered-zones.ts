@@ -1,30 +1,32 @@
 import { isTransientError, RefusedError } from '../../core/base/errors.js';
 import { areEqualAtPath } from '../../core/base/json-path.js';
 import { jsonObjectOrEmpty } from '../../core/revision/candidate.js';
-import type { PinnedValues, Revision } from '../../core/spec/group-spec.js';
+import type { Revision, ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
 
 /** Resolves to `undefined` if the EC2 call is refused or fails transiently. A commit then goes on without the answer. */
-export const unlessEc2Unavailable = <Answer>(lookup: Promise<Answer>): Promise<Answer | undefined> =>
+export const undefinedIfEc2Unavailable = <Answer>(lookup: Promise<Answer>): Promise<Answer | undefined> =>
   lookup.catch((error: unknown) => {
     if (isTransientError(error) || error instanceof RefusedError) return undefined;
     throw error;
   });
 
 /** Pins the zones in which no volume may be created. A rollback and an unchanged document keep the pins that they have. */
-export const withUnofferedZones = async (
+export const addZonesLackingInstanceTypes = async (
   runtime: Pick<Runtime, 'pins'>,
   { spec, properties }: ParsedSpec,
-  pins: PinnedValues,
+  pins: ValuesResolvedAtCommit,
   { current, origin, isPinned }: { current: Revision | undefined; origin: CommitOrigin; isPinned: boolean },
-): Promise<PinnedValues> => {
+): Promise<ValuesResolvedAtCommit> => {
   const zones = [...new Set(pins.subnets.map(({ zone }) => zone))];
   const isUnchanged = isPinned && areEqualAtPath(current?.properties ?? null, properties, []);
   const hasChoice = zones.length > 1 && jsonObjectOrEmpty(spec.instance.properties).Volumes !== undefined;
   if (!hasChoice || isUnchanged || isGroupOrStackRollback(origin)) return pins;
-  const answer = await unlessEc2Unavailable(runtime.pins.unoffered(spec.instance.properties, pins, zones));
+  const answer = await undefinedIfEc2Unavailable(
+    runtime.pins.unoffered(spec.instance.properties, pins, zones),
+  );
   if (answer === undefined) return pins;
   const { unofferedZones: _, ...others } = pins;
   return answer.zones.length === 0 ? others : { ...others, unofferedZones: answer.zones };

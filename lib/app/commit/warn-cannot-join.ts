@@ -1,11 +1,11 @@
 import type { Revision } from '../../core/spec/group-spec.js';
-import { foundedClusterPath, joinAddresses } from '../health/ended-cluster.js';
-import { otherGroupRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import { clusterAddressesToJoin, clusterPathIfGroupCanFound } from '../health/ended-cluster.js';
+import { groupsRunSameClusterSoftware, otherGroupRevisions, otherVoterGroups } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitProposal } from './propose-commit.js';
 
 /** Adds a warning to each proposal that enters another group's cluster and cannot join it, such as a copy that has kept its `Cluster`. */
-export const withCannotJoinWarnings = async (
+export const addCannotJoinClusterWarnings = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],
 ): Promise<readonly CommitProposal[]> => {
@@ -31,8 +31,9 @@ export const withCannotJoinWarnings = async (
 };
 
 const entersCluster = (runtime: Runtime, { record, current, revision }: CommitProposal): boolean => {
-  const path = foundedClusterPath(runtime, revision);
-  const was = current && record?.watch !== 'destroyed' ? foundedClusterPath(runtime, current) : undefined;
+  const path = clusterPathIfGroupCanFound(runtime, revision);
+  const was =
+    current && record?.watch !== 'destroyed' ? clusterPathIfGroupCanFound(runtime, current) : undefined;
   return path !== undefined && path !== was;
 };
 
@@ -42,11 +43,13 @@ const warningOf = async (
   planned: readonly Revision[],
   others: readonly Revision[],
 ): Promise<string | undefined> => {
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   const stored = (await otherVoterGroups(runtime, revision, others)).flatMap((it) =>
     it.group.watch === 'destroying' ? [] : it.revision,
   );
-  const together = planned.filter((it) => it !== revision && foundedClusterPath(runtime, it) === path);
+  const together = planned.filter(
+    (it) => it !== revision && clusterPathIfGroupCanFound(runtime, it) === path,
+  );
   for (const other of [...stored, ...together]) {
     const why = whyApart(runtime, revision, other);
     if (why !== undefined)
@@ -56,9 +59,9 @@ const warningOf = async (
 };
 
 const whyApart = (runtime: Runtime, own: Revision, other: Revision): string | undefined => {
-  if (!runSameSoftware(runtime, own, other))
+  if (!groupsRunSameClusterSoftware(runtime, own, other))
     return 'it runs other software. Give one of the two clusters another name';
-  const hasJoin = [own, other].some(({ spec }) => joinAddresses(runtime, spec).length > 0);
+  const hasJoin = [own, other].some(({ spec }) => clusterAddressesToJoin(runtime, spec).length > 0);
   const { plugin, properties } = own.spec.flavor;
   return runtime.flavors.find(plugin)?.sharing?.(properties)?.needsJoin && !hasJoin
     ? 'they know only their own addresses. Name another Cluster, or list its members in Join'

@@ -1,26 +1,26 @@
 import { nearestSpelling } from '../../core/text/nearest.js';
-import { clusterPlaceOf, foundedClusterPath } from '../health/ended-cluster.js';
+import { clusterLocationOfRevision, clusterPathIfGroupCanFound } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
-import { otherWatchedRevisions, unreconciledRevisions } from './check/check-cluster-size.js';
+import { otherRevisionsWithNodeChecks, revisionsOfUnreconciledGroups } from './check/check-cluster-size.js';
 import type { CommitProposal } from './propose-commit.js';
 
 /** Adds a warning to each proposal that joins a cluster which no group founds: its nodes would wait forever. */
-export const withNoFounderWarnings = async (
+export const addMissingClusterWarnings = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],
 ): Promise<readonly CommitProposal[]> => {
   const joins = ({ changed, revision }: CommitProposal) => {
-    const place = changed ? clusterPlaceOf(runtime, revision) : undefined;
+    const place = changed ? clusterLocationOfRevision(runtime, revision) : undefined;
     return place === undefined || place.founds ? undefined : place.path;
   };
   if (!proposals.some((proposal) => joins(proposal) !== undefined)) return proposals;
   const planned = proposals.map(({ revision }) => revision);
   const there = [
     ...planned,
-    ...(await otherWatchedRevisions(runtime, proposals)),
-    ...(await unreconciledRevisions(runtime, proposals)),
+    ...(await otherRevisionsWithNodeChecks(runtime, proposals)),
+    ...(await revisionsOfUnreconciledGroups(runtime, proposals)),
   ];
-  const founded = new Set(there.flatMap((revision) => foundedClusterPath(runtime, revision) ?? []));
+  const founded = new Set(there.flatMap((revision) => clusterPathIfGroupCanFound(runtime, revision) ?? []));
   return proposals.map((proposal) => {
     const path = joins(proposal);
     if (path === undefined || founded.has(path)) return proposal;

@@ -4,7 +4,7 @@ import { mapConcurrently, splitIntoChunks } from '../../core/base/in-flight.js';
 import type { GroupEvent } from '../../core/group/group-event.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
 import { truncatedListText } from '../../core/text/first-of.js';
-import type { OpenCommit } from '../../ports/group-store.js';
+import type { UnfinishedGroupsCommit } from '../../ports/group-store.js';
 import type { WakeRequest } from '../../ports/outbox.js';
 import type { GroupCommitResult } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
@@ -21,11 +21,11 @@ type GroupWriteOutcome = GroupCommitResult | { readonly id: GroupId; readonly er
  * Writes every group of a commit concurrently. If one is refused because it changed meanwhile, the others are still written, and
  * the error says how many. `open` is the commit's record: it stays when `finishInterruptedCommit` must retry some groups.
  */
-export const writeAllProposals = async (
+export const writeAllGroupsOfCommit = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],
   write: (runtime: Runtime, proposal: CommitProposal) => Promise<GroupCommitResult>,
-  open?: OpenCommit,
+  open?: UnfinishedGroupsCommit,
 ): Promise<readonly GroupCommitResult[]> => {
   const [only] = proposals;
   if (only !== undefined && proposals.length === 1) return [await write(runtime, only)];
@@ -62,7 +62,7 @@ export const isTransientWriteError = ({ name }: HoldfastError): boolean =>
  * Buffers events and wakes to send them in batches. Wakes go last, so that no pass slows the commit. Each group's write has
  * already marked it as due, so the sweep finds it if a crash loses the wake.
  */
-const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
+const batchingOutbox = (runtime: Runtime, open: UnfinishedGroupsCommit | undefined) => {
   const stored = new Set<string>(open?.groups.map(({ specHash }) => specHash));
   let events: readonly GroupEvent[] = [];
   const wakes: WakeRequest[] = [];
@@ -103,7 +103,7 @@ const batchingOutbox = (runtime: Runtime, open: OpenCommit | undefined) => {
 const partialCommitError = (
   done: number,
   outcomes: readonly GroupWriteOutcome[],
-  open: OpenCommit | undefined,
+  open: UnfinishedGroupsCommit | undefined,
 ): HoldfastError => {
   const failed = outcomes.flatMap((outcome) => ('error' in outcome ? [outcome] : []));
   const progress = `${done} of ${outcomes.length} groups are committed`;

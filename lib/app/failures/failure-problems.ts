@@ -1,6 +1,9 @@
 import { raceAgainstDeadline } from '../../core/base/before-deadline.js';
 import type { Instant } from '../../core/base/ids.js';
-import { controlPlaneFailureSteps, readLogStep } from '../../core/state/advice/failure-advice.js';
+import {
+  adviceForControlPlaneFailure,
+  adviceToReadFunctionLog,
+} from '../../core/state/advice/failure-advice.js';
 import {
   affectedGroups,
   type ControlPlaneFailureSeries,
@@ -10,7 +13,7 @@ import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarm
 import { isoTimestamp } from '../api/iso.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
-import { stepView } from '../views/problem-views.js';
+import { adviceStepView } from '../views/problem-views.js';
 
 /** One problem for each lasting failure, and one for each function whose alarm no such failure explains. */
 export const functionFailureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {
@@ -45,7 +48,7 @@ const failureView = (record: ControlPlaneFailureSeries, now: Instant): FleetProb
       Since: isoTimestamp(since),
     },
     Next: [],
-    Steps: controlPlaneFailureSteps(record).map(stepView),
+    Steps: adviceForControlPlaneFailure(record).map(adviceStepView),
   };
 };
 
@@ -59,7 +62,7 @@ const alarmView = ({ name, since }: FailingFunction): FleetProblemView => ({
     ...(since !== undefined && { Since: isoTimestamp(since) }),
   },
   Next: [],
-  Steps: [stepView(readLogStep(name))],
+  Steps: [adviceStepView(adviceToReadFunctionLog(name))],
 });
 
 /** How long the functions' alarm states are cached. The console lists groups every few seconds, and CloudWatch bills each read. */

@@ -25,7 +25,7 @@ const MAX_PRUNED_FAILURES = 20;
  * call for this, unless it ends one that this process has stored. `everyMs` is the longest regular pause between two attempts.
  * An invocation fails if the table cannot store its failures or keeps failing itself, so that the function's alarm fires.
  */
-export const failureRecorder = (
+export const createFailureRecorder = (
   { clock, failures: watch, store }: FailureRecorderRuntime,
   name: FunctionName,
   everyMs = 0,

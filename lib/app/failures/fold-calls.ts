@@ -14,7 +14,7 @@ const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: Att
 };
 
 /** Merges the entries that one failing call has caused, at the position of the first. */
-export const mergeEntriesOfSameCall = (
+export const mergeProblemsOfSameAwsCall = (
   entries: readonly NonEmptyAttentionItems[],
 ): readonly NonEmptyAttentionItems[] =>
   entries
@@ -28,7 +28,10 @@ export const mergeEntriesOfSameCall = (
     }, entries);
 
 /** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. An entry without a cause gets their steps. */
-export const withFailingCalls = (root: AttentionItem, items: NonEmptyAttentionItems): AttentionItem => {
+export const appendFailingCallsToProblem = (
+  root: AttentionItem,
+  items: NonEmptyAttentionItems,
+): AttentionItem => {
   const calls = items.filter((it) => it !== root && it.Call !== undefined);
   if (calls.length === 0) return root;
   const denials = calls.filter(({ Diagnosis }) => Diagnosis?.Kind === 'call-denied');

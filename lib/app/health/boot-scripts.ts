@@ -12,12 +12,12 @@ import {
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
-import { type ProbeRuntime, runProbe } from './run-probe.js';
+import { type ProbeRuntime, runHealthProbe } from './run-probe.js';
 
 type BootScriptRuntime = ProbeRuntime & Pick<Runtime, 'flavors'>;
 
 /** Returns the command that reads the boot script's result, if EC2's status checks alone judge the revision's members. */
-export const firstBootCommand = (
+export const bootScriptResultCommand = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { spec, pins, targetGroups }: Revision,
 ): NodeCommand | undefined =>
@@ -34,7 +34,7 @@ export const readBootScriptResults = async (
   const boots = new Map<InstanceId, FirstBootResult>();
   if (members.length === 0) return { boots, isThrottled: false };
   const ids = members.map(({ id }) => id);
-  const { answer, failedCalls } = await runProbe(runtime, { kind: 'each', command }, ids);
+  const { answer, failedCalls } = await runHealthProbe(runtime, { kind: 'each', command }, ids);
   for (const [id, { exitCode, stdout }] of answer.kind === 'output' ? answer.byInstance : []) {
     const boot = exitCode === 0 ? parseFirstBoot(stdout) : undefined;
     if (boot !== undefined) boots.set(id, boot);
@@ -43,7 +43,7 @@ export const readBootScriptResults = async (
 };
 
 /** Combines the healthy reports of the members that a rollout waits for with the results of their boot scripts. */
-export const withBootScriptResults = async (
+export const applyBootScriptResultsToHealth = async (
   runtime: BootScriptRuntime,
   revision: Revision,
   records: readonly InstanceRecord[],
@@ -53,7 +53,7 @@ export const withBootScriptResults = async (
   const awaited = records.filter(
     (it) => awaitsBootScript(group, it) && given.get(it.id)?.health === 'healthy',
   );
-  const command = awaited.length === 0 ? undefined : firstBootCommand(runtime, revision);
+  const command = awaited.length === 0 ? undefined : bootScriptResultCommand(runtime, revision);
   if (command === undefined) return given;
   const { boots } = await readBootScriptResults(runtime, command, awaited);
   const circumstances = { rollout: group.rollout, updating: revision.spec.updating, now };

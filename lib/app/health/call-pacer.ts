@@ -2,7 +2,7 @@ import { ThrottledError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
 
-export interface CallPace {
+export interface ThrottleBackoffOptions {
   /** The pause after a throttled call. It doubles until a call succeeds. A caller with a longer pause gives way to the others. */
   readonly pauseMs: number;
   /** No pause lasts beyond this time. */
@@ -22,9 +22,9 @@ const MAX_THROTTLE_PAUSES = 4;
  * Paces one invocation's calls to one operation with an unknown rate limit, in the order of their arrival. Nothing waits until a call
  * is throttled. Then all calls pause, and resume one at a time. AWS's token bucket refills meanwhile, so a short pause loses no calls.
  */
-export const callPacer = (
+export const createCallPacer = (
   clock: Pick<Clock, 'now' | 'sleep'>,
-  { pauseMs, retryUntil, until = Number.POSITIVE_INFINITY }: CallPace,
+  { pauseMs, retryUntil, until = Number.POSITIVE_INFINITY }: ThrottleBackoffOptions,
 ): CallPacer => {
   const retries: (() => void)[] = [];
   const arrivals: (() => void)[] = [];

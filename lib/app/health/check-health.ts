@@ -2,17 +2,17 @@ import type { GroupId, InstanceId, Instant, RolloutId } from '../../core/base/id
 import { isWaitingToJoin } from '../../core/cluster/cluster.js';
 import { graceEndAfterCopy } from '../../core/member/copy.js';
 import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
-import { withUnhealthyReports } from '../../core/member/reported.js';
+import { overrideHealthWithUserReports } from '../../core/member/reported.js';
 import { bootDeadline } from '../../core/member/standing.js';
 import { terminatingInstances } from '../../core/order.js';
 import { expectedBootTime, secondsUntilNextCheck } from '../../core/rollout/check-pace.js';
-import { checksAfterReport, hasEnoughHealthyChecks } from '../../core/rollout/prove.js';
+import { hasEnoughHealthyChecks, nextRolloutHealthChecks } from '../../core/rollout/prove.js';
 import { isRolloutRunning } from '../../core/rollout.js';
 import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 import { checkMembersHealth } from './ask-health.js';
-import { LATE_ANSWER_PAUSE_SECONDS } from './late-answers.js';
+import { UNFINISHED_CHECK_RETRY_SECONDS } from './late-answers.js';
 import { membersHeldForStaleData } from './node-notes.js';
 
 export interface RolloutCheckRequest {
@@ -67,14 +67,14 @@ export const checkRolloutHealth = async (
     runtime.clock.now(),
     group,
   );
-  const reports = withUnhealthyReports(said, group.reported);
+  const reports = overrideHealthWithUserReports(said, group.reported);
   const now = runtime.clock.now();
   const { updating } = revision.spec;
   const next = await Promise.all(
     proving.map(async (record) => {
       const report = reports.get(record.id);
       if (report === undefined || report.running) return record;
-      const checks = checksAfterReport(record.checks, report, now);
+      const checks = nextRolloutHealthChecks(record.checks, report, now);
       if (checks !== record.checks) await runtime.store.putChecks(group.id, record.id, checks, record.checks);
       return { ...record, checks };
     }),
@@ -102,7 +102,7 @@ export const checkRolloutHealth = async (
   const isRunning = [...reports.values()].some(({ running }) => running);
   const boot = rollout.boot ?? expectedBootTime(records, updating);
   const seconds = secondsUntilNextCheck(next, updating, boot, now);
-  return { settled: false, seconds: isRunning ? Math.min(seconds, LATE_ANSWER_PAUSE_SECONDS) : seconds };
+  return { settled: false, seconds: isRunning ? Math.min(seconds, UNFINISHED_CHECK_RETRY_SECONDS) : seconds };
 };
 
 /** Treats a pending instance as running: no pass has observed it since its launch, and the check will show whether it runs. */

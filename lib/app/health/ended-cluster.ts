@@ -7,30 +7,33 @@ import type { GroupSpec, Revision } from '../../core/spec/group-spec.js';
 import { petsWithData } from '../../core/volumes/returning.js';
 import type { ClusterLocation } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
-import { flavorContext } from './ask-flavor.js';
-import { memberDataIn, type NodeNotes } from './node-notes.js';
+import { buildFlavorContext } from './ask-flavor.js';
+import { type HealthCheckStderrByNode, parseMemberDataReports } from './node-notes.js';
 
 type EndedClusterRuntime = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 'stack' | 'store'>;
 
 type ClusterPathRuntime = Pick<Runtime, 'flavors' | 'stack'>;
 
 /** The parameter path under which a group's nodes share their cluster's details; `undefined` when they form no cluster. */
-export const clusterPlaceOf = (
+export const clusterLocationOfRevision = (
   runtime: ClusterPathRuntime,
   revision: Revision,
 ): ClusterLocation | undefined => {
   const { plugin, properties } = revision.spec.flavor;
-  return runtime.flavors.find(plugin)?.cluster?.(properties, flavorContext(runtime, revision));
+  return runtime.flavors.find(plugin)?.cluster?.(properties, buildFlavorContext(runtime, revision));
 };
 
 /** The cluster's parameter path if this group may found the cluster; else `undefined`. */
-export const foundedClusterPath = (runtime: ClusterPathRuntime, revision: Revision): string | undefined => {
-  const place = clusterPlaceOf(runtime, revision);
+export const clusterPathIfGroupCanFound = (
+  runtime: ClusterPathRuntime,
+  revision: Revision,
+): string | undefined => {
+  const place = clusterLocationOfRevision(runtime, revision);
   return place?.founds ? place.path : undefined;
 };
 
 /** Returns the addresses in `Join`: the members that the cluster had before the group joined it. */
-export const joinAddresses = (
+export const clusterAddressesToJoin = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { flavor }: GroupSpec,
 ): readonly string[] => flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
@@ -56,8 +59,8 @@ export const isAnyInstanceAlive = async (
  * Returns the test of whether a member may have joined the cluster. An adoption only presumes that a member has been healthy; a
  * health check in which it reports no data refutes that.
  */
-const mayHaveJoined = (notes: NodeNotes = new Map()) => {
-  const data = memberDataIn(notes);
+const mayHaveJoined = (notes: HealthCheckStderrByNode = new Map()) => {
+  const data = parseMemberDataReports(notes);
   const isEmpty = (id: InstanceId) => notes.has(id) && (data.get(id)?.role ?? 'none') === 'none';
   return ({ id, everHealthy, adoptedUnder }: InstanceRecord): boolean =>
     everHealthy && (adoptedUnder === undefined || !isEmpty(id));
@@ -68,14 +71,14 @@ const mayHaveJoined = (notes: NodeNotes = new Map()) => {
  * the group's members have never joined it, so they would wait forever. Otherwise returns `view`, also when volumes
  * hold the cluster's data, since the instance that gets them restores the cluster.
  */
-export const viewIfOriginalsTerminated = async (
+export const markClusterLostIfAllTerminated = async (
   runtime: EndedClusterRuntime,
   revision: Revision,
   records: readonly InstanceRecord[],
   {
     cluster: view,
     notes,
-  }: { readonly cluster?: ClusterView | undefined; readonly notes?: NodeNotes | undefined },
+  }: { readonly cluster?: ClusterView | undefined; readonly notes?: HealthCheckStderrByNode | undefined },
   group: Pick<GroupRecord, 'watch' | 'volumes'>,
 ): Promise<ClusterView | undefined> => {
   const present = records.filter(isLiveMember);
@@ -85,9 +88,9 @@ export const viewIfOriginalsTerminated = async (
   const running = present.some(({ state }) => state === 'running');
   if (revision.quorum === undefined || !isSilent || !running || present.some(mayHaveJoined(notes)))
     return view;
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined || petsWithData(group, revision).size > 0) return view;
-  if (joinAddresses(runtime, revision.spec).length > 0) return view;
+  if (clusterAddressesToJoin(runtime, revision.spec).length > 0) return view;
   const { founder, id: founded } = await runtime.clusters.claim(path);
   if (founded === undefined) return view;
   // Parameters that were written again by hand may lack the founder.

@@ -1,7 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { CertificateReports } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
-import type { NodeNotes } from './node-notes.js';
+import type { HealthCheckStderrByNode } from './node-notes.js';
 
 /** The results of a health check that the members' records do not hold. The rest of the pass does not change them. */
 export interface HealthFindings {
@@ -9,7 +9,7 @@ export interface HealthFindings {
   /** The cluster as its members have reported it. */
   readonly cluster: ClusterView | undefined;
   readonly certificates: CertificateReports;
-  readonly notes: NodeNotes | undefined;
+  readonly notes: HealthCheckStderrByNode | undefined;
   /** Members whose registration a target group has refused. */
   readonly unregistered: ReadonlySet<InstanceId> | undefined;
 }

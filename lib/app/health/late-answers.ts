@@ -7,7 +7,7 @@ import { lastMemberChangeAt } from '../../core/member/apply-health.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { NodeCommand } from '../../ports/flavor.js';
-import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
+import type { CommandStatusOnNode, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
 import { isCommandAborted, readNodeAnswers, type StartedCommand } from './start-command.js';
 
@@ -15,7 +15,7 @@ import { isCommandAborted, readNodeAnswers, type StartedCommand } from './start-
  * The pause before a check that is still running is read again. With the waits of both checks, it covers the 30 s for which a
  * check's document may run.
  */
-export const LATE_ANSWER_PAUSE_SECONDS = 20;
+export const UNFINISHED_CHECK_RETRY_SECONDS = 20;
 /** The age of an unfinished command at which its node counts as silent. */
 export const COMMAND_OVERDUE_MS = 35_000;
 const VALID_MS = 120_000;
@@ -26,7 +26,7 @@ const LATE_COMMAND_RETENTION_MS = 300_000;
 const MAX_LATE_COMMANDS = 100;
 
 export interface LateCheckResults {
-  readonly answers: ReadonlyMap<InstanceId, NodeAnswer>;
+  readonly answers: ReadonlyMap<InstanceId, CommandStatusOnNode>;
   /** The nodes without an answer that may still give one in time. */
   readonly running: readonly InstanceId[];
   /** The nodes on which a recent command was aborted. */
@@ -34,7 +34,7 @@ export interface LateCheckResults {
 }
 
 /** Stores the `unfinished` commands of a check, and reads the earlier ones of their nodes. */
-export type LateAnswerReader = (
+export type LateHealthResultReader = (
   shell: NodeShell,
   command: NodeCommand,
   unfinished: readonly StartedCommand[],
@@ -42,13 +42,13 @@ export type LateAnswerReader = (
 ) => Promise<LateCheckResults>;
 
 /** Creates the reader of a group's late answers. A check with an `occasion` uses only the commands of checks with the same one. */
-export const lateAnswerReader =
+export const createLateHealthResultReader =
   (
     { store, clock }: Pick<Runtime, 'store' | 'clock'>,
     { spec, quorum }: Pick<Revision, 'spec' | 'quorum'>,
     records: readonly InstanceRecord[],
     occasion = '',
-  ): LateAnswerReader =>
+  ): LateHealthResultReader =>
   async (shell, { document, parameters }, unfinished, sentAt) => {
     const now = clock.now();
     const key = contentHash([document, parameters, occasion]).slice(0, 12);
@@ -69,7 +69,7 @@ export const lateAnswerReader =
       now,
     );
     const isCurrent = (id: InstanceId, at: Instant) => at >= Math.max(oldest, changes.get(id) ?? 0);
-    const answers = new Map<InstanceId, NodeAnswer>();
+    const answers = new Map<InstanceId, CommandStatusOnNode>();
     for (const [id, { answer, at }] of newest) if (answer && isCurrent(id, at)) answers.set(id, answer);
     const isSilent = (id: InstanceId) => newest.has(id) && newest.get(id)?.answer === undefined;
     return { answers, running: nodesOf(added).filter((id) => !answers.has(id) && !isSilent(id)), aborted };
@@ -91,7 +91,7 @@ const newestOutcomes = async (
   nodes: readonly InstanceId[],
   now: Instant,
 ) => {
-  const outcomes = new Map<InstanceId, { readonly answer?: NodeAnswer; readonly at: Instant }>();
+  const outcomes = new Map<InstanceId, { readonly answer?: CommandStatusOnNode; readonly at: Instant }>();
   const aborted = new Set<InstanceId>();
   const open = new Set(nodes);
   for (const { command, targets, sentAt: at } of commands.toReversed()) {

@@ -1,12 +1,15 @@
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import { type CallPace, callPacer } from './call-pacer.js';
+import { createCallPacer, type ThrottleBackoffOptions } from './call-pacer.js';
 import { MAX_COMMAND_TARGETS } from './start-command.js';
 
 /** A shell that retries throttled calls. Each operation has its own pace, so reads and commands run side by side. */
-export const pacedShell = ({ shell, clock }: Pick<Runtime, 'shell' | 'clock'>, pace: CallPace): NodeShell => {
-  const pacer = () => callPacer(clock, pace);
+export const shellWithThrottleRetries = (
+  { shell, clock }: Pick<Runtime, 'shell' | 'clock'>,
+  pace: ThrottleBackoffOptions,
+): NodeShell => {
+  const pacer = () => createCallPacer(clock, pace);
   const [describe, send, get, list] = [pacer(), pacer(), pacer(), pacer()];
   const read: NodeShell['read'] = (command, id) => get(() => shell.read(command, id));
   return {

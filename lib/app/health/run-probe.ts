@@ -3,10 +3,10 @@ import type { InstanceId } from '../../core/base/ids.js';
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import { type HealthReadFailure, healthReadFailureOf } from '../../core/group/check-log.js';
 import type { HealthProbe, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
-import type { NodeAnswer } from '../../ports/node-shell.js';
+import type { CommandStatusOnNode } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import type { LateAnswerReader } from './late-answers.js';
-import { pacedShell } from './paced-shell.js';
+import type { LateHealthResultReader } from './late-answers.js';
+import { shellWithThrottleRetries } from './paced-shell.js';
 import {
   isCommandAborted,
   isInconclusiveError,
@@ -19,7 +19,7 @@ import {
 export interface ProbeRuntime
   extends Pick<Runtime, 'instances' | 'shell' | 'clock' | 'clusters' | 'plugins'> {
   /** Reads the answers of earlier checks. Without it, an answer that comes after the wait is lost. */
-  readonly late?: LateAnswerReader;
+  readonly late?: LateHealthResultReader;
   /** A longer wait, for a caller that has the time and stores nothing. */
   readonly waitMs?: number;
 }
@@ -35,7 +35,7 @@ const PAUSE_MS = 250;
 export const MAX_QUERIED_NODES = 3;
 
 /** Why a probe has no answer about some members. */
-export interface ProbeGaps {
+export interface MembersWithoutCheckResult {
   /** The command was sent, and returned nothing. */
   readonly unanswered: Set<InstanceId>;
   /** The member's own agent is not Online, or returned nothing. */
@@ -49,19 +49,22 @@ export interface ProbeGaps {
 }
 
 /** Runs a probe and waits for its answer. A part that fails with any error has an empty answer, and the other parts still run. */
-export const runProbe = async (
+export const runHealthProbe = async (
   runtime: ProbeRuntime,
   probe: HealthProbe,
   ids: readonly InstanceId[],
-): Promise<ProbeGaps & { readonly answer: ProbeAnswer }> => {
-  const gaps: ProbeGaps = {
+): Promise<MembersWithoutCheckResult & { readonly answer: ProbeAnswer }> => {
+  const gaps: MembersWithoutCheckResult = {
     unanswered: new Set(),
     unreached: new Set(),
     aborted: new Set(),
     running: new Set(),
     failedCalls: new Map(),
   };
-  const shell = pacedShell(runtime, { pauseMs: PAUSE_MS, retryUntil: runtime.clock.now() + MAX_WAIT_MS });
+  const shell = shellWithThrottleRetries(runtime, {
+    pauseMs: PAUSE_MS,
+    retryUntil: runtime.clock.now() + MAX_WAIT_MS,
+  });
   return { ...gaps, answer: await answerToProbe({ ...runtime, shell }, probe, ids, gaps) };
 };
 
@@ -69,7 +72,7 @@ const answerToProbe = async (
   runtime: ProbeRuntime,
   probe: HealthProbe,
   ids: readonly InstanceId[],
-  gaps: ProbeGaps,
+  gaps: MembersWithoutCheckResult,
 ): Promise<ProbeAnswer> => {
   if (probe.kind === 'several') {
     const answers: ProbeAnswer[] = [];
@@ -94,7 +97,7 @@ const runCommand = async (
   runtime: ProbeRuntime,
   probe: CommandProbe,
   ids: readonly InstanceId[],
-  { unanswered, unreached, aborted, running, failedCalls }: ProbeGaps,
+  { unanswered, unreached, aborted, running, failedCalls }: MembersWithoutCheckResult,
 ): Promise<ProbeAnswer> => {
   const targeted = await onlineProbeTargets(runtime, probe, ids);
   const sentAt = runtime.clock.now();
@@ -134,7 +137,7 @@ const runCommand = async (
 const unfinishedCommands = (
   probe: CommandProbe,
   started: readonly StartedCommand[],
-  answers: ReadonlyMap<InstanceId, NodeAnswer>,
+  answers: ReadonlyMap<InstanceId, CommandStatusOnNode>,
 ): readonly StartedCommand[] =>
   probe.kind === 'speakers' &&
   [...answers.values()].some((it) => it.kind === 'done' && it.output.exitCode === 0)
@@ -158,8 +161,8 @@ const onlineProbeTargets = async (
 const awaitFinishedAnswers = async (
   { shell, clock, waitMs = MAX_WAIT_MS }: ProbeRuntime,
   started: readonly StartedCommand[],
-): Promise<ReadonlyMap<InstanceId, NodeAnswer>> => {
-  const byInstance = new Map<InstanceId, NodeAnswer>();
+): Promise<ReadonlyMap<InstanceId, CommandStatusOnNode>> => {
+  const byInstance = new Map<InstanceId, CommandStatusOnNode>();
   const isRunning = (id: InstanceId) => !byInstance.has(id);
   for (const start = clock.now(); ; ) {
     // Reads can be slow, so the last round is the one that begins at the end of the wait.

@@ -1,7 +1,7 @@
 import { isTransientError, NodesRefusedError, NotFoundError, RefusedError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { NodeCommand } from '../../ports/flavor.js';
-import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
+import type { CommandStatusOnNode, NodeShell } from '../../ports/node-shell.js';
 
 /** The maximum number of instances in one SendCommand call. */
 export const MAX_COMMAND_TARGETS = 50;
@@ -40,7 +40,7 @@ export const readNodeAnswers = async (
   shell: NodeShell,
   command: string,
   nodes: readonly InstanceId[],
-): Promise<ReadonlyMap<InstanceId, NodeAnswer>> => {
+): Promise<ReadonlyMap<InstanceId, CommandStatusOnNode>> => {
   const [only] = nodes;
   return only !== undefined && nodes.length === 1
     ? new Map([[only, await shell.read(command, only)]])
@@ -51,7 +51,7 @@ export const readNodeAnswers = async (
  * Whether a command has ended without a result, but not because its node is silent. For example, only a living agent reports
  * `ExecutionTimedOut` (Systems Manager User Guide, "Understanding command timeout values").
  */
-export const isCommandAborted = (answer: NodeAnswer | undefined): boolean =>
+export const isCommandAborted = (answer: CommandStatusOnNode | undefined): boolean =>
   answer?.kind === 'failed' && !answer.undelivered;
 
 /** Whether an error says nothing about the nodes, so that a later attempt may get an answer. */

@@ -1,7 +1,7 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
-import { areStatusChecksUndecided, type StatusChecks } from '../../ports/instance-provider.js';
+import { areStatusChecksInconclusive, type StatusChecks } from '../../ports/instance-provider.js';
 
 const instancesWith = (
   answer: ProbeAnswer,
@@ -14,15 +14,15 @@ const instancesWith = (
 };
 
 /** The instances on which EC2's status checks have no verdict. */
-export const undecidedByStatusChecks = (answer: ProbeAnswer): readonly InstanceId[] =>
-  instancesWith(answer, areStatusChecksUndecided);
+export const inconclusiveStatusCheckIds = (answer: ProbeAnswer): readonly InstanceId[] =>
+  instancesWith(answer, areStatusChecksInconclusive);
 
 /** The instances that fail a status check of EC2. */
-export const failingStatusChecksIn = (answer: ProbeAnswer): readonly InstanceId[] =>
+export const failedStatusCheckIds = (answer: ProbeAnswer): readonly InstanceId[] =>
   instancesWith(answer, ({ instance, system }) => instance === 'impaired' || system === 'impaired');
 
 /** Returns a hash of the instances without a verdict, which a pass stores and the sweep compares. */
-export const undecidedDigest = (ids: Iterable<InstanceId>): string | undefined => {
+export const inconclusiveInstancesHash = (ids: Iterable<InstanceId>): string | undefined => {
   const sorted = [...ids].sort();
   return sorted.length === 0 ? undefined : contentHash(sorted);
 };

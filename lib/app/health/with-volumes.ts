@@ -1,11 +1,15 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
 import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
-import { hasLateVolumes, volumeHealthReport, withVolumeWait } from '../../core/volumes/disks.js';
+import {
+  excuseFailureAwaitingVolumes,
+  hasLateVolumes,
+  volumeHealthReport,
+} from '../../core/volumes/disks.js';
 import type { Runtime } from '../runtime.js';
 
 /** Combines the flavor's reports with the members' volumes. A member is not healthy without them, and a new one does not fail for them. */
-export const withVolumeHealth = async (
+export const applyVolumeStateToHealth = async (
   runtime: Pick<Runtime, 'instances'>,
   revision: Revision,
   records: readonly InstanceRecord[],
@@ -20,7 +24,10 @@ export const withVolumeHealth = async (
     if (report?.health === 'healthy')
       reports.set(record.id, volumeHealthReport(revision, record, now) ?? report);
     else if (report !== undefined)
-      reports.set(record.id, withVolumeWait(report, revision, record, now, impaired.has(record.id)));
+      reports.set(
+        record.id,
+        excuseFailureAwaitingVolumes(report, revision, record, now, impaired.has(record.id)),
+      );
   }
   return reports;
 };

@@ -1,11 +1,11 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
-import { bootNoteIn } from '../../core/member/boot-note.js';
+import { parseBootWaitReason } from '../../core/member/boot-note.js';
 import { type HealthReport, type InstanceRecord, wasEverHealthy } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { HealthProbe, NodeCommand } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
-import { type FlavorCheckRuntime, flavorContext } from './ask-flavor.js';
-import { MAX_QUERIED_NODES, runProbe } from './run-probe.js';
+import { buildFlavorContext, type FlavorCheckRuntime } from './ask-flavor.js';
+import { MAX_QUERIED_NODES, runHealthProbe } from './run-probe.js';
 
 /** The usual time for a worker to join. A worker that joins within it costs no command of its own. */
 const USUAL_BOOT_MS = 120_000;
@@ -16,7 +16,7 @@ const WAIT_MS = 5_000;
  * Adds what the boot scripts of the oldest missing workers wait for. Managers report a worker's health, and know nothing about one that
  * has not joined. Their check prints the boot's note on any node. Only that note is read, so a worker decides no member's health.
  */
-export const withWorkerBootNotes = async (
+export const addWorkerBootStatusToReports = async (
   runtime: FlavorCheckRuntime & Pick<Runtime, 'flavors'>,
   revision: Revision,
   records: readonly InstanceRecord[],
@@ -32,14 +32,14 @@ export const withWorkerBootNotes = async (
   if (late.length === 0) return reports;
   const { plugin, properties } = revision.spec.flavor;
   const [command] = managerChecks(
-    runtime.flavors.find(plugin)?.probe(properties, flavorContext(runtime, revision), []),
+    runtime.flavors.find(plugin)?.probe(properties, buildFlavorContext(runtime, revision), []),
   );
   if (command === undefined) return reports;
-  const { answer } = await runProbe({ ...runtime, waitMs: WAIT_MS }, { kind: 'each', command }, late);
+  const { answer } = await runHealthProbe({ ...runtime, waitMs: WAIT_MS }, { kind: 'each', command }, late);
   const outputs = answer.kind === 'output' ? answer.byInstance : undefined;
   return new Map(
     [...reports].map(([id, report]) => {
-      const note = bootNoteIn(outputs?.get(id)?.stderr);
+      const note = parseBootWaitReason(outputs?.get(id)?.stderr);
       return [id, note === undefined ? report : { ...report, reason: `${report.reason}; ${note}` }];
     }),
   );

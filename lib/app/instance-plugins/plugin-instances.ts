@@ -17,7 +17,7 @@ import {
   isPendingOrRunning,
 } from '../../core/member/instance.js';
 import {
-  isInstanceOfItsOrder,
+  hasIdDerivedFromLaunchToken,
   isPluginId,
   memberIdOfOrderToken,
   type PluginInstance,
@@ -36,7 +36,7 @@ import type { DestroyParams, ProvisionParams } from '../../core/spec/instance-rp
 import type {
   InstanceProvider,
   LaunchCall,
-  LaunchDescription,
+  LaunchRequestInput,
   StatusChecks,
   TerminateOutcome,
 } from '../../ports/instance-provider.js';
@@ -67,13 +67,13 @@ export const pluginInstanceProvider = (
     byIds,
     byTokens: async (tokens) =>
       (await session.list()).instances.filter(
-        (one) => isInstanceOfItsOrder(one) && tokens.some((it) => it === one.token),
+        (one) => hasIdDerivedFromLaunchToken(one) && tokens.some((it) => it === one.token),
       ),
     byAddresses: async (addresses) =>
       liveInstancesOf(await session.recent()).filter(({ privateIp = '' }) => addresses.includes(privateIp)),
     candidates: async (groups) =>
       liveInstancesOf(await session.recent()).filter(
-        (one) => isInstanceOfItsOrder(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
+        (one) => hasIdDerivedFromLaunchToken(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
       ),
     fleet: async () => liveInstancesOf(await session.recent()),
     // Adoption only reads, because the candidates have Holdfast's tags already.
@@ -142,7 +142,7 @@ const describePluginInstances = async (
 };
 
 /** Builds InfraKit's `Spec` for a launch. Tags have InfraKit's precedence: the user's, then the flavor's, then Holdfast's. */
-const specOf = (launch: LaunchDescription, stack: string): ProvisionParams['Spec'] => {
+const specOf = (launch: LaunchRequestInput, stack: string): ProvisionParams['Spec'] => {
   const { properties, slot } = launch;
   const declared = isJsonObject(properties) && isJsonObject(properties.Tags) ? properties.Tags : {};
   return {

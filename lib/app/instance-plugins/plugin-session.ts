@@ -1,4 +1,4 @@
-import { NotObservedError, UnansweredError } from '../../core/base/errors.js';
+import { UnansweredError, UnusableInstanceListError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
 import type { JsonObject } from '../../core/base/json.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
@@ -47,7 +47,7 @@ export interface PluginSessionOptions {
 
 const RECENT_MS = 2_000;
 
-export const pluginSession = (
+export const createInstancePluginSession = (
   { instancePlugins, store, clock, stack }: Pick<Runtime, 'instancePlugins' | 'store' | 'clock' | 'stack'>,
   plugin: string,
   { group, until = Number.POSITIVE_INFINITY }: PluginSessionOptions,
@@ -65,11 +65,14 @@ export const pluginSession = (
     const answer = await call('Instance.DescribeInstances', { ...params, Properties: false }).catch(
       (error: Error) => {
         if (!isInconclusiveError(error)) throw error;
-        throw new NotObservedError(`${plugin} cannot list its instances: ${error.message}`, { cause: error });
+        throw new UnusableInstanceListError(`${plugin} cannot list its instances: ${error.message}`, {
+          cause: error,
+        });
       },
     );
     const listing = parsePluginListing(answer);
-    if (typeof listing === 'string') throw new NotObservedError(`${plugin} answered with ${listing}`);
+    if (typeof listing === 'string')
+      throw new UnusableInstanceListError(`${plugin} answered with ${listing}`);
     requireScope(plugin, listing.scope, records);
     const instances = ownPluginInstances(listing, { plugin, stack }, pluginIdsByInstance(records));
     last = { at: clock.now(), instances, gone: listing.gone, scope: listing.scope, records };
@@ -104,5 +107,5 @@ const requireScope = (
   const other = scopes.find((known) => known !== scope);
   if (other === undefined) return;
   const scopeText = scope === undefined ? 'names no scope' : `looks at "${scope}"`;
-  throw new NotObservedError(`${plugin} ${scopeText}, but the members were launched in "${other}"`);
+  throw new UnusableInstanceListError(`${plugin} ${scopeText}, but the members were launched in "${other}"`);
 };

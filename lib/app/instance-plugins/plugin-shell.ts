@@ -3,7 +3,7 @@ import type { InstanceId, Instant } from '../../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 import { commandExpiryOf } from '../../core/command-deadline.js';
 import { sanitizedLine } from '../../core/text/plain-text.js';
-import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
+import type { CommandStatusOnNode, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
 import { type PluginSession, pluginIdsByInstance } from './plugin-session.js';
 
@@ -58,13 +58,13 @@ export const pluginShell = (
   };
 };
 
-const RUNNING_ANSWER: NodeAnswer = { kind: 'running' };
+const RUNNING_ANSWER: CommandStatusOnNode = { kind: 'running' };
 
 /**
  * Parses the plugin's answer for one node. A missing or malformed answer counts as still running: the caller's deadline ends the
  * wait.
  */
-const answerOf = (reply: Json | undefined, now: Instant): NodeAnswer => {
+const answerOf = (reply: Json | undefined, now: Instant): CommandStatusOnNode => {
   const { State, ExitCode, Stdout, Stderr, Reason, Undelivered }: JsonObject = isJsonObject(reply)
     ? reply
     : {};

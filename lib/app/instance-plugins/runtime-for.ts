@@ -1,9 +1,9 @@
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
-import type { PinResolver } from '../../ports/instance-provider.js';
+import type { LaunchValueResolver } from '../../ports/instance-provider.js';
 import type { Runtime } from '../runtime.js';
 import { pluginInstanceProvider } from './plugin-instances.js';
-import { type PluginSessionOptions, pluginSession } from './plugin-session.js';
+import { createInstancePluginSession, type PluginSessionOptions } from './plugin-session.js';
 import { pluginShell } from './plugin-shell.js';
 
 /** The runtime for one pass or request about a group: its instances and commands go to the group's plugin. For EC2, `runtime` itself. */
@@ -17,7 +17,7 @@ export const runtimeForPlugin = (
   plugin: string,
   options: PluginSessionOptions,
 ): Runtime => {
-  const session = pluginSession(runtime, plugin, options);
+  const session = createInstancePluginSession(runtime, plugin, options);
   return {
     ...runtime,
     instances: pluginInstanceProvider(runtime, session),
@@ -27,7 +27,7 @@ export const runtimeForPlugin = (
 };
 
 /** The resolver for a plugin's group, which resolves nothing: a plugin's properties are opaque. */
-const NO_PINS: PinResolver = {
+const NO_PINS: LaunchValueResolver = {
   resolve: async () => ({ images: {}, subnets: [] }),
   missing: async () => [],
   rootDevices: async () => ({}),

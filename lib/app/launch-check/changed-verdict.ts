@@ -1,12 +1,12 @@
 import type { GroupId, Instant } from '../../core/base/ids.js';
 import type { LaunchCheckVerdict } from '../../core/group/launch-check.js';
 import { launchCheckAfterVerdict } from '../../core/group/launch-check.js';
-import { revisionToCheck } from '../../core/revision/checked-revision.js';
+import { revisionForLaunchDryRun } from '../../core/revision/checked-revision.js';
 import { loadRevision } from '../load-revision.js';
-import { loadSteadyRevision } from '../pass/look/observation-of.js';
+import { loadLastConvergedRevision } from '../pass/look/observation-of.js';
 import type { Runtime } from '../runtime.js';
 import { canCheckLaunches } from './check-launch.js';
-import { checkLaunchesForPlaces } from './check-places.js';
+import { checkReplacementLaunches } from './check-places.js';
 
 /** The time reserved for the pass that follows a check. */
 const PASS_MS = 25_000;
@@ -21,10 +21,10 @@ export const runPeriodicLaunchCheck = async (
   if (group?.watch !== 'watched') return undefined;
   const revision = await loadRevision(runtime, group);
   if (!canCheckLaunches(runtime, revision)) return undefined;
-  const steady = await loadSteadyRevision({ runtime, group, revision });
-  const verdict = await checkLaunchesForPlaces(
+  const steady = await loadLastConvergedRevision({ runtime, group, revision });
+  const verdict = await checkReplacementLaunches(
     { runtime, group, revision },
-    revisionToCheck(group, revision, steady),
+    revisionForLaunchDryRun(group, revision, steady),
     deadline - PASS_MS,
     group.launchCheck?.refusal?.slot,
   );

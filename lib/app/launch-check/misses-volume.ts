@@ -1,5 +1,5 @@
 import type { GroupId } from '../../core/base/ids.js';
-import { unlessCallFails } from '../pass/unless-call-fails.js';
+import { undefinedIfAwsCallFails } from '../pass/unless-call-fails.js';
 import type { Runtime } from '../runtime.js';
 
 /** Whether the read by tags omits a member's volume, so that a pass has to report it. Nothing else reads the volumes of an idle group. */
@@ -7,6 +7,6 @@ export const isMemberVolumeMissing = async (runtime: Runtime, id: GroupId): Prom
   const attached = (await runtime.store.read(id))?.status.volumes ?? [];
   if (attached.length === 0) return false;
   // The next check repeats a read that fails.
-  const seen = await unlessCallFails({ runtime }, runtime.volumes.kept(id));
+  const seen = await undefinedIfAwsCallFails({ runtime }, runtime.volumes.kept(id));
   return seen !== undefined && attached.some((volume) => !seen.some((it) => it.id === volume));
 };

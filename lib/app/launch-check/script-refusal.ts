@@ -5,7 +5,7 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { MAX_USER_DATA_BYTES, userDataOf } from '../../core/spec/user-data.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
-import { renderLaunch } from '../render-launch.js';
+import { renderLaunchRequestOfRevision } from '../render-launch.js';
 import type { Runtime } from '../runtime.js';
 
 /** The scripts that a built-in flavor gives two pets differ by less than this. */
@@ -43,7 +43,7 @@ export const bootScriptRefusal = (
 
 const longestScript = (runtime: Runtime, revision: Revision, volumes: readonly VolumeRecord[]): number => {
   const bytesFor = (slot: LogicalId | undefined): number => {
-    const { UserData } = renderLaunch(runtime, revision, slot, volumes);
+    const { UserData } = renderLaunchRequestOfRevision(runtime, revision, slot, volumes);
     return typeof UserData === 'string' ? Buffer.byteLength(UserData, 'base64') : 0;
   };
   const { allocation } = revision.spec;

@@ -1,12 +1,12 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { firstCountedCpuMinutes, withCpuSample } from '../../core/scaling/cpu-load.js';
+import { fillInCpuSamples, firstCountedCpuMinutes } from '../../core/scaling/cpu-load.js';
 import {
+  fitLearnedStateToSettings,
   type LearnedLoadState,
   learnFromLoadReadings,
   minutesToLearn,
-  resumeLearning,
 } from '../../core/scaling/learned.js';
 import { isForecastableSource, type RecentLoad } from '../../core/scaling/load-source.js';
 import { epochMinuteOf, medianBootSeconds } from '../../core/scaling/service-log.js';
@@ -14,8 +14,8 @@ import type { ScalingSpec } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
 import { readPastSizes } from './past-sizes.js';
 import { readForecastSources } from './read-forecasts.js';
-import { runtimeFrozenAt } from './read-metrics.js';
-import { readProfileRenewals, renewLoadProfiles } from './renew-profiles.js';
+import { runtimeWithFixedClock } from './read-metrics.js';
+import { readDueLoadProfileUpdates, renewLoadProfiles } from './renew-profiles.js';
 
 /**
  * Updates the group's stored forecast with the newer points of its loads; `undefined` without `Short`. A source that the group has
@@ -31,10 +31,10 @@ export const forecastGroupLoad = async (
   if (scaling?.short === undefined) return undefined;
   const now = runtime.clock.now();
   const stored = record?.status.learned;
-  const settings = { ...scaling, short: scaling.short, track: withCpuSample(scaling.track, members, now) };
+  const settings = { ...scaling, short: scaling.short, track: fillInCpuSamples(scaling.track, members, now) };
   const bootSeconds = medianBootSeconds(members, stored?.bootSeconds, now);
-  const learned = withWarmUpMinutes(
-    resumeLearning(stored, settings, bootSeconds, now),
+  const learned = recordCpuWarmUpEnds(
+    fitLearnedStateToSettings(stored, settings, bootSeconds, now),
     scaling,
     members,
     now,
@@ -52,8 +52,9 @@ export const forecastGroupLoad = async (
     learned,
     sizeAt: needsSizes ? await sizesSince(epochMinuteOf(now) - behind) : undefined,
   };
-  const reading = { ...runtimeFrozenAt(runtime, now), store: runtime.store };
-  const renewals = renews && record ? await readProfileRenewals(reading, record.id, group, sizesSince) : [];
+  const reading = { ...runtimeWithFixedClock(runtime, now), store: runtime.store };
+  const renewals =
+    renews && record ? await readDueLoadProfileUpdates(reading, record.id, group, sizesSince) : [];
   const [readings = []] = await readForecastSources(reading, [group], behind);
   const found = learnFromLoadReadings(learned, settings, readings, now);
   if (record === undefined || renewals.length === 0) return found;
@@ -63,7 +64,7 @@ export const forecastGroupLoad = async (
 };
 
 /** Records the minute from which the CPU use of each sampled member counts. */
-export const withWarmUpMinutes = (
+export const recordCpuWarmUpEnds = (
   learned: LearnedLoadState,
   { track }: ScalingSpec,
   members: readonly InstanceRecord[],

@@ -1,5 +1,5 @@
 import type { InstanceRecord } from '../../core/member/instance.js';
-import { withCpuSample } from '../../core/scaling/cpu-load.js';
+import { fillInCpuSamples } from '../../core/scaling/cpu-load.js';
 import { groupCpuPoints } from '../../core/scaling/cpu-points.js';
 import { loadSourceText, queueName, type TrackedLoad } from '../../core/scaling/load-source.js';
 import type { MetricPoints } from '../../core/scaling/read-points.js';
@@ -38,7 +38,7 @@ export const neededInstancesByMinute = async (
       error: error instanceof Error ? error.message : String(error),
     });
   const each = await Promise.all(
-    withCpuSample(track, members, runtime.clock.now()).map(async (source): Promise<MetricPoints> => {
+    fillInCpuSamples(track, members, runtime.clock.now()).map(async (source): Promise<MetricPoints> => {
       try {
         return (await loadTotalsByMinute(runtime, source, minutes, sizeAt)).map((total) =>
           total === undefined ? undefined : roundUpInstances(total / source.perInstance),

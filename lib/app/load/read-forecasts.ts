@@ -1,6 +1,6 @@
 import type { Instant } from '../../core/base/ids.js';
 import { totalCpuLoad } from '../../core/scaling/cpu-load.js';
-import { groupCpuPoints, isSparseCpu } from '../../core/scaling/cpu-points.js';
+import { groupCpuPoints, reportsCpuEveryFiveMinutes } from '../../core/scaling/cpu-points.js';
 import {
   type ForecastSettings,
   type LearnedLoadState,
@@ -14,8 +14,8 @@ import { type MetricPoints, POINTS_TO_FETCH, recentLoadOf } from '../../core/sca
 import { epochMinuteOf, inServiceCountAt } from '../../core/scaling/service-log.js';
 import type { LoadReaderRuntime } from '../runtime.js';
 import { CPU_LOOKBACK_MINUTES, readCpuPoints } from './read-cpu.js';
-import { loadSourceKey, readLoad, unreadLoadLogger } from './read-load.js';
-import { readMetricPoints, runtimeFrozenAt } from './read-metrics.js';
+import { loadReadErrorLogger, loadSourceKey, readLoad } from './read-load.js';
+import { readMetricPoints, runtimeWithFixedClock } from './read-metrics.js';
 
 /** A group with `Scaling.Short`. Its CPU source already names the sampled members. */
 export interface ForecastingGroup {
@@ -37,7 +37,7 @@ const readForecasts = async (
   const now = given.clock.now();
   const behind = groups.reduce((most, { learned }) => Math.max(most, minutesToLearn(learned, now)), 0);
   const readings = await readForecastSources(
-    runtimeFrozenAt(given, now),
+    runtimeWithFixedClock(given, now),
     groups,
     Math.min(maxMinutes, behind),
   );
@@ -65,8 +65,11 @@ export const readForecastSources = async (
   const byKey = <Value>(of: typeof sources, values: readonly Value[] | undefined) =>
     new Map(of.map((source, index) => [loadSourceKey(source), values?.[index]]));
   const messages = byKey(queued, await readLoad(runtime, queued));
-  const measured = byKey(metrics, await readMetricPoints(runtime, metrics, count, unreadLoadLogger(runtime)));
-  const sampled = byKey(cpus, await readCpuPoints(runtime, cpus, count, unreadLoadLogger(runtime)));
+  const measured = byKey(
+    metrics,
+    await readMetricPoints(runtime, metrics, count, loadReadErrorLogger(runtime)),
+  );
+  const sampled = byKey(cpus, await readCpuPoints(runtime, cpus, count, loadReadErrorLogger(runtime)));
   return groups.map((group) =>
     group.settings.track.map((source): LoadReading => {
       const key = loadSourceKey(source);
@@ -96,7 +99,7 @@ const cpuReading = (
   return {
     total: totalCpuLoad(cpu, recent),
     points: groupCpuPoints(warm, (index) => countAt(first + index)),
-    isSparse: isSparseCpu(recent),
+    isSparse: reportsCpuEveryFiveMinutes(recent),
   };
 };
 

@@ -18,7 +18,7 @@ export const readLoad = async (
 ): Promise<readonly RecentLoad[]> => {
   const distinct = new Map(sources.map((source) => [loadSourceKey(source), source]));
   const totals = new Map<string, RecentLoad>();
-  const unread = unreadLoadLogger(runtime);
+  const unread = loadReadErrorLogger(runtime);
   await forEachConcurrently(QUEUE_READS_AT_ONCE, [...distinct], async ([key, source]) => {
     if (!('queue' in source)) return;
     try {
@@ -53,7 +53,7 @@ export const readLoad = async (
   return sources.map((source) => totals.get(loadSourceKey(source)));
 };
 
-export const unreadLoadLogger =
+export const loadReadErrorLogger =
   ({ log }: LoadReaderRuntime) =>
   (source: LoadSource, error: unknown): void =>
     log.warn('a load was not read: its group does not get smaller meanwhile', {

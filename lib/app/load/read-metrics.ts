@@ -2,13 +2,13 @@ import type { Instant } from '../../core/base/ids.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { LoadSource, RecentLoad } from '../../core/scaling/load-source.js';
 import {
+  fillGapsOfSparseMetric,
+  fillMissingPointsWithZero,
   hasMetricGap,
   type MetricPoints,
-  PERIOD_CONTEXT_MINUTES,
+  MINUTES_TO_DETECT_METRIC_PERIOD,
   POINTS_TO_FETCH,
   recentLoadOf,
-  withMissingAsZero,
-  withRepeatedPoints,
 } from '../../core/scaling/read-points.js';
 import type { MetricQuery } from '../../ports/metric-reader.js';
 import type { LoadReaderRuntime } from '../runtime.js';
@@ -27,7 +27,7 @@ const PERIOD_SECONDS = 60;
 const BALANCERS_AT_ONCE = 10;
 
 /** A runtime whose reads all end at `now`, however long they take. A point's minute follows from its position. */
-export const runtimeFrozenAt = (
+export const runtimeWithFixedClock = (
   { clock, log, metricReader, queues, targetGroups }: LoadReaderRuntime,
   now: Instant,
 ): LoadReaderRuntime => ({ clock: { ...clock, now: () => now }, log, metricReader, queues, targetGroups });
@@ -54,12 +54,12 @@ export const readMetricPoints = async (
     found: await measuredAs(runtime, source, unread),
   }));
   const known = measured.flatMap(({ found }) => found ?? []);
-  const context = known.some(({ source }) => 'metric' in source) ? PERIOD_CONTEXT_MINUTES : 0;
+  const context = known.some(({ source }) => 'metric' in source) ? MINUTES_TO_DETECT_METRIC_PERIOD : 0;
   const read = await pointsOf(runtime, known, ({ query }) => query, { count: context + count, unread });
   const points = new Map(
     [...read].map(([one, all]) => [
       one,
-      ('metric' in one.source ? withRepeatedPoints(all) : all).slice(-count),
+      ('metric' in one.source ? fillGapsOfSparseMetric(all) : all).slice(-count),
     ]),
   );
   const silent = known.filter((one) => one.alive !== undefined && hasMetricGap(points.get(one) ?? []));
@@ -71,7 +71,7 @@ export const readMetricPoints = async (
     const seen = found && points.get(found);
     if (found === undefined || seen === undefined) return undefined;
     const stops = 'metric' in found.source && found.source.metric.whenMissing === 'zero';
-    return withMissingAsZero(seen, stops ? seen.map(() => 0) : (signs.get(found) ?? []));
+    return fillMissingPointsWithZero(seen, stops ? seen.map(() => 0) : (signs.get(found) ?? []));
   });
 };
 

@@ -14,11 +14,11 @@ import {
 } from '../../core/scaling/pattern/history.js';
 import { plannedScaleOuts } from '../../core/scaling/pattern/next-growths.js';
 import {
-  isOutlookRenewalDue,
+  isPatternSummaryDue,
+  type LoadPatternSummary,
   lastSavedMinute,
-  OUTLOOK_MINUTES,
-  type PatternOutlook,
-  patternOutlookOf,
+  PATTERN_SUMMARY_HORIZON_MINUTES,
+  summarizeLoadPattern,
   unsavedHistoryOf,
 } from '../../core/scaling/pattern/outlook.js';
 import { type LoadProfile, learnLoadProfile } from '../../core/scaling/pattern/profile.js';
@@ -40,7 +40,7 @@ type ProfileRuntime = LoadReaderRuntime & Pick<Runtime, 'store'>;
 const HISTORY_MINUTES = 15 * MINUTES_PER_DAY - 30;
 
 /** A load profile that is due for renewal, with the minutes that it lacks. */
-export interface ProfileRenewal {
+export interface PendingLoadProfileUpdate {
   readonly key: string;
   readonly profile: LoadProfile | undefined;
   /** The minutes read from CloudWatch; absent if the outlook has all that the profile lacks. */
@@ -48,29 +48,32 @@ export interface ProfileRenewal {
 }
 
 /** Reads the profiles that are due. CloudWatch is asked only for minutes that neither a profile nor its outlook has. */
-export const readProfileRenewals = async (
+export const readDueLoadProfileUpdates = async (
   runtime: ProfileRuntime,
   id: GroupId,
   group: ForecastingGroup,
   sizesSince: (minute: number) => Promise<ForecastingGroup['sizeAt']>,
-): Promise<readonly ProfileRenewal[]> => {
+): Promise<readonly PendingLoadProfileUpdate[]> => {
   const { settings, learned } = group;
   const now = runtime.clock.now();
-  const renewals: ProfileRenewal[] = [];
+  const renewals: PendingLoadProfileUpdate[] = [];
   for (const [index, source] of settings.track.filter(isForecastableSource).entries()) {
     const model = learned.models[index];
     const outlook = learned.outlooks?.find(({ key }) => key === model?.key);
     const through = lastFinalMinute(source, now);
     if (
       model === undefined ||
-      !isOutlookRenewalDue(outlook, patternGoalOf(learned, settings, model), through)
+      !isPatternSummaryDue(outlook, patternGoalOf(learned, settings, model), through)
     )
       continue;
     const { key } = model;
     try {
       const profile = unpackLoadProfile(await runtime.store.profile(id, key));
       const known = Math.max(profile?.history.through ?? 0, epochMinuteOf(now) - 1 - HISTORY_MINUTES);
-      if (outlook !== undefined && known >= Math.max(lastSavedMinute(outlook), through - OUTLOOK_MINUTES)) {
+      if (
+        outlook !== undefined &&
+        known >= Math.max(lastSavedMinute(outlook), through - PATTERN_SUMMARY_HORIZON_MINUTES)
+      ) {
         renewals.push({ key, profile });
         continue;
       }
@@ -99,10 +102,10 @@ export const renewLoadProfiles = async (
   runtime: ProfileRuntime,
   id: GroupId,
   { settings, learned }: ForecastingGroup,
-  renewals: readonly ProfileRenewal[],
+  renewals: readonly PendingLoadProfileUpdate[],
 ): Promise<LearnedLoadState> => {
   const sources = settings.track.filter(isForecastableSource);
-  const outlooks: PatternOutlook[] = [];
+  const outlooks: LoadPatternSummary[] = [];
   for (const outlook of learned.outlooks ?? []) {
     const index = learned.models.findIndex(({ key }) => key === outlook.key);
     const [model, source] = [learned.models[index], sources[index]];
@@ -128,17 +131,23 @@ const renewOneProfile = async (
     outlook,
     renewal,
     goal,
-  }: { readonly outlook: PatternOutlook; readonly renewal: ProfileRenewal; readonly goal: ForecastGoal },
-): Promise<PatternOutlook> => {
+  }: {
+    readonly outlook: LoadPatternSummary;
+    readonly renewal: PendingLoadProfileUpdate;
+    readonly goal: ForecastGoal;
+  },
+): Promise<LoadPatternSummary> => {
   const { key, missed } = renewal;
   // The next renewal reads these minutes from CloudWatch too, so it need not come sooner than usual.
-  let next: PatternOutlook = { key, through: outlook.through, unsaved: [] };
+  let next: LoadPatternSummary = { key, through: outlook.through, unsaved: [] };
   if (missed === 'unreadable') return next;
   try {
     const later =
       missed === undefined ? unsavedHistoryOf(outlook) : appendLoadHistory(missed, unsavedHistoryOf(outlook));
     const profile = learnLoadProfile(renewal.profile, goal, later);
-    next = patternOutlookOf(key, profile, OUTLOOK_MINUTES, () => plannedScaleOuts(profile, OUTLOOK_MINUTES));
+    next = summarizeLoadPattern(key, profile, PATTERN_SUMMARY_HORIZON_MINUTES, () =>
+      plannedScaleOuts(profile, PATTERN_SUMMARY_HORIZON_MINUTES),
+    );
     await runtime.store.putProfile(id, key, packLoadProfile(profile));
   } catch (error) {
     logFailure(runtime, 'stored', source, error);

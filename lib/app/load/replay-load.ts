@@ -4,16 +4,16 @@ import { groupCpuPoints } from '../../core/scaling/cpu-points.js';
 import { scalingPolicyOf, sizeByLoadsAndRules } from '../../core/scaling/follow-rules.js';
 import {
   type ForecastSettings,
+  fitLearnedStateToSettings,
   type LearnedLoadState,
   type LoadReading,
   learnFromLoadReadings,
   minutesToLearn,
   patternGoalOf,
-  resumeLearning,
-  withInServiceCount,
+  recordInServiceCount,
 } from '../../core/scaling/learned.js';
 import type { TrackedLoad } from '../../core/scaling/load-source.js';
-import { patternOutlookOf, unsavedHistoryOf } from '../../core/scaling/pattern/outlook.js';
+import { summarizeLoadPattern, unsavedHistoryOf } from '../../core/scaling/pattern/outlook.js';
 import {
   type LoadProfile,
   learnLoadProfile,
@@ -26,12 +26,12 @@ import {
   runGeneratorToEnd,
 } from '../../core/scaling/play-load.js';
 import {
+  fillGapsOfSparseMetric,
+  fillMissingPointsWithZero,
   type MetricPoints,
-  PERIOD_CONTEXT_MINUTES,
+  MINUTES_TO_DETECT_METRIC_PERIOD,
   POINTS_TO_FETCH,
   recentLoadOf,
-  withMissingAsZero,
-  withRepeatedPoints,
 } from '../../core/scaling/read-points.js';
 import { scaleInLimit } from '../../core/scaling/scale-in-step.js';
 import { nextScaleInAt, type ScalingState } from '../../core/scaling/scaled.js';
@@ -46,7 +46,7 @@ const WARM_UP_MINUTES = 5;
 /** The start of a load that has no dates: a Monday, 00:00 UTC. */
 export const UNDATED_LOAD_START: Instant = Date.UTC(2024, 0, 1);
 
-export interface LoadReplay {
+export interface LoadReplayInput {
   readonly spec: GroupSpec & { readonly scaling: ScalingSpec };
   /** The group's total in each minute, for each source under `Track`. All have the same length. */
   readonly loads: readonly MetricPoints[];
@@ -72,10 +72,11 @@ interface LearnedPatterns {
  * size and has no history. CloudWatch has a minute's point one minute after its end, no alarm fires, and a step of a scale-in takes
  * a minute.
  */
-export const replayLoad = (replay: LoadReplay): LoadReplayResult => runGeneratorToEnd(replayByDay(replay));
+export const replayLoad = (replay: LoadReplayInput): LoadReplayResult =>
+  runGeneratorToEnd(replayByDay(replay));
 
 /** Like `replayLoad`, but yields before each day of the load. */
-export function* replayByDay(replay: LoadReplay): Generator<void, LoadReplayResult> {
+export function* replayByDay(replay: LoadReplayInput): Generator<void, LoadReplayResult> {
   const { spec, startsAt, bootSeconds, scoreFrom } = replay;
   const needs = needsOf(replay);
   const limits = sizeLimitsInForce(spec.scaling, startsAt) ?? spec.scaling;
@@ -89,7 +90,7 @@ export function* replayByDay(replay: LoadReplay): Generator<void, LoadReplayResu
 }
 
 /** The instances that the largest load fills in each minute. */
-const needsOf = ({ spec, loads, capacities }: LoadReplay): MetricPoints =>
+const needsOf = ({ spec, loads, capacities }: LoadReplayInput): MetricPoints =>
   Array.from(loads[0] ?? [], (_, minute) =>
     spec.scaling.track.reduce<number | undefined>((most, { perInstance }, index) => {
       const total = loads[index]?.[minute];
@@ -98,7 +99,7 @@ const needsOf = ({ spec, loads, capacities }: LoadReplay): MetricPoints =>
   );
 
 const controlPlane = (
-  { spec, loads, startsAt, bootSeconds, scoreFrom }: LoadReplay,
+  { spec, loads, startsAt, bootSeconds, scoreFrom }: LoadReplayInput,
   patterns: LearnedPatterns,
 ): Autoscaler => {
   const { scaling } = spec;
@@ -107,7 +108,7 @@ const controlPlane = (
   const settings = short && { ...scaling, short };
   const declared = declaredSize(spec.allocation);
   const served: number[] = [];
-  let learned = settings && resumeLearning(undefined, settings, bootSeconds, startsAt);
+  let learned = settings && fitLearnedStateToSettings(undefined, settings, bootSeconds, startsAt);
   let limits = sizeLimitsInForce(scaling, startsAt) ?? scaling;
   let limitsChangeAt = startsAt;
   let scaled: ScalingState | undefined;
@@ -139,7 +140,7 @@ const controlPlane = (
       }
       if (minute >= scoreFrom && learned?.outlooks?.some(({ used }) => used)) patterns.patternMinutes += 1;
       if (learned !== undefined && serving !== served[minute - 1])
-        learned = withInServiceCount(learned, serving, now);
+        learned = recordInServiceCount(learned, serving, now);
       const size = clampToSizeLimits(scaled?.size ?? declared, limits);
       return size >= present ? size : Math.max(size, present - scaleInLimit(spec, present));
     },
@@ -166,7 +167,7 @@ const withRenewedProfiles = (
       unsavedHistoryOf(outlook),
     );
     profiles.set(key, profile);
-    return patternOutlookOf(key, profile, OUTLOOK_MINUTES, () => []);
+    return summarizeLoadPattern(key, profile, OUTLOOK_MINUTES, () => []);
   });
   return { ...learned, outlooks };
 };
@@ -195,12 +196,14 @@ const readingOf = (
   const recent = publishedSince(first);
   const mayBeSparse = 'metric' in source && recent.indexOf(undefined) < recent.length - 1;
   const published = mayBeSparse
-    ? withRepeatedPoints(publishedSince(first - PERIOD_CONTEXT_MINUTES)).slice(PERIOD_CONTEXT_MINUTES)
+    ? fillGapsOfSparseMetric(publishedSince(first - MINUTES_TO_DETECT_METRIC_PERIOD)).slice(
+        MINUTES_TO_DETECT_METRIC_PERIOD,
+      )
     : recent;
   if (!('cpu' in source)) {
     const isSilenceZero = 'targetGroup' in source || source.metric.whenMissing === 'zero';
     const signs = published.map((_, index) => (first + index < 0 ? undefined : 0));
-    const points = isSilenceZero ? withMissingAsZero(published, signs) : published;
+    const points = isSilenceZero ? fillMissingPointsWithZero(published, signs) : published;
     return { total: recentLoadOf(points.slice(-POINTS_TO_FETCH)), points };
   }
   // Members share the CPU use evenly, and none can use more than all of its CPU.

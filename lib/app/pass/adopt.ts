@@ -1,7 +1,7 @@
 import { RefusedError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import { type GroupEvent, groupEvent } from '../../core/group/group-event.js';
-import { withRememberedDisks } from '../../core/group/unwatch-memory.js';
+import { restoreSavedVolumeState } from '../../core/group/unwatch-memory.js';
 import {
   type InstanceDescription,
   type InstanceRecord,
@@ -95,7 +95,7 @@ const adoptedEvent = ({ group, runtime }: PassState, { id }: InstanceRecord, now
 
 /** Returns the record of an adopted instance. An instance with InfraKit's config hash `bootstrap` counts as up to date. */
 const adoptedRecord = (state: PassState, instance: InstanceDescription, now: number): InstanceRecord => {
-  const tagged = withRememberedDisks(state.group, newMemberRecord(instance, 'adopted', now), now);
+  const tagged = restoreSavedVolumeState(state.group, newMemberRecord(instance, 'adopted', now), now);
   const { allocation, configHash } = state.revision.spec;
   const record = {
     ...tagged,

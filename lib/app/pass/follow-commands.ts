@@ -41,7 +41,7 @@ export const retryOnUserCommand = async <T>(state: PassState, work: () => Promis
  * Rereads the group, so that a user's command also stops the calls that are still to come.
  * @throws {ConflictError} when a user has issued a command since the last read, or the lease was lost.
  */
-export const requireNoNewCommand = async (state: PassState): Promise<void> => {
+export const requireNoNewUserCommand = async (state: PassState): Promise<void> => {
   const current = await state.runtime.store.read(state.group.id);
   if (current === undefined || current.fence !== state.group.fence)
     throw new ConflictError('the lease was lost');

@@ -1,5 +1,5 @@
-import type { NotObservedError } from '../../core/base/errors.js';
-import { failedCallField } from '../../core/base/failed-call.js';
+import type { UnusableInstanceListError } from '../../core/base/errors.js';
+import { failedIamActionField } from '../../core/base/failed-call.js';
 import { applyLifecycleEvent } from '../../core/group/lifecycle.js';
 import { MAX_READ_LAG_MS } from '../../core/member/instance.js';
 import { dropAllMemberRecords } from './finish.js';
@@ -11,7 +11,7 @@ import { type PassState, publishPassEvent, saveGroupRecord } from './pass-state.
  */
 export const markGroupNotObserved = async (
   state: PassState,
-  { message, cause }: NotObservedError,
+  { message, cause }: UnusableInstanceListError,
 ): Promise<void> => {
   const { status, watch } = state.group;
   const now = state.runtime.clock.now();
@@ -30,7 +30,7 @@ export const markGroupNotObserved = async (
   const marked = {
     ...status,
     instancePlugin: state.revision.spec.instance.plugin,
-    unobserved: { since: unobserved.since, reason: message, ...failedCallField(cause) },
+    unobserved: { since: unobserved.since, reason: message, ...failedIamActionField(cause) },
     converged: false,
     divergence: Math.max(1, divergence),
     divergentSince,

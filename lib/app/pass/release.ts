@@ -1,7 +1,7 @@
 import { ConflictError } from '../../core/base/errors.js';
 import type { GroupId, Instant } from '../../core/base/ids.js';
 import { justTerminatedMember } from '../../core/cluster/cluster.js';
-import { fieldsSafeAfterCommand, fieldsStoredWhenWoken } from '../../core/group/fields.js';
+import { fieldsSafeAfterCommand, fieldsStoredBeforeReobserving } from '../../core/group/fields.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import { FAR_FUTURE, type GroupRecord } from '../../core/group/group-record.js';
 import { MAX_READ_LAG_MS } from '../../core/member/instance.js';
@@ -9,11 +9,15 @@ import type { Plan } from '../../core/plan.js';
 import { EXECUTION_DEAD_AFTER_MS, isRolloutRunning, type Rollout } from '../../core/rollout.js';
 import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
 import type { Runtime } from '../runtime.js';
-import { finishPass } from './finish.js';
-import { launchCreditOf } from './orders/admit-launches.js';
+import { finishReconcilePass } from './finish.js';
+import { reservedLaunchesOfGroup } from './orders/admit-launches.js';
 import type { PassState } from './pass-state.js';
-import { type MachineStep, paceRolloutMachine, requestRolloutExecution } from './rollout/pace-machine.js';
-import { unlessCallFails } from './unless-call-fails.js';
+import {
+  type RolloutExecutionStep,
+  requestRolloutExecution,
+  scheduleRolloutStateMachine,
+} from './rollout/pace-machine.js';
+import { undefinedIfAwsCallFails } from './unless-call-fails.js';
 
 /** The delay before rechecking a terminated member that its cluster still lists. By then the cluster sees it as down too. */
 const TERMINATED_MEMBER_RECHECK_MS = 10_000;
@@ -24,7 +28,7 @@ const LONGEST_DELAY_MS = 900_000;
  * Stores the pass's results and releases the lease. If the group was woken since the observation began, it keeps the lease and
  * returns false, and the caller observes again. The `last` observation releases the lease anyway and sends a wake.
  */
-export const releaseLease = async (
+export const saveResultsAndReleaseLease = async (
   state: PassState,
   plan: Plan,
   {
@@ -36,14 +40,14 @@ export const releaseLease = async (
     readonly observedAt: Instant;
     readonly last: boolean;
     readonly throttled: boolean;
-    readonly step?: MachineStep | undefined;
+    readonly step?: RolloutExecutionStep | undefined;
   },
 ): Promise<boolean> => {
-  const finished = await finishPass(state, plan);
+  const finished = await finishReconcilePass(state, plan);
   const { group } = state;
   const throttled = wasRefused || state.lacksTurn === true;
   const wait = throttled ? waitAfterThrottle(state.runtime, group.throttles) : 0;
-  const paced = paceRolloutMachine(group, plan, step, state.runtime);
+  const paced = scheduleRolloutStateMachine(group, plan, step, state.runtime);
   const change: GroupChange = {
     ...finished.change,
     ...(paced === undefined ? {} : { rollout: paced.rollout }),
@@ -66,7 +70,7 @@ export const releaseLease = async (
   }
   // A group that waits to launch sets its own timer. The sweep would wake all such groups at one moment, and most would find no
   // turn.
-  const waitsToLaunch = state.lacksTurn || launchCreditOf(state).from > state.runtime.clock.now();
+  const waitsToLaunch = state.lacksTurn || reservedLaunchesOfGroup(state).from > state.runtime.clock.now();
   await setTimer(
     state.runtime,
     group.id,
@@ -106,12 +110,12 @@ const releaseWoken = async (state: PassState, change: GroupChange, last: boolean
   if (current === undefined || current.fence !== state.group.fence)
     throw new ConflictError('the lease was lost');
   if (!last) {
-    const partial = { ...fieldsStoredWhenWoken(change), seen: current.wake };
+    const partial = { ...fieldsStoredBeforeReobserving(change), seen: current.wake };
     state.group = await store.update(current.id, partial, { fence: current.fence });
     return false;
   }
   await store.update(current.id, fieldsSafeAfterCommand(change), { fence: current.fence });
-  await unlessCallFails(state, wakes.send({ group: current.id }));
+  await undefinedIfAwsCallFails(state, wakes.send({ group: current.id }));
   return true;
 };
 
@@ -158,5 +162,8 @@ const setTimer = async (
 ): Promise<void> => {
   const wait = due - runtime.clock.now();
   if (wait >= within) return;
-  await unlessCallFails({ runtime }, runtime.wakes.send({ group, due }, Math.max(0, Math.ceil(wait / 1000))));
+  await undefinedIfAwsCallFails(
+    { runtime },
+    runtime.wakes.send({ group, due }, Math.max(0, Math.ceil(wait / 1000))),
+  );
 };

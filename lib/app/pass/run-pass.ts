@@ -1,10 +1,15 @@
-import { ConflictError, isTransientError, NotObservedError, ThrottledError } from '../../core/base/errors.js';
+import {
+  ConflictError,
+  isTransientError,
+  ThrottledError,
+  UnusableInstanceListError,
+} from '../../core/base/errors.js';
 import type { GroupId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { Plan } from '../../core/plan.js';
 import type { StateMachineStep } from '../../core/rollout.js';
 import type { WakeRequest } from '../../ports/outbox.js';
-import { refreshGroup } from '../commit/refresh-group.js';
+import { refreshGroupImages } from '../commit/refresh-group.js';
 import { runtimeForGroup } from '../instance-plugins/runtime-for.js';
 import { runPeriodicLaunchCheck } from '../launch-check/changed-verdict.js';
 import { isMemberVolumeMissing } from '../launch-check/misses-volume.js';
@@ -12,21 +17,21 @@ import { loadRevision } from '../load-revision.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
 import { adoptChosenInstances } from './adopt.js';
 import { copyFleetSettings, reloadRevision, retryOnUserCommand } from './follow-commands.js';
-import { saveLaunchVerdict } from './look/launch-verdict.js';
+import { saveLaunchCheckResult } from './look/launch-verdict.js';
 import { observeGroup } from './look/look-at-group.js';
 import { markGroupNotObserved } from './not-observed.js';
-import { settleOrders } from './orders/settle-orders.js';
+import { resumePendingOrders } from './orders/settle-orders.js';
 import type { PassState } from './pass-state.js';
-import { planAndAct } from './plan-and-act.js';
-import { releaseLease, releaseLeaseAfterError } from './release.js';
+import { planAndApplyActions } from './plan-and-act.js';
+import { releaseLeaseAfterError, saveResultsAndReleaseLease } from './release.js';
 import { reportThrottledPass } from './report/report-problems.js';
-import type { MachineStep } from './rollout/pace-machine.js';
+import type { RolloutExecutionStep } from './rollout/pace-machine.js';
 
 /**
  * How a pass ended: `busy` when another holds the lease, `dropped` when the wake is out of date, `lost` after a write conflict,
  * `later` after a transient error.
  */
-export type PassOutcome = 'done' | 'busy' | 'dropped' | 'lost' | 'later';
+export type ReconcilePassOutcome = 'done' | 'busy' | 'dropped' | 'lost' | 'later';
 
 /** The margin that is added to the holder's deadline, so that the lease outlives the handler and never the other way round. */
 const LEASE_MARGIN_MS = 10_000;
@@ -35,8 +40,8 @@ const MAX_OBSERVATIONS = 3;
 const CHECK_AGAIN_SECONDS = 90;
 
 /** How a pass ended and what it left behind. */
-export interface PassResult {
-  readonly outcome: PassOutcome;
+export interface ReconcilePassResult {
+  readonly outcome: ReconcilePassOutcome;
   /** The group as the pass last wrote it; absent when the pass did not finish. */
   readonly group?: GroupRecord;
   /** The next step of the rollout's state machine. */
@@ -45,14 +50,14 @@ export interface PassResult {
   readonly refreshes?: true;
 }
 
-export const runPass = async (
+export const runReconcilePass = async (
   runtime: Runtime,
   wake: WakeRequest,
   invocation: LambdaInvocation,
-): Promise<PassOutcome> => {
+): Promise<ReconcilePassOutcome> => {
   const { outcome, refreshes } = await runPassUnderLease(runtime, wake, invocation);
   const hasTime = runtime.clock.now() + REFRESH_MS < invocation.deadline;
-  if (refreshes && hasTime) await refreshGroup(runtime, wake.group);
+  if (refreshes && hasTime) await refreshGroupImages(runtime, wake.group);
   return outcome;
 };
 
@@ -67,8 +72,8 @@ export const runPassUnderLease = async (
   runtime: Runtime,
   wake: WakeRequest,
   invocation: LambdaInvocation,
-  step?: MachineStep,
-): Promise<PassResult> => {
+  step?: RolloutExecutionStep,
+): Promise<ReconcilePassResult> => {
   if (wake.due !== undefined && !(await isStillDue(runtime, wake.group, wake.due)))
     return { outcome: 'dropped' };
   const verdict =
@@ -90,9 +95,9 @@ export const runPassUnderLease = async (
     const state = await stateOf(runtime, await copyFleetSettings(runtime, group, fleet), invocation);
     state.shortages = fleet.shortages;
     state.quotaRefusals = fleet.quotaRefusals;
-    if (verdict !== undefined) await saveLaunchVerdict(state, verdict, false);
+    if (verdict !== undefined) await saveLaunchCheckResult(state, verdict, false);
     const plan = await observeAndAct(state, wake, step).catch(async (error: unknown) => {
-      if (error instanceof NotObservedError) await markGroupNotObserved(state, error);
+      if (error instanceof UnusableInstanceListError) await markGroupNotObserved(state, error);
       if (error instanceof ThrottledError) await reportThrottledPass(state, error);
       throw error;
     });
@@ -162,17 +167,22 @@ const isStillDue = async (runtime: Runtime, id: GroupId, due: number): Promise<b
 const observeAndAct = async (
   state: PassState,
   wake: WakeRequest,
-  step?: MachineStep,
+  step?: RolloutExecutionStep,
 ): Promise<Plan | undefined> => {
   for (let observation = 1; observation <= MAX_OBSERVATIONS; observation += 1) {
     const observedAt = state.runtime.clock.now();
     await reloadRevision(state);
     await retryOnUserCommand(state, () => adoptChosenInstances(state));
     await observeGroup(state, observation === 1 ? wake : { group: wake.group }, step !== undefined);
-    const { throttled } = await retryOnUserCommand(state, () => settleOrders(state));
-    const plan = await planAndAct(state, throttled);
+    const { throttled } = await retryOnUserCommand(state, () => resumePendingOrders(state));
+    const plan = await planAndApplyActions(state, throttled);
     if (
-      await releaseLease(state, plan, { last: observation === MAX_OBSERVATIONS, throttled, step, observedAt })
+      await saveResultsAndReleaseLease(state, plan, {
+        last: observation === MAX_OBSERVATIONS,
+        throttled,
+        step,
+        observedAt,
+      })
     )
       return plan;
   }

@@ -2,10 +2,14 @@ import type { GroupId, RolloutId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { isRolloutRunning, type Rollout } from '../../core/rollout.js';
 import type { LambdaInvocation, Runtime } from '../runtime.js';
-import { didCheckReturnEarly, type MachineStep, rolloutExecutionName } from './rollout/pace-machine.js';
+import {
+  didRolloutCheckReturnEarly,
+  type RolloutExecutionStep,
+  rolloutExecutionName,
+} from './rollout/pace-machine.js';
 import { runPassUnderLease } from './run-pass.js';
 
-export interface RolloutStepInput extends MachineStep {
+export interface RolloutStepInput extends RolloutExecutionStep {
   readonly group: GroupId;
   readonly rollout: RolloutId;
 }
@@ -40,7 +44,8 @@ export const stepRollout = async (
   const before = await runtime.store.read(step.group);
   const refused = endOf(before, step);
   if (refused !== undefined) return refused;
-  const rushed = before?.rollout !== undefined && didCheckReturnEarly(before.rollout, runtime.clock.now());
+  const rushed =
+    before?.rollout !== undefined && didRolloutCheckReturnEarly(before.rollout, runtime.clock.now());
   const pass = await runPassUnderLease(runtime, { group: step.group }, invocation, step);
   if (pass.outcome === 'busy') return waitStepAnswer(BUSY_SECONDS, before?.rollout);
   const group = pass.outcome === 'done' ? pass.group : await runtime.store.read(step.group);

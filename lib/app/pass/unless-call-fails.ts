@@ -1,4 +1,4 @@
-import { NotObservedError } from '../../core/base/errors.js';
+import { UnusableInstanceListError } from '../../core/base/errors.js';
 import { isDynamoDbAction } from '../../core/state/failure.js';
 import type { Runtime } from '../runtime.js';
 import type { PassState } from './pass-state.js';
@@ -8,7 +8,7 @@ import type { PassState } from './pass-state.js';
  * no longer knows what is stored.
  * @returns `undefined` if a call to AWS has failed.
  */
-export const unlessCallFails = async <T>(
+export const undefinedIfAwsCallFails = async <T>(
   { runtime }: { readonly runtime: Pick<Runtime, 'failures' | 'log'> },
   step: Promise<T>,
 ): Promise<T | undefined> => {
@@ -16,7 +16,8 @@ export const unlessCallFails = async <T>(
     return await step;
   } catch (error) {
     const call = runtime.failures.callOf(error);
-    if (call === undefined || isDynamoDbAction(call.action) || error instanceof NotObservedError) throw error;
+    if (call === undefined || isDynamoDbAction(call.action) || error instanceof UnusableInstanceListError)
+      throw error;
     runtime.failures.report(error, { step: call.action });
     runtime.log.warn('a call failed, and the pass goes on', { action: call.action, error: call.message });
     return undefined;
@@ -29,7 +30,7 @@ export const unlessCallFails = async <T>(
  * @returns whether the step succeeded.
  */
 export const retryLaterIfCallFails = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {
-  const isDone = await unlessCallFails(
+  const isDone = await undefinedIfAwsCallFails(
     state,
     step.then(() => true),
   );

@@ -4,8 +4,8 @@ import { mapConcurrently } from '../../core/base/in-flight.js';
 import type { OrphanedInstances } from '../../core/group/check-log.js';
 import { type InstanceDescription, MAX_READ_LAG_MS } from '../../core/member/instance.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { ProviderSources } from './sweep-provider.js';
-import { beforeSweepDeadline, type SweepRun } from './sweep-run.js';
+import type { ProviderSweepReads } from './sweep-provider.js';
+import { awaitWithinSweepDeadline, type SweepRun } from './sweep-run.js';
 
 const MAX_GROUPS = 1_000;
 const READS_AT_ONCE = 25;
@@ -24,7 +24,7 @@ interface OrphanSearchInput {
  */
 export const findOrphans = async (
   run: SweepRun,
-  providerOf: (plugin: string | undefined) => ProviderSources,
+  providerOf: (plugin: string | undefined) => ProviderSweepReads,
   { swept, known, before }: OrphanSearchInput,
 ): Promise<readonly OrphanedInstances[]> => {
   const plugins = new Set(swept.flatMap(({ status }) => status.instancePlugin ?? []));
@@ -58,7 +58,7 @@ const isProvisioned = ({ token }: InstanceDescription): boolean =>
  */
 const isMissing = async (run: SweepRun, id: GroupId): Promise<boolean> => {
   try {
-    const group = await beforeSweepDeadline(run, 'read a group', run.runtime.store.read(id));
+    const group = await awaitWithinSweepDeadline(run, 'read a group', run.runtime.store.read(id));
     return (
       group === undefined ||
       (group.watch === 'destroyed' && run.now - (group.observedAt ?? 0) > MAX_READ_LAG_MS)

@@ -5,13 +5,13 @@ import { LOGICAL_ID_TAG } from '../../core/member/tags.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorMember, HealthProbe } from '../../ports/flavor.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import { flavorContext } from '../health/ask-flavor.js';
+import { buildFlavorContext } from '../health/ask-flavor.js';
 import type { CommandProbe } from '../health/run-probe.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 
 /** A group whose health comes from node checks, with its running members. */
-export interface GroupProbe {
+export interface GroupNodeHealthCheck {
   readonly group: GroupSummary;
   readonly flavor: Flavor;
   readonly revision: Revision;
@@ -20,18 +20,18 @@ export interface GroupProbe {
   readonly probe: HealthProbe;
 }
 
-export const buildGroupProbe = async (
+export const buildGroupNodeHealthCheck = async (
   runtime: Runtime,
   group: GroupSummary,
   specHash: SpecHash,
   running: readonly InstanceDescription[],
-): Promise<GroupProbe> => {
+): Promise<GroupNodeHealthCheck> => {
   const revision = await loadRevision(runtime, { id: group.id, specHash, revision: group.revision });
   const { plugin, properties } = revision.spec.flavor;
   const flavor = runtime.flavors.find(plugin);
   if (flavor === undefined) throw new NotFoundError(`no flavor "${plugin}"`);
   const members = running.map(asMember);
-  const probe = flavor.probe(properties, flavorContext(runtime, revision), members);
+  const probe = flavor.probe(properties, buildFlavorContext(runtime, revision), members);
   return { group, flavor, revision, running, members, probe };
 };
 
@@ -47,11 +47,11 @@ const asMember = ({ id, tags, privateIp }: InstanceDescription): FlavorMember =>
 export const probePartsOf = (probe: HealthProbe): readonly HealthProbe[] =>
   probe.kind === 'several' ? probe.probes.flatMap(probePartsOf) : [probe];
 
-export const commandProbes = (probe: HealthProbe): readonly CommandProbe[] =>
+export const nodeCommandPartsOfProbe = (probe: HealthProbe): readonly CommandProbe[] =>
   probePartsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');
 
 /** Returns a key that is equal for probes that give the same output on a node. */
-export const probeKey = ({ command, ...probe }: CommandProbe): string =>
+export const commandProbeBatchKey = ({ command, ...probe }: CommandProbe): string =>
   JSON.stringify([
     command.document,
     Object.entries(command.parameters).sort(),

@@ -1,13 +1,13 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import { splitIntoChunks } from '../../core/base/in-flight.js';
-import { callPacer } from '../health/call-pacer.js';
+import { createCallPacer } from '../health/call-pacer.js';
 import { type CommandProbe, MAX_QUERIED_NODES } from '../health/run-probe.js';
 import { MAX_COMMAND_TARGETS, type StartedCommand, startNodeCommand } from '../health/start-command.js';
-import { commandProbes, type GroupProbe, probeKey } from './group-probe.js';
-import { memoizedByKey, type SweepRun, sweepCallPace } from './sweep-run.js';
+import { commandProbeBatchKey, type GroupNodeHealthCheck, nodeCommandPartsOfProbe } from './group-probe.js';
+import { memoizedByKey, type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
 
 /** A group whose check is due. */
-export interface DueNodeCheck extends GroupProbe {
+export interface DueNodeCheck extends GroupNodeHealthCheck {
   /** Whether its previous check was read. Otherwise it gets no new one, so commands never pile up. */
   readonly isRead: Promise<boolean>;
 }
@@ -23,14 +23,14 @@ interface CommandBatch {
  * Plans one command for up to 50 members of all groups with the same probe.
  * @returns the function that sends a group's commands, for each part of its probe. It rejects if one of them was not sent.
  */
-export const nodeCheckSender = (
+export const createNodeCheckSender = (
   run: SweepRun,
   due: readonly DueNodeCheck[],
 ): ((check: DueNodeCheck) => Promise<readonly (readonly StartedCommand[])[]>) => {
   const { shell, clusters, clock } = run.runtime;
   const batches = batchesOf(due);
   const onlineOf = onlineReader(run, due);
-  const lookUp = callPacer(clock, sweepCallPace(run));
+  const lookUp = createCallPacer(clock, sweepThrottleBackoffOptions(run));
   const send = memoizedByKey(async ({ probe, nodes }: CommandBatch): Promise<readonly StartedCommand[]> => {
     const wanted: InstanceId[] = [];
     if (probe.kind === 'speakers')
@@ -57,7 +57,7 @@ const batchesOf = (
 ): ReadonlyMap<DueNodeCheck, readonly (readonly CommandBatch[])[]> => {
   const open = new Map<string, CommandBatch>();
   const join = (check: DueNodeCheck, probe: CommandProbe): readonly CommandBatch[] => {
-    const key = probeKey(probe);
+    const key = commandProbeBatchKey(probe);
     const rest = probe.kind === 'each' ? check.members.map(({ id }) => id) : [];
     const joined: CommandBatch[] = [];
     do {
@@ -71,13 +71,15 @@ const batchesOf = (
     } while (rest.length > 0);
     return joined;
   };
-  return new Map(due.map((check) => [check, commandProbes(check.probe).map((probe) => join(check, probe))]));
+  return new Map(
+    due.map((check) => [check, nodeCommandPartsOfProbe(check.probe).map((probe) => join(check, probe))]),
+  );
 };
 
 /** Finds the nodes that are Online. One call covers 50 members of any groups, and is made when the first of them is needed. */
 const onlineReader = ({ runtime: { shell } }: SweepRun, due: readonly DueNodeCheck[]) => {
   const commanded = due.filter(({ probe, revision }) =>
-    commandProbes(probe).some(({ kind }) => kind === 'each' || revision.quorum !== undefined),
+    nodeCommandPartsOfProbe(probe).some(({ kind }) => kind === 'each' || revision.quorum !== undefined),
   );
   const pages = splitIntoChunks(
     commanded.flatMap(({ members }) => members.map(({ id }) => id)),

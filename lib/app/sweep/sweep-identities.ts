@@ -1,9 +1,9 @@
 import type { GroupSummary } from '../../ports/group-store.js';
 import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
-import { callPacer } from '../health/call-pacer.js';
-import { foundedClusterPath } from '../health/ended-cluster.js';
+import { createCallPacer } from '../health/call-pacer.js';
+import { clusterPathIfGroupCanFound } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
-import { runIsolatedStep, type SweepRun, sweepCallPace } from './sweep-run.js';
+import { runIsolatedStep, type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
 
 /**
  * A cluster's ID is compared once in this many sweeps. Each pass reads the parameter before it acts, so this delays only the
@@ -16,12 +16,12 @@ const EVERY_SWEEPS = 5;
  * group has no passes.
  * @returns the test of whether a group's parameter differs, or no pass has stored an ID yet.
  */
-export const sweepClusterIdentities = (
+export const startClusterIdChecks = (
   run: SweepRun,
   groups: readonly GroupSummary[],
 ): ((group: GroupSummary) => Promise<boolean>) => {
   const { runtime, now } = run;
-  const paced = callPacer(runtime.clock, sweepCallPace(run));
+  const paced = createCallPacer(runtime.clock, sweepThrottleBackoffOptions(run));
   const due = new Set(
     groups
       .flatMap(({ id, watch, status }) => (watch === 'watched' && status.asksNodes ? id : []))
@@ -33,7 +33,7 @@ export const sweepClusterIdentities = (
       return (await paced(() => runtime.clusters.claim(identity.path))).id !== identity.id;
     if (asksNodes === undefined || healthy === 0) return false;
     const declared = await loadRevision(runtime, { id, specHash: asksNodes, revision });
-    return declared.quorum !== undefined && foundedClusterPath(runtime, declared) !== undefined;
+    return declared.quorum !== undefined && clusterPathIfGroupCanFound(runtime, declared) !== undefined;
   };
   return async (group) =>
     due.has(group.id) &&

@@ -4,7 +4,7 @@ import { readFleetLoads } from '../load/read-forecasts.js';
 import { readRuleAlarms } from '../load/read-load.js';
 import { isIntervalDue, memoizedByKey, runIsolatedStep, type SweepRun } from './sweep-run.js';
 
-export const followedLoadOf = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
+export const trackedLoadOfGroup = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
   watch === 'watched' ? status.load : undefined;
 
 /** Returns the services that a group's loads come from, as a key. Groups are read together only if it is equal. */
@@ -14,13 +14,13 @@ export const loadServicesKey = ({ track }: LoadTrackingState): string =>
     .join();
 
 /** Reads the loads and alarms that are due, in batches. A load that could not be read is unknown. */
-export const sweepLoads = (
+export const startLoadAndAlarmReads = (
   run: SweepRun,
   groups: readonly GroupSummary[],
 ): ((group: GroupSummary) => Promise<LoadAndAlarmReading | undefined>) => {
   const { runtime, now } = run;
   const due = groups.flatMap((group) => {
-    const load = followedLoadOf(group);
+    const load = trackedLoadOfGroup(group);
     return load !== undefined && isIntervalDue(load.everySeconds ?? 0, now)
       ? [{ id: group.id, load, learned: group.status.learned, services: loadServicesKey(load) }]
       : [];

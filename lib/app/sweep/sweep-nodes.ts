@@ -2,24 +2,24 @@ import { contentHash } from '../../core/base/content-hash.js';
 import type { GroupId } from '../../core/base/ids.js';
 import { healthReadFailureOf, type NodeCheckState } from '../../core/group/check-log.js';
 import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
-import { pacedShell } from '../health/paced-shell.js';
-import { commandProbes, type GroupProbe, probeKey } from './group-probe.js';
-import { type NodeCheckResults, nodeCheckReader } from './read-checks.js';
-import { type DueNodeCheck, nodeCheckSender } from './send-checks.js';
+import { shellWithThrottleRetries } from '../health/paced-shell.js';
+import { commandProbeBatchKey, type GroupNodeHealthCheck, nodeCommandPartsOfProbe } from './group-probe.js';
+import { createNodeCheckReader, type NodeCheckResults } from './read-checks.js';
+import { createNodeCheckSender, type DueNodeCheck } from './send-checks.js';
 import {
-  beforeSweepDeadline,
+  awaitWithinSweepDeadline,
   isHealthCheckSweep,
   runIsolatedStep,
-  type SourceReading,
+  type SweepReadResult,
   type SweepRun,
-  sweepCallPace,
   sweepIntervalMs,
+  sweepThrottleBackoffOptions,
 } from './sweep-run.js';
 
 /** One group's node check in one sweep. Neither promise rejects. */
-export interface NodeCheckTurn {
+export interface NodeCheckProgress {
   /** The result of the pending check; `undefined` if none was due. */
-  readonly reading: Promise<SourceReading<NodeCheckResults> | undefined>;
+  readonly reading: Promise<SweepReadResult<NodeCheckResults> | undefined>;
   /** The state to store for the next sweep. */
   readonly next: Promise<NodeCheckState>;
 }
@@ -33,17 +33,23 @@ const PENDING_MS = 3_600_000;
  * Reads each group's pending check, and then sends its next one without waiting for the result. The groups that have waited longest
  * come first, so all are checked less often if the rate is too low.
  */
-export const sweepNodeChecks = async (
+export const readAndSendNodeChecks = async (
   given: SweepRun,
-  subjects: readonly GroupProbe[],
-): Promise<ReadonlyMap<GroupId, NodeCheckTurn>> => {
+  subjects: readonly GroupNodeHealthCheck[],
+): Promise<ReadonlyMap<GroupId, NodeCheckProgress>> => {
   const run = {
     ...given,
-    runtime: { ...given.runtime, shell: pacedShell(given.runtime, sweepCallPace(given)) },
+    runtime: {
+      ...given.runtime,
+      shell: shellWithThrottleRetries(given.runtime, sweepThrottleBackoffOptions(given)),
+    },
   };
   const earlier = await run.earlier;
-  const read = nodeCheckReader(run);
-  const readPending = async (subject: GroupProbe, check: NodeCheckState): NodeCheckTurn['reading'] => {
+  const read = createNodeCheckReader(run);
+  const readPending = async (
+    subject: GroupNodeHealthCheck,
+    check: NodeCheckState,
+  ): NodeCheckProgress['reading'] => {
     if (check.pending === undefined)
       return isHealthCheckSweep(run) ? { unread: check.unsent ?? { why: 'no check was sent' } } : undefined;
     const { value, unread } = await runIsolatedStep(
@@ -65,12 +71,12 @@ export const sweepNodeChecks = async (
       const isRead = reading.then((it) => check.pending === undefined || !it?.unread?.throttled);
       return { ...subject, check, reading, isRead };
     });
-  const send = nodeCheckSender(
+  const send = createNodeCheckSender(
     run,
     turns.filter(({ check }) => isDue(run, check)),
   );
   const nextOf = async (
-    turn: DueNodeCheck & Pick<NodeCheckTurn, 'reading'>,
+    turn: DueNodeCheck & Pick<NodeCheckProgress, 'reading'>,
     check: NodeCheckState,
   ): Promise<NodeCheckState> => {
     if (!(await turn.isRead)) return check;
@@ -83,7 +89,7 @@ export const sweepNodeChecks = async (
     if (!isDue(run, check)) return idle;
     const config = configOf(turn);
     try {
-      const started = await beforeSweepDeadline(run, 'send node checks', send(turn));
+      const started = await awaitWithinSweepDeadline(run, 'send node checks', send(turn));
       const commands = status.instancePlugin
         ? started
         : started.map((all) => all.map(({ command }) => ({ command })));
@@ -101,8 +107,8 @@ export const sweepNodeChecks = async (
   );
 };
 
-const configOf = ({ probe }: GroupProbe): string =>
-  contentHash(commandProbes(probe).map(probeKey)).slice(0, 8);
+const configOf = ({ probe }: GroupNodeHealthCheck): string =>
+  contentHash(nodeCommandPartsOfProbe(probe).map(commandProbeBatchKey)).slice(0, 8);
 
 /**
  * Returns the stored check, or an empty one if it is too old or ran another command, whose output cannot be judged. A commit that
@@ -110,7 +116,7 @@ const configOf = ({ probe }: GroupProbe): string =>
  */
 const usableNodeCheck = (
   { now }: SweepRun,
-  subject: GroupProbe,
+  subject: GroupNodeHealthCheck,
   check: NodeCheckState = { sentAt: 0 },
 ): NodeCheckState =>
   check.pending === undefined ||

@@ -6,21 +6,21 @@ import { GROUP_TAG, WARM_TAG } from '../../core/member/tags.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { ImpairedInstances } from '../../ports/instance-provider.js';
 import { runtimeForPlugin } from '../instance-plugins/runtime-for.js';
-import { buildGroupProbe, probePartsOf } from './group-probe.js';
+import { buildGroupNodeHealthCheck, probePartsOf } from './group-probe.js';
 import type { NodeCheckResults } from './read-checks.js';
-import { sweepNodeChecks } from './sweep-nodes.js';
-import { isHealthCheckSweep, runIsolatedStep, type SourceReading, type SweepRun } from './sweep-run.js';
+import { readAndSendNodeChecks } from './sweep-nodes.js';
+import { isHealthCheckSweep, runIsolatedStep, type SweepReadResult, type SweepRun } from './sweep-run.js';
 
 /** The sources of EC2 or of one instance plugin. No promise rejects, and a source that is not due gives `undefined`. */
-export interface ProviderSources {
+export interface ProviderSweepReads {
   /** The provider's raw calls. Unlike the other promises, these reject on failure. */
   readonly listing: Promise<unknown>;
   readonly statusChecks: Promise<unknown> | undefined;
   /** The live instances, by the ID in their group tag. */
-  readonly listed: Promise<SourceReading<ReadonlyMap<string, readonly InstanceDescription[]>>>;
-  instances(group: GroupSummary): Promise<SourceReading<readonly InstanceDescription[]>>;
-  status(group: GroupSummary): Promise<SourceReading<ImpairedInstances> | undefined>;
-  nodes(group: GroupSummary): Promise<SourceReading<NodeCheckResults> | undefined>;
+  readonly listed: Promise<SweepReadResult<ReadonlyMap<string, readonly InstanceDescription[]>>>;
+  instances(group: GroupSummary): Promise<SweepReadResult<readonly InstanceDescription[]>>;
+  status(group: GroupSummary): Promise<SweepReadResult<ImpairedInstances> | undefined>;
+  nodes(group: GroupSummary): Promise<SweepReadResult<NodeCheckResults> | undefined>;
   nextCheck(group: GroupSummary): Promise<NodeCheckState | undefined>;
 }
 
@@ -33,7 +33,7 @@ export const startProviderReads = (
   given: SweepRun,
   plugin: string | undefined,
   groups: readonly GroupSummary[],
-): ProviderSources => {
+): ProviderSweepReads => {
   const until = given.now + PLUGIN_MS;
   const run =
     plugin === undefined
@@ -66,7 +66,7 @@ export const startProviderReads = (
         await runIsolatedStep(
           run,
           'read the spec',
-          () => buildGroupProbe(runtime, group, asksNodes, running),
+          () => buildGroupNodeHealthCheck(runtime, group, asksNodes, running),
           id,
         ),
       ] as const;
@@ -74,7 +74,7 @@ export const startProviderReads = (
     return new Map(entries.filter((it) => it !== undefined));
   });
   const turns = probes.then((all) =>
-    sweepNodeChecks(
+    readAndSendNodeChecks(
       run,
       [...all.values()].flatMap(({ value }) => value ?? []),
     ),

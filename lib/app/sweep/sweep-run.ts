@@ -3,7 +3,7 @@ import type { GroupId, Instant } from '../../core/base/ids.js';
 import { type GroupCheckState, healthReadFailureOf } from '../../core/group/check-log.js';
 import type { HealthReadAttempt } from '../../core/group/health-age.js';
 import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
-import type { CallPace } from '../health/call-pacer.js';
+import type { ThrottleBackoffOptions } from '../health/call-pacer.js';
 import type { Runtime } from '../runtime.js';
 
 /** The state that the sources of one sweep share. */
@@ -20,7 +20,7 @@ export interface SweepRun {
 }
 
 /** The result of one source. */
-export interface SourceReading<Value> extends HealthReadAttempt {
+export interface SweepReadResult<Value> extends HealthReadAttempt {
   readonly value?: Value;
 }
 
@@ -29,10 +29,10 @@ const DEADLINE_MS = 39_000;
 const LAST_CALL_MS = 35_000;
 const PAUSE_MS = 1_000;
 
-export const sweepCallPace = (
+export const sweepThrottleBackoffOptions = (
   { now, ...run }: Pick<SweepRun, 'now' | 'lastCallMs'>,
   lastCallMs = run.lastCallMs ?? LAST_CALL_MS,
-): Required<CallPace> => ({
+): Required<ThrottleBackoffOptions> => ({
   pauseMs: PAUSE_MS,
   retryUntil: now + lastCallMs,
   until: now + lastCallMs,
@@ -42,7 +42,7 @@ export const sweepCallPace = (
  * Awaits one step of the sweep.
  * @throws {UnansweredError} at the deadline of the sweep's sources.
  */
-export const beforeSweepDeadline = <Value>(
+export const awaitWithinSweepDeadline = <Value>(
   { runtime, now }: Pick<SweepRun, 'runtime' | 'now'>,
   step: string,
   work: Promise<Value>,
@@ -54,9 +54,9 @@ export const runIsolatedStep = async <Value>(
   step: string,
   work: () => Promise<Value>,
   group?: GroupId,
-): Promise<SourceReading<Value>> => {
+): Promise<SweepReadResult<Value>> => {
   try {
-    return { value: await beforeSweepDeadline(run, step, work()) };
+    return { value: await awaitWithinSweepDeadline(run, step, work()) };
   } catch (error) {
     reportSweepError(run, step, error, group);
     return { unread: healthReadFailureOf(error) };

@@ -1,7 +1,7 @@
 import { scheduledEventsDigest } from '../../core/member/scheduled-event.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { WakeRequest } from '../../ports/outbox.js';
-import { isWarmInstance, type ProviderSources } from './sweep-provider.js';
+import { isWarmInstance, type ProviderSweepReads } from './sweep-provider.js';
 import { isIntervalDue, type SweepRun } from './sweep-run.js';
 
 const EVERY_SECONDS = 3_600;
@@ -10,7 +10,7 @@ const EVERY_SECONDS = 3_600;
 export const wakesForScheduledEvents = async (
   { runtime, now }: SweepRun,
   groups: readonly GroupSummary[],
-  ec2: ProviderSources,
+  ec2: ProviderSweepReads,
 ): Promise<readonly WakeRequest[]> => {
   if (!isIntervalDue(EVERY_SECONDS, now)) return [];
   const watched = groups.filter(

@@ -2,15 +2,15 @@ import { ThrottledError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { TargetGroups } from '../../ports/target-groups.js';
-import { type CallPace, type CallPacer, callPacer } from '../health/call-pacer.js';
+import { type CallPacer, createCallPacer, type ThrottleBackoffOptions } from '../health/call-pacer.js';
 import { readTargetGroup, type TargetGroupReadings } from '../health/read-target-groups.js';
 import {
-  beforeSweepDeadline,
+  awaitWithinSweepDeadline,
   isHealthCheckSweep,
   memoizedByKey,
-  type SourceReading,
+  type SweepReadResult,
   type SweepRun,
-  sweepCallPace,
+  sweepThrottleBackoffOptions,
 } from './sweep-run.js';
 
 /**
@@ -31,11 +31,11 @@ const balancerLookups = new WeakMap<
 >();
 
 /** The load balancers' API for one sweep. Its reads of health and of loads share one rate. */
-export const pacedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): TargetGroups => {
+export const rateLimitedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): TargetGroups => {
   const { clock, targetGroups } = run.runtime;
   let lastTurn = Number.NEGATIVE_INFINITY;
-  const withinShare = (pace: Required<CallPace>): CallPacer => {
-    const paced = callPacer(clock, pace);
+  const withinShare = (pace: Required<ThrottleBackoffOptions>): CallPacer => {
+    const paced = createCallPacer(clock, pace);
     return (call) =>
       paced(async () => {
         const turn = Math.max(lastTurn, clock.now() - ELB_READ_BURST * GAP_MS) + GAP_MS;
@@ -45,14 +45,17 @@ export const pacedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): Targe
         return call();
       });
   };
-  const [health, lookUp] = [withinShare(sweepCallPace(run)), withinShare(sweepCallPace(run, LAST_LOOKUP_MS))];
+  const [health, lookUp] = [
+    withinShare(sweepThrottleBackoffOptions(run)),
+    withinShare(sweepThrottleBackoffOptions(run, LAST_LOOKUP_MS)),
+  ];
   const known = balancerLookups.get(targetGroups) ?? new Map<string, never>();
   balancerLookups.set(targetGroups, known);
   let count = 0;
   return {
     ...targetGroups,
     health: (arn) =>
-      beforeSweepDeadline(
+      awaitWithinSweepDeadline(
         run,
         'read target health',
         health(() => targetGroups.health(arn)),
@@ -69,14 +72,14 @@ export const pacedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): Targe
   };
 };
 
-export const sweptTargetGroupsOf = ({ watch, status }: GroupSummary): readonly string[] =>
+export const targetGroupArnsToSweep = ({ watch, status }: GroupSummary): readonly string[] =>
   watch === 'watched' ? (status.targetGroups ?? []) : [];
 
 /** Reads each target group once, first for the groups that have waited longest. A group that is not due gets no reading. */
-export const sweepTargetGroups = (
+export const startTargetGroupReads = (
   run: SweepRun,
   groups: readonly GroupSummary[],
-): ((group: GroupSummary) => Promise<SourceReading<TargetGroupReadings> | undefined>) => {
+): ((group: GroupSummary) => Promise<SweepReadResult<TargetGroupReadings> | undefined>) => {
   const read = memoizedByKey(
     async (arn: string) => [arn, await readTargetGroup(run.runtime.targetGroups, arn)] as const,
   );
@@ -90,10 +93,10 @@ export const sweepTargetGroups = (
     const due = groups
       .filter((group) => isHealthCheckSweep(run) || lagOf(group)?.throttled)
       .sort((one, other) => waitsSince(one) - waitsSince(other));
-    return new Map(due.map((group) => [group.id, sweptTargetGroupsOf(group).map(read)]));
+    return new Map(due.map((group) => [group.id, targetGroupArnsToSweep(group).map(read)]));
   });
   return async (group) => {
-    if (sweptTargetGroupsOf(group).length === 0) return {};
+    if (targetGroupArnsToSweep(group).length === 0) return {};
     const reads = (await started).get(group.id);
     if (reads === undefined) return undefined;
     const value = new Map(await Promise.all(reads));

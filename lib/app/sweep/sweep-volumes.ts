@@ -1,14 +1,14 @@
-import { storedImpairedVolumeMembers } from '../../core/volumes/impaired-volumes.js';
+import { impairedVolumeMembersToStore } from '../../core/volumes/impaired-volumes.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { WakeRequest } from '../../ports/outbox.js';
-import { isHealthCheckedInstance, type ProviderSources } from './sweep-provider.js';
+import { isHealthCheckedInstance, type ProviderSweepReads } from './sweep-provider.js';
 import { isHealthCheckSweep, type SweepRun } from './sweep-run.js';
 
 /** Reads EC2's check of the attached volumes, if any group has `Volumes`. @returns wakes for the groups whose status differs from it. */
 export const wakesForImpairedVolumes = async (
   run: SweepRun,
   groups: readonly GroupSummary[],
-  ec2: ProviderSources,
+  ec2: ProviderSweepReads,
 ): Promise<readonly WakeRequest[]> => {
   const withVolumes = groups.filter(
     ({ watch, status }) => watch === 'watched' && status.volumes !== undefined,
@@ -24,7 +24,7 @@ export const wakesForImpairedVolumes = async (
   await ec2.statusChecks?.catch(() => undefined);
   const impaired = await run.runtime.instances.withImpairedVolumes(withVolumes.flatMap(membersOf));
   return withVolumes.flatMap((group): WakeRequest | [] => {
-    const found = storedImpairedVolumeMembers(membersOf(group).filter((id) => impaired.has(id)));
+    const found = impairedVolumeMembersToStore(membersOf(group).filter((id) => impaired.has(id)));
     if (found.join() === (group.status.impairedVolumes ?? []).join()) return [];
     // This pass may hold the lease when the wake for a failed host arrives, so it checks health too.
     return { group: group.id, readsScheduled: true, impaired: 'changed' };

@@ -7,12 +7,12 @@ import { dueLaunchChecks } from '../launch-check/due-launch-checks.js';
 import type { Runtime } from '../runtime.js';
 import { findOrphans } from './find-orphans.js';
 import { recordSweepFailure } from './record-failure.js';
-import { type GroupReadings, startSweepSources } from './sources.js';
-import { followedLoadOf, loadServicesKey } from './sweep-loads.js';
-import { publishFleetMetrics, stateOfSummary } from './sweep-metrics.js';
-import { isHealthCheckedInstance, type ProviderSources, startProviderReads } from './sweep-provider.js';
+import { type SweepReadingsOfGroup, startSweepReads } from './sources.js';
+import { loadServicesKey, trackedLoadOfGroup } from './sweep-loads.js';
+import { groupStateOfSummary, publishFleetMetrics } from './sweep-metrics.js';
+import { isHealthCheckedInstance, type ProviderSweepReads, startProviderReads } from './sweep-provider.js';
 import {
-  beforeSweepDeadline,
+  awaitWithinSweepDeadline,
   memoizedByKey,
   reportSweepError,
   runIsolatedStep,
@@ -20,10 +20,10 @@ import {
   sweepIntervalMs,
 } from './sweep-run.js';
 import { wakesForScheduledEvents } from './sweep-scheduled.js';
-import { pacedTargetGroups, sweptTargetGroupsOf } from './sweep-targets.js';
+import { rateLimitedTargetGroups, targetGroupArnsToSweep } from './sweep-targets.js';
 import { wakesForImpairedVolumes } from './sweep-volumes.js';
-import { wakeNeededBy } from './wake-for.js';
-import { wakeSender } from './wake-sender.js';
+import { reconcileRequestForGroup } from './wake-for.js';
+import { createBatchingWakeSender } from './wake-sender.js';
 
 export interface SweepResult {
   readonly groups: number;
@@ -48,7 +48,7 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
     runtime.store.checkLog(),
   );
   const run: SweepRun = {
-    runtime: { ...runtime, targetGroups: pacedTargetGroups({ runtime, now }) },
+    runtime: { ...runtime, targetGroups: rateLimitedTargetGroups({ runtime, now }) },
     now,
     errors,
     earlier: log.then(({ value }) => new Map(value?.groups.map((it) => [it.id, it]))),
@@ -63,8 +63,8 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
       swept.filter(({ status }) => status.instancePlugin === plugin),
     ),
   );
-  const sourcesOf = startSweepSources(run, swept);
-  const sendWake = wakeSender(runtime.wakes);
+  const sourcesOf = startSweepReads(run, swept);
+  const sendWake = createBatchingWakeSender(runtime.wakes);
   const sent: Promise<unknown>[] = [];
   const wake = (it: WakeRequest) => void sent.push(sendWake(it).catch((error) => errors.push(error)));
 
@@ -117,14 +117,14 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
 /** Whether the fields that are read for all groups together are intact, so that a damaged item cannot fail the others. */
 const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
   try {
-    const load = followedLoadOf(group);
-    stateOfSummary(group, run.now);
+    const load = trackedLoadOfGroup(group);
+    groupStateOfSummary(group, run.now);
     if (load !== undefined) loadServicesKey(load);
     const lists = [
       group.impaired,
       group.foreign,
       group.status.reasons,
-      sweptTargetGroupsOf(group),
+      targetGroupArnsToSweep(group),
       load?.rules ?? [],
     ];
     if (!lists.every(Array.isArray)) throw new TypeError('its item lacks a list');
@@ -141,11 +141,11 @@ const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
 const followGroup = async (
   run: SweepRun,
   group: GroupSummary,
-  sources: readonly Promise<GroupReadings>[],
+  sources: readonly Promise<SweepReadingsOfGroup>[],
   hintWait: Promise<void>,
   send: (wake: WakeRequest) => void,
-): Promise<GroupReadings> => {
-  const readings: GroupReadings = {};
+): Promise<SweepReadingsOfGroup> => {
+  const readings: SweepReadingsOfGroup = {};
   const pending = new Set<Promise<unknown>>();
   for (const source of sources) {
     const merged: Promise<unknown> = source.then(
@@ -171,10 +171,10 @@ const followGroup = async (
 const safeWakeFor = (
   run: SweepRun,
   group: GroupSummary,
-  readings: GroupReadings,
+  readings: SweepReadingsOfGroup,
 ): WakeRequest | undefined => {
   try {
-    return wakeNeededBy(run, group, readings);
+    return reconcileRequestForGroup(run, group, readings);
   } catch (error) {
     reportSweepError(run, 'compare the group', error, group.id);
     return { group: group.id };
@@ -184,14 +184,14 @@ const safeWakeFor = (
 /** Stores when EC2 showed the fleet, or why it did not. */
 const recordListing = async (
   run: SweepRun,
-  { listing, statusChecks }: ProviderSources,
+  { listing, statusChecks }: ProviderSweepReads,
   wakesSent: () => Promise<unknown>,
 ): Promise<void> => {
   let isListed: true | undefined;
   try {
-    await beforeSweepDeadline(run, 'list instances', listing);
+    await awaitWithinSweepDeadline(run, 'list instances', listing);
     isListed = true;
-    if (statusChecks !== undefined) await beforeSweepDeadline(run, 'read status checks', statusChecks);
+    if (statusChecks !== undefined) await awaitWithinSweepDeadline(run, 'read status checks', statusChecks);
   } catch (error) {
     return recordSweepFailure(run.runtime, error, run.now, isListed);
   }

@@ -53,7 +53,7 @@ export const postgresGaugesView = ({ disks, isSynchronous, lagBytes }: MemberGau
 });
 
 /** A running member of a lost quorum. */
-export interface SurvivorView {
+export interface RecoveryCandidateView {
   readonly ID: string;
   /** A `learner` has never voted, and `none` has no usable data. */
   readonly Role: 'voter' | 'learner' | 'none' | 'unknown';

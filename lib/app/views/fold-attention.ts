@@ -1,16 +1,18 @@
 import { isSharedCause } from '../../core/problem/cause.js';
-import { mergeEntriesOfSameCall, withFailingCalls } from '../failures/fold-calls.js';
+import { appendFailingCallsToProblem, mergeProblemsOfSameAwsCall } from '../failures/fold-calls.js';
 import type { AttentionItem } from './attention.js';
 
 /** One cause, as `holdfast status` and the console show it. Its text and its steps are those of its first group. */
-export interface AttentionEntry extends AttentionItem {
+export interface MergedAttentionItem extends AttentionItem {
   readonly Groups: readonly string[];
   /** The names of the other problems that the cause explains. */
   readonly Consequences: readonly string[];
 }
 
 /** Folds items that are sorted by urgency into one entry for each cause. An entry has the place and the level of its worst item. */
-export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly AttentionEntry[] => {
+export const mergeAttentionItemsByCause = (
+  items: readonly AttentionItem[],
+): readonly MergedAttentionItem[] => {
   const byCause = new Map<string, [AttentionItem, ...AttentionItem[]]>();
   const problems = new Set(items.filter(({ Name }) => Name === 'frozen').map(keyOf));
   // A freeze that blocks some work is shown as the problem `frozen`.
@@ -20,7 +22,7 @@ export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly 
     if (same === undefined) byCause.set(keyOf(item), [item]);
     else same.push(item);
   }
-  return mergeEntriesOfSameCall([...byCause.values()]).map((same) => {
+  return mergeProblemsOfSameAwsCall([...byCause.values()]).map((same) => {
     const root =
       same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Call === undefined) ?? same[0];
     const isOfWorkers = (it: AttentionItem) =>
@@ -28,7 +30,7 @@ export const foldAttentionByCause = (items: readonly AttentionItem[]): readonly 
     const nameOf = (it: AttentionItem) => (isOfWorkers(it) ? `${it.Name} in ${it.Group}` : it.Name);
     const Until = same.find((it) => it.Until)?.Until;
     return {
-      ...withFailingCalls(withJointRollback(root, same), same),
+      ...appendFailingCallsToProblem(withJointRollback(root, same), same),
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
       Groups: [

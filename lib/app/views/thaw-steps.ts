@@ -1,12 +1,12 @@
-import { inspectStep, thawStep } from '../../core/state/advice/step.js';
+import { adviceToEndFreeze, adviceToInspect } from '../../core/state/advice/step.js';
 import { truncatedListText } from '../../core/text/first-of.js';
 import type { GroupSummaryView, ProblemView } from './api-views.js';
-import { commandsAmongSteps, stepView } from './problem-views.js';
+import { adviceStepView, commandsAmongSteps } from './problem-views.js';
 
 const MAX_NAMED_FROZEN_GROUPS = 8;
 
 /** The steps that end a freeze of these groups, if it keeps members from termination. Without `id`, it is the fleet's. */
-export const riskyThawSteps = (
+export const adviceForRiskyUnfreeze = (
   groups: readonly GroupSummaryView[],
   id?: string,
 ): Pick<ProblemView, 'Steps' | 'Next'> | undefined => {
@@ -14,8 +14,8 @@ export const riskyThawSteps = (
   if (keeping[0] === undefined) return undefined;
   const members = keeping.map(({ ID, State }) => `${State.KeptByFreeze} in ${ID}`);
   const Steps = [
-    inspectStep(`group describe ${keeping[0].ID}`, 'shows its instances and what it waits for'),
-    thawStep(id, truncatedListText(members, MAX_NAMED_FROZEN_GROUPS)),
-  ].map(stepView);
+    adviceToInspect(`group describe ${keeping[0].ID}`, 'shows its instances and what it waits for'),
+    adviceToEndFreeze(id, truncatedListText(members, MAX_NAMED_FROZEN_GROUPS)),
+  ].map(adviceStepView);
   return { Steps, Next: commandsAmongSteps(Steps) };
 };

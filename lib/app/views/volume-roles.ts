@@ -30,7 +30,7 @@ const isNeverRestored = (volume: VolumeDescription, recorded: readonly VolumeRec
   isPendingVolume(volume) && !recorded.some(({ id }) => id === volume.id);
 
 /** A group's volumes without copies, those that a restore has replaced, and those that it has not put in service. */
-export const petVolumes = (
+export const volumesInUseByPets = (
   all: readonly VolumeDescription[],
   recorded: readonly VolumeRecord[] = [],
 ): readonly VolumeDescription[] =>

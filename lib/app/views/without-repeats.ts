@@ -2,18 +2,18 @@
 
 import type { StatusLine } from '../../core/state/status-line.js';
 import { containsMessage, withoutLabel } from '../../core/text/repeats.js';
-import type { GroupView, WaitView } from './api-views.js';
+import type { GroupView, PostponedWorkView } from './api-views.js';
 import { groupProblemItems } from './attention.js';
-import { foldAttentionByCause } from './fold-attention.js';
+import { mergeAttentionItemsByCause } from './fold-attention.js';
 import { statusLinesOfView } from './state-views.js';
 import { waitsToShow } from './wait-views.js';
 
 /** Whether a cause is long enough to be replaced by a reference. A shorter one is easier to read again. */
-export const isWorthAReference = (cause: string): boolean => cause.length > 24;
+export const isCauseLongEnoughToReference = (cause: string): boolean => cause.length > 24;
 
 interface UnrepeatedDetails {
   readonly lines: readonly StatusLine[];
-  readonly waits: readonly WaitView[];
+  readonly waits: readonly PostponedWorkView[];
   /** Refers to the problem that gives this cause, if one does. */
   readonly referenceTo: (cause: string) => string | undefined;
   /** Replaces the causes in a text by references. */
@@ -21,18 +21,19 @@ interface UnrepeatedDetails {
 }
 
 /** The lines and waits that add to the group's problems. `listed` has the health reasons that the view shows beside the instances. */
-export const withoutRepeatedCauses = (
+export const deduplicateStatusDetails = (
   group: GroupView,
   listed: ReadonlySet<string | undefined> = new Set(),
 ): UnrepeatedDetails => {
   const { Waits = [], Converged, Breaker, Rollout, Instances } = group;
-  const problems = foldAttentionByCause(groupProblemItems(group));
+  const problems = mergeAttentionItemsByCause(groupProblemItems(group));
   const referenceTo = (cause: string) => {
-    const problem = isWorthAReference(cause) && problems.find(({ Cause }) => containsMessage(Cause, cause));
+    const problem =
+      isCauseLongEnoughToReference(cause) && problems.find(({ Cause }) => containsMessage(Cause, cause));
     return problem ? `see "${problem.Name}"` : undefined;
   };
   const reasons = [...new Set(Instances.flatMap(({ Reason }) => Reason ?? []))].filter(
-    (it) => isWorthAReference(it) && (listed.has(it) || referenceTo(it)),
+    (it) => isCauseLongEnoughToReference(it) && (listed.has(it) || referenceTo(it)),
   );
   const causes = [
     ...problems.map(({ Cause }) => Cause),
@@ -56,7 +57,7 @@ export const withoutRepeatedCauses = (
   const lines = statusLinesOfView(group).filter(
     ({ text }) => !problems.some(({ Cause }) => containsMessage(Cause, text)),
   );
-  const linesFor = ({ Why }: WaitView) =>
+  const linesFor = ({ Why }: PostponedWorkView) =>
     lines.filter(({ kind, text }) => kind === 'skipped' && containsMessage(text, Why));
   // One wait stands for the lines of all its members.
   const adding = waitsToShow(Waits, Converged);

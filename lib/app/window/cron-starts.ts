@@ -1,6 +1,6 @@
 import { CronPattern } from 'croner';
 import type { Instant } from '../../core/base/ids.js';
-import { zoneOffset } from './zone-offset.js';
+import { utcOffsetFunctionForZone } from './zone-offset.js';
 
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
@@ -26,7 +26,7 @@ interface ChangeRule {
 }
 
 /** The start times of a cron expression in a time zone. A day is given as the UTC midnight of its date. */
-export interface CronStarts {
+export interface ParsedCronSchedule {
   /** The minutes of the day, ascending, 0 to 1,439; the same on every day that `isOn`. */
   readonly minutes: readonly number[];
   isOn(day: Instant): boolean;
@@ -38,7 +38,7 @@ export interface CronStarts {
   timesOn(day: Instant, rule?: ChangeRule): readonly { readonly at: Instant; readonly wall: number }[];
 }
 
-const cronStartsCache = new Map<string, CronStarts>();
+const cronStartsCache = new Map<string, ParsedCronSchedule>();
 
 /**
  * Parses a cron expression of five fields. The result is cached, as a pass needs the same few again and again.
@@ -48,16 +48,16 @@ const cronStartsCache = new Map<string, CronStarts>();
  * other expression, a skipped time is left out, and a repeated time starts twice.
  * @throws {TypeError} when croner does not understand the expression; {RangeError} for an unknown zone.
  */
-export const cronStarts = (cron: string, timeZone: string): CronStarts => {
+export const parseCronSchedule = (cron: string, timeZone: string): ParsedCronSchedule => {
   const key = `${timeZone} ${cron}`;
   const starts = cronStartsCache.get(key) ?? parseCronStarts(cron, timeZone);
   cronStartsCache.set(key, starts);
   return starts;
 };
 
-const parseCronStarts = (cron: string, timeZone: string): CronStarts => {
+const parseCronStarts = (cron: string, timeZone: string): ParsedCronSchedule => {
   const pattern = new CronPattern(cron, timeZone, { mode: '5-part', fixedTimeRule: 'no-wildcard' });
-  const offset = zoneOffset(timeZone);
+  const offset = utcOffsetFunctionForZone(timeZone);
   const minutes = Array.from({ length: 1440 }, (_, minute) => minute).filter(
     (minute) => pattern.hour[Math.floor(minute / 60)] && pattern.minute[minute % 60],
   );

@@ -1,7 +1,7 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
 import { maintenanceWindowState } from './maintenance.js';
-import { zoneOffset } from './zone-offset.js';
+import { utcOffsetFunctionForZone } from './zone-offset.js';
 
 /**
  * When voluntary disruption is allowed next, or until when it is, in the zone of that window and in UTC; `undefined` without
@@ -24,7 +24,7 @@ export const explainMaintenanceWindow = (
 
 const timesOf = (at: Instant, timeZone: string): string => {
   const utc = minuteOf(at);
-  const local = minuteOf(at + zoneOffset(timeZone)(at));
+  const local = minuteOf(at + utcOffsetFunctionForZone(timeZone)(at));
   if (local === utc) return `${utc} UTC`;
   const [day = '', time = ''] = utc.split(' ');
   return `${local} ${timeZone} (${local.startsWith(day) ? time : utc} UTC)`;

@@ -1,9 +1,9 @@
 import type { Instant } from '../../core/base/ids.js';
 import {
-  type CronStarts,
-  cronStarts,
   DAY_MS,
   MINUTE_MS,
+  type ParsedCronSchedule,
+  parseCronSchedule,
   utcMidnightOf,
   type WindowSpan,
 } from './cron-starts.js';
@@ -16,8 +16,8 @@ interface WindowEdge {
 }
 
 interface WindowCrons {
-  readonly starts: CronStarts;
-  readonly ends: CronStarts;
+  readonly starts: ParsedCronSchedule;
+  readonly ends: ParsedCronSchedule;
   /** The edges of an ordinary day, from its midnight, by whether it has starts (1) and ends (2). */
   readonly ordinary: readonly (readonly WindowEdge[])[];
 }
@@ -31,8 +31,8 @@ const cronsOf = (cron: string, until: string, timeZone: string): WindowCrons => 
   const key = `${timeZone} ${cron} - ${until}`;
   const known = windowCronsCache.get(key);
   if (known !== undefined) return known;
-  const [starts, ends] = [cronStarts(cron, timeZone), cronStarts(until, timeZone)];
-  const edgesOf = ({ minutes }: CronStarts, opens: boolean): readonly WindowEdge[] =>
+  const [starts, ends] = [parseCronSchedule(cron, timeZone), parseCronSchedule(until, timeZone)];
+  const edgesOf = ({ minutes }: ParsedCronSchedule, opens: boolean): readonly WindowEdge[] =>
     minutes.map((minute) => ({ at: minute * MINUTE_MS, wall: minute, opens }));
   const [opening, closing] = [edgesOf(starts, true), edgesOf(ends, false)];
   const crons = {

@@ -1,10 +1,10 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { MaintenanceWindow } from '../../core/spec/group-spec.js';
 import {
-  type CronStarts,
-  cronStarts,
   DAY_MS,
   MINUTE_MS,
+  type ParsedCronSchedule,
+  parseCronSchedule,
   utcMidnightOf,
   type WindowSpan,
 } from './cron-starts.js';
@@ -21,7 +21,7 @@ export function* windowSpans(
 ): Generator<WindowSpan> {
   if (window.until !== undefined)
     return yield* spansUntilCron({ ...window, until: window.until }, from, until);
-  const starts = cronStarts(window.cron, window.timeZone);
+  const starts = parseCronSchedule(window.cron, window.timeZone);
   const length = window.durationSeconds * 1000;
   const runs = runsOf(starts.minutes, length / MINUTE_MS);
   let span: WindowSpan | undefined;
@@ -54,7 +54,7 @@ const runsOf = (starts: readonly number[], length: number): readonly StartSeries
 };
 
 const runsOn = (
-  starts: CronStarts,
+  starts: ParsedCronSchedule,
   runs: readonly StartSeries[],
   day: Instant,
   length: number,

@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
  * How many milliseconds the clocks of an IANA zone are ahead of UTC at an instant; negative in the west. About 2 µs a call.
  * @throws {RangeError} when the runtime does not know the zone.
  */
-export const zoneOffset = (timeZone: string): ((at: Instant) => number) => {
+export const utcOffsetFunctionForZone = (timeZone: string): ((at: Instant) => number) => {
   const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
   return (at) => {
     // "GMT+10:30"; "GMT" alone is no offset.

@@ -1,23 +1,23 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { markFailedCall } from '../../core/base/failed-call.js';
+import { tagErrorWithIamAction } from '../../core/base/failed-call.js';
 import { iamAction } from '../../core/base/iam-action.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { ControlPlaneFailure } from '../../core/state/failure.js';
 import type { TimerClock } from '../../ports/clock.js';
-import type { AwsCallOutcomes, FailureWatch } from '../../ports/failure-watch.js';
+import type { AwsCallMonitor, AwsCallOutcomes } from '../../ports/failure-watch.js';
 import { callErrorMessage, callFailureKindOf, isExpectedRefusal, wholeBatchError } from './call-errors.js';
 import {
   CallAbandonedError,
-  HANGS_AFTER_MS,
-  type TimeoutLimit,
-  timeoutLimit,
+  createHangingServiceGuard,
+  HANGING_CALL_THRESHOLD_MS,
+  type HangingServiceGuard,
   type WatchedSdkCall,
 } from './timeout-limit.js';
 
 /** The state of one invocation. The maps are keyed by action. */
 interface Scope {
   readonly clock: TimerClock;
-  readonly limit: TimeoutLimit;
+  readonly limit: HangingServiceGuard;
   readonly answered: Set<string>;
   readonly failed: Map<string, ControlPlaneFailure>;
   readonly reported: Map<string, ControlPlaneFailure>;
@@ -43,7 +43,10 @@ const MAX_SDK_CAUSE_DEPTH = 5;
  * Records the failures of these clients' calls. Middleware that was added earlier, such as the rate limit of EC2 calls, wraps this
  * one and is not watched.
  */
-export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock): FailureWatch => {
+export const watchSdkClientsForFailures = (
+  clients: readonly SdkClient[],
+  clock: TimerClock,
+): AwsCallMonitor => {
   for (const client of clients) {
     const { middlewareStack: stack } = client;
     stack.add(middleware(client, watchCall), {
@@ -62,7 +65,7 @@ export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock
   const suspects = new Map<string, Instant>();
   return {
     during: async (deadline, work) => {
-      const limit = timeoutLimit(clock, deadline, suspects);
+      const limit = createHangingServiceGuard(clock, deadline, suspects);
       const scope: Scope = {
         clock,
         limit,
@@ -143,7 +146,7 @@ const note = (
   if (error === undefined) return void answered.add(action);
   const failure = { action, kind: callFailureKindOf(error), message: callErrorMessage(error) };
   thrownBy.set(error, failure);
-  markFailedCall(error, action);
+  tagErrorWithIamAction(error, action);
   // A denied dry run is a valid result, so it is not recorded as a failure.
   if (input.DryRun || input.InvocationType === 'DryRun') return;
   if (isExpectedRefusal(action, error)) answered.add(action);
@@ -157,7 +160,7 @@ const note = (
 const outcomesOf = ({ clock, group, answered, failed, reported, pending }: Scope): AwsCallOutcomes => {
   const now = clock.now();
   const abandoned = [...pending]
-    .filter(({ since }) => now - since >= HANGS_AFTER_MS)
+    .filter(({ since }) => now - since >= HANGING_CALL_THRESHOLD_MS)
     .map(
       ({ action, since }): ControlPlaneFailure => ({
         action,

@@ -6,7 +6,7 @@ interface SdkCommand {
  * Keeps the SDK from retrying a command after a timeout, since the first attempt may have taken effect. The SDK retries errors by
  * name and code, and `AbortError` is not among them (`isTransientError` in `@smithy/core`).
  */
-export const withoutTimeoutRetry = <Command extends SdkCommand>(command: Command): Command => {
+export const disableRetryAfterTimeout = <Command extends SdkCommand>(command: Command): Command => {
   command.middlewareStack.add(
     (next: (called: unknown) => Promise<unknown>) => (called: unknown) =>
       next(called).catch((error: unknown) => {

@@ -13,7 +13,7 @@ export interface WatchedSdkCall {
  * A call that stays unanswered for this long counts as hanging. One that fails sooner, as after a reset connection, is cheap to
  * retry.
  */
-export const HANGS_AFTER_MS = 2_000;
+export const HANGING_CALL_THRESHOLD_MS = 2_000;
 /** After a timeout, a service's reads get only `HANGS_AFTER_MS` for this long. */
 const SUSPECT_MS = 120_000;
 /** The services whose timeouts are never shortened. No pass works without them, and a launch takes seconds. */
@@ -23,7 +23,7 @@ const QUEUED_INVOKE_MS = 10_000;
 /** The time that a function reserves before its deadline, to report that a function it invoked has not answered. */
 const REPORT_MS = 2_000;
 
-export interface TimeoutLimit {
+export interface HangingServiceGuard {
   /** Returns the earlier timeout error if this call must be skipped because of it. */
   skips(call: WatchedSdkCall): Error | undefined;
   send<T>(call: WatchedSdkCall, next: () => Promise<T>): Promise<T>;
@@ -33,11 +33,11 @@ export interface TimeoutLimit {
  * Keeps one invocation from waiting twice for a service that hangs. `suspects` holds, for each service, the time until which its
  * timeouts are shortened. That map outlives the invocation.
  */
-export const timeoutLimit = (
+export const createHangingServiceGuard = (
   clock: TimerClock,
   deadline: Instant,
   suspects: Map<string, Instant>,
-): TimeoutLimit => {
+): HangingServiceGuard => {
   const timeouts = new Map<string, Map<string, Error>>();
   const skips = (call: WatchedSdkCall) => {
     const known = timeouts.get(call.service);
@@ -51,7 +51,7 @@ export const timeoutLimit = (
       isReadOnlyAction(call.action) &&
       !ALWAYS_AWAITED.has(call.service)
     )
-      return HANGS_AFTER_MS;
+      return HANGING_CALL_THRESHOLD_MS;
     return call.service === 'Lambda' ? QUEUED_INVOKE_MS : undefined;
   };
   return {
@@ -66,10 +66,10 @@ export const timeoutLimit = (
           error instanceof CallAbandonedError ||
           (error instanceof Error &&
             callFailureKindOf(error) === 'unanswered' &&
-            clock.now() - start >= HANGS_AFTER_MS);
+            clock.now() - start >= HANGING_CALL_THRESHOLD_MS);
         if (hangs && !awaitsFunction(call)) {
           timeouts.set(call.service, new Map(timeouts.get(call.service)).set(call.action, error));
-          if (ms !== HANGS_AFTER_MS) suspects.set(call.service, clock.now() + SUSPECT_MS);
+          if (ms !== HANGING_CALL_THRESHOLD_MS) suspects.set(call.service, clock.now() + SUSPECT_MS);
         }
         throw error;
       }

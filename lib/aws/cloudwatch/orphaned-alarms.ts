@@ -1,7 +1,7 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { CloudWatchClient, DeleteAlarmsCommand, DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 
-export interface OrphanedAlarms {
+export interface OrphanedAlarmRemover {
   /**
    * Whether the stack is removing its control plane, by its own deletion or in the cleanup of an update. A rollback
    * does not count, because it removes only resources that were never used.
@@ -32,7 +32,10 @@ export const orphanedAlarmsClients = (): OrphanedAlarmsClients => ({
 });
 
 /** Removes the alarms of groups, which are in no template, when their control plane is deleted. */
-export const orphanedAlarms = ({ cloudformation, cloudwatch }: OrphanedAlarmsClients): OrphanedAlarms => ({
+export const createOrphanedAlarmRemover = ({
+  cloudformation,
+  cloudwatch,
+}: OrphanedAlarmsClients): OrphanedAlarmRemover => ({
   isGivenUp: async (stackId, abortSignal) => {
     const { Stacks = [] } = await cloudformation.send(new DescribeStacksCommand({ StackName: stackId }), {
       abortSignal,
@@ -59,7 +62,7 @@ export const orphanedAlarms = ({ cloudformation, cloudwatch }: OrphanedAlarmsCli
  * @returns the reason for a failure, or `undefined` on success. A failed deletion can be retried.
  */
 export async function removeAlarmsIfOrphaned(
-  alarms: OrphanedAlarms,
+  alarms: OrphanedAlarmRemover,
   stackId: string,
   prefix: string,
   signal: AbortSignal,

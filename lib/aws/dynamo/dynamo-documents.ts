@@ -4,13 +4,13 @@ import { TABLE_KEYS } from '../../core/deployment.js';
 import type { Evacuation } from '../../core/group/evacuation.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
-import type { FleetRecord, GroupStore, StoredTrust } from '../../ports/group-store.js';
+import type { FleetRecord, GroupStore, StoredTrustedSigners } from '../../ports/group-store.js';
 import type { LaunchRequest } from '../../ports/instance-provider.js';
 import { damagedItemErrorOf, parseJsonAttribute, REQUIRED_SPEC_ATTRIBUTES } from './dynamo-damage.js';
 import { isConditionFailure, newerSchemaError } from './dynamo-errors.js';
 import {
   FLEET_KEY,
-  LAST_SEEN_KEY,
+  FLEET_LAST_OBSERVED_KEY,
   launchItemKey,
   specKey,
   type TableKey,
@@ -84,7 +84,7 @@ export function dynamoDocuments(table: DynamoTable): Documents {
       return item && (parsed(item) as LaunchRequest);
     },
     trust: async () =>
-      (await table.get(TRUSTED_SIGNERS_KEY, 'the trusted keys'))?.trust as StoredTrust | undefined,
+      (await table.get(TRUSTED_SIGNERS_KEY, 'the trusted keys'))?.trust as StoredTrustedSigners | undefined,
     putTrust: async (trust) => {
       await table.put(TRUSTED_SIGNERS_KEY, { trust });
     },
@@ -105,14 +105,14 @@ export function dynamoDocuments(table: DynamoTable): Documents {
     putShortages: (shortages) => setOfFleet({ shortages: shortages.length === 0 ? undefined : shortages }),
     putQuotaRefusals: (quotaRefusals) => setOfFleet({ quotaRefusals }),
     seenAt: async () => {
-      const item = await table.get(LAST_SEEN_KEY, 'what was last seen');
+      const item = await table.get(FLEET_LAST_OBSERVED_KEY, 'what was last seen');
       return typeof item?.at === 'number' ? item.at : undefined;
     },
     putSeenAt: async (at, failure) => {
-      await table.put(LAST_SEEN_KEY, { at, ...(failure && { failure }) });
+      await table.put(FLEET_LAST_OBSERVED_KEY, { at, ...(failure && { failure }) });
     },
     sweepFailure: async () =>
-      (await table.get(LAST_SEEN_KEY, 'what was last seen'))?.failure as SweepFailure | undefined,
+      (await table.get(FLEET_LAST_OBSERVED_KEY, 'what was last seen'))?.failure as SweepFailure | undefined,
   };
 }
 

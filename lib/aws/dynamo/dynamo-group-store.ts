@@ -2,19 +2,19 @@ import { randomUUID } from 'node:crypto';
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { SCHEMA_VERSION } from '../../core/group/new-group.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { dynamoCheckLog } from './dynamo-check-log.js';
+import { dynamoHealthCheckLogStore } from './dynamo-check-log.js';
 import { dynamoDocuments } from './dynamo-documents.js';
 import { dynamoEvents } from './dynamo-events.js';
 import { dynamoFailureStore } from './dynamo-failures.js';
 import { dynamoGroups } from './dynamo-groups.js';
 import { dynamoInstances } from './dynamo-instances.js';
-import { dynamoLateCommands } from './dynamo-late-commands.js';
+import { dynamoSlowHealthCheckStore } from './dynamo-late-commands.js';
 import { dynamoRateLimits } from './dynamo-lines.js';
-import { dynamoOpenCommits } from './dynamo-open-commits.js';
+import { dynamoUnfinishedCommitStore } from './dynamo-open-commits.js';
 import { dynamoLoadProfiles } from './dynamo-profiles.js';
 import { dynamoRollouts } from './dynamo-rollouts.js';
 import { dynamoTable } from './dynamo-table.js';
-import { dynamoOpenUploads } from './dynamo-uploads.js';
+import { dynamoUnresolvedUploadStore } from './dynamo-uploads.js';
 
 export interface DynamoGroupStoreOptions {
   /** The client must have `removeUndefinedValues`; see `documentClient`. */
@@ -33,14 +33,14 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
     ...dynamoGroups(table, writeId),
     ...dynamoDocuments(table),
     ...dynamoFailureStore(table),
-    ...dynamoCheckLog(table),
+    ...dynamoHealthCheckLogStore(table),
     ...dynamoInstances(table),
     ...dynamoRollouts(table),
     ...dynamoLoadProfiles(table),
     ...dynamoEvents(table, writeId),
-    ...dynamoOpenCommits(table),
-    ...dynamoOpenUploads(table),
-    ...dynamoLateCommands(table),
+    ...dynamoUnfinishedCommitStore(table),
+    ...dynamoUnresolvedUploadStore(table),
+    ...dynamoSlowHealthCheckStore(table),
     ...dynamoRateLimits(table),
   };
 }

@@ -4,7 +4,7 @@ import { TABLE_KEYS } from '../../core/deployment.js';
 import { changesSharedField } from '../../core/group/fields.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { trimToItemLimits } from '../../core/group/item-size.js';
-import type { GroupStore, WriteGuard } from '../../ports/group-store.js';
+import type { GroupStore, GroupWriteCondition } from '../../ports/group-store.js';
 import { damagedItemErrorOf, REQUIRED_SUMMARY_ATTRIBUTES } from './dynamo-damage.js';
 import { isConditionFailure } from './dynamo-errors.js';
 import {
@@ -14,10 +14,10 @@ import {
   summaryFromItem,
   WRITE_ID_ATTRIBUTES,
 } from './dynamo-items.js';
-import { groupKey, LIST_SHARDS } from './dynamo-keys.js';
+import { GROUP_LIST_INDEX_SHARDS, groupKey } from './dynamo-keys.js';
 import type { AttributeUpdate, DynamoTable, TableItem, WriteCondition } from './dynamo-table.js';
 
-type Expected = WriteGuard & { readonly revision?: number };
+type Expected = GroupWriteCondition & { readonly revision?: number };
 
 type Groups = Pick<GroupStore, 'read' | 'list' | 'create' | 'takeLease' | 'update' | 'command' | 'wake'>;
 
@@ -65,7 +65,7 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
     },
     list: async (onDamaged) => {
       const shards = await Promise.all(
-        LIST_SHARDS.map(async (shard) => {
+        GROUP_LIST_INDEX_SHARDS.map(async (shard) => {
           const items: TableItem[] = [];
           const pages = table.query(
             {

@@ -35,7 +35,7 @@ export const loadProfileItemKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
   sk: `PROFILE#${key}`,
 });
-export const lateCommandsKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: 'LATE' });
+export const slowHealthChecksItemKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: 'LATE' });
 export const eventKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
   sk: `${EVENT_KEY_PREFIX}${key}`,
@@ -50,12 +50,12 @@ export const FLEET_KEY: TableKey = { pk: 'FLEET', sk: 'FLEET' };
  * The key of the fleet's `seenAt` time. This item is written every minute, so it is separate from the one that users' commands
  * change.
  */
-export const LAST_SEEN_KEY: TableKey = { pk: 'FLEET', sk: 'SEEN' };
+export const FLEET_LAST_OBSERVED_KEY: TableKey = { pk: 'FLEET', sk: 'SEEN' };
 export const TRUSTED_SIGNERS_KEY: TableKey = { pk: 'FLEET', sk: 'TRUST' };
-export const CHECK_LOG_KEY: TableKey = { pk: 'FLEET', sk: 'CHECKS' };
-export const OPEN_COMMITS_KEY: TableKey = { pk: 'COMMITS', sk: 'COMMITS' };
+export const HEALTH_CHECK_LOG_KEY: TableKey = { pk: 'FLEET', sk: 'CHECKS' };
+export const UNFINISHED_COMMITS_KEY: TableKey = { pk: 'COMMITS', sk: 'COMMITS' };
 
-export const LIST_SHARDS: readonly string[] = Array.from(
+export const GROUP_LIST_INDEX_SHARDS: readonly string[] = Array.from(
   { length: TABLE_KEYS.listShards },
   (_, shard) => `LIST#${shard}`,
 );

@@ -1,25 +1,30 @@
 import { TABLE_KEYS } from '../../core/deployment.js';
 import type { GroupStore } from '../../ports/group-store.js';
-import { lateCommandsKey } from './dynamo-keys.js';
+import { slowHealthChecksItemKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 
 const LATE_COMMANDS_TTL_SECONDS = 3_600;
 
 /** Stores a group's late health check commands in its `LATE` item, which exists only after a health check was slow or lost. */
-export function dynamoLateCommands(table: DynamoTable): Pick<GroupStore, 'putLateCommands' | 'lateCommands'> {
+export function dynamoSlowHealthCheckStore(
+  table: DynamoTable,
+): Pick<GroupStore, 'putLateCommands' | 'lateCommands'> {
   return {
     putLateCommands: (group, commands) => {
       const newest = Math.max(0, ...commands.map(({ sentAt }) => sentAt));
       return table.putAll([
         {
-          ...lateCommandsKey(group),
+          ...slowHealthChecksItemKey(group),
           commands,
           [TABLE_KEYS.ttl]: Math.ceil(newest / 1000) + LATE_COMMANDS_TTL_SECONDS,
         },
       ]);
     },
     lateCommands: async (group) => {
-      const item = await table.get(lateCommandsKey(group), `the unfinished checks of group "${group}"`);
+      const item = await table.get(
+        slowHealthChecksItemKey(group),
+        `the unfinished checks of group "${group}"`,
+      );
       return Array.isArray(item?.commands) ? item.commands : [];
     },
   };

@@ -1,6 +1,6 @@
 import { contentHash } from '../../core/base/content-hash.js';
-import { PROPOSED_PREFIX, TABLE_KEYS } from '../../core/deployment.js';
-import type { OpenUpload } from '../../core/state/open-upload.js';
+import { PROPOSED_UPLOADS_PREFIX, TABLE_KEYS } from '../../core/deployment.js';
+import type { UnfinishedUpload } from '../../core/state/open-upload.js';
 import { type GroupStore, MAX_OPEN_UPLOADS } from '../../ports/group-store.js';
 import type { TableKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
@@ -13,9 +13,11 @@ const PARTITION = 'UPLOADS';
  * hashed. Proposals sort last.
  */
 const prefixOf = (key: string | undefined): string =>
-  key === undefined ? 'UPLOAD#' : `UPLOAD#${Number(key.startsWith(PROPOSED_PREFIX))}#${contentHash(key)}#`;
+  key === undefined
+    ? 'UPLOAD#'
+    : `UPLOAD#${Number(key.startsWith(PROPOSED_UPLOADS_PREFIX))}#${contentHash(key)}#`;
 
-const keyOf = ({ key, version }: OpenUpload): TableKey => ({
+const keyOf = ({ key, version }: UnfinishedUpload): TableKey => ({
   pk: PARTITION,
   sk: `${prefixOf(key)}${contentHash(version)}`,
 });
@@ -24,12 +26,12 @@ const keyOf = ({ key, version }: OpenUpload): TableKey => ({
  * Stores the open uploads. Each version of a file has its own item, so the late event of one version cannot overwrite the error of
  * another.
  */
-export function dynamoOpenUploads(
+export function dynamoUnresolvedUploadStore(
   table: DynamoTable,
 ): Pick<GroupStore, 'openUploads' | 'putOpenUpload' | 'dropOpenUpload'> {
   return {
     openUploads: async (key) => {
-      const found: OpenUpload[] = [];
+      const found: UnfinishedUpload[] = [];
       const query = {
         KeyConditionExpression: '#pk = :pk AND begins_with(#sk, :prefix)',
         ExpressionAttributeNames: { '#pk': TABLE_KEYS.partition, '#sk': TABLE_KEYS.sort },
@@ -38,7 +40,7 @@ export function dynamoOpenUploads(
         Limit: MAX_OPEN_UPLOADS,
       };
       for await (const page of table.query(query, 'an upload', 'skip')) {
-        found.push(...page.map(({ upload }) => upload as OpenUpload));
+        found.push(...page.map(({ upload }) => upload as UnfinishedUpload));
         if (found.length >= MAX_OPEN_UPLOADS) break;
       }
       return found.slice(0, MAX_OPEN_UPLOADS);

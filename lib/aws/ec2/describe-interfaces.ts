@@ -52,7 +52,7 @@ export const describeInterfaces = async (
  * Returns the details of these network interfaces that a commit stores with its revision.
  * @throws {InvalidInputError} naming the logical ID of each missing interface.
  */
-export const pinnedInterfaces = async (
+export const lookUpInterfacesForCommit = async (
   client: EC2Client,
   ids: Readonly<Record<string, string>>,
   path: string,

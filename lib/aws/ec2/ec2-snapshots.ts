@@ -8,15 +8,15 @@ import {
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import {
   GROUP_TAG,
+  NEW_INSTANCE_SNAPSHOT_TAG,
   SNAPSHOT_GROUP_TAG,
   SNAPSHOT_PET_TAG,
   SNAPSHOT_SET_TAG,
   STACK_TAG,
-  YOUNG_SNAPSHOT_TAG,
 } from '../../core/member/tags.js';
 import type { SnapshotDescription } from '../../core/volumes/snapshots.js';
 import type { NewSnapshotSet, SnapshotProvider } from '../../ports/snapshots.js';
-import { withoutTimeoutRetry } from '../calls/sent-once.js';
+import { disableRetryAfterTimeout } from '../calls/sent-once.js';
 import { escapeFilterValue } from './describe.js';
 import { translateEc2Error } from './ec2-errors.js';
 import { translateVolumeError } from './ec2-volumes.js';
@@ -42,7 +42,7 @@ export const ec2Snapshots = ({
       [SNAPSHOT_GROUP_TAG]: `${stack}/${group}`,
       [SNAPSHOT_PET_TAG]: slot,
       // Only the copied tags distinguish a volume of `Volumes` from a disk that was created with its instance.
-      ...(isYoung && (copiesTags || !hasVolumes) && { [YOUNG_SNAPSHOT_TAG]: 'true' }),
+      ...(isYoung && (copiesTags || !hasVolumes) && { [NEW_INSTANCE_SNAPSHOT_TAG]: 'true' }),
     };
     const command = new CreateSnapshotsCommand({
       InstanceSpecification: {
@@ -56,7 +56,7 @@ export const ec2Snapshots = ({
         { ResourceType: 'snapshot', Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) },
       ],
     });
-    const { Snapshots: taken = [] } = await client.send(withoutTimeoutRetry(command));
+    const { Snapshots: taken = [] } = await client.send(disableRetryAfterTimeout(command));
     return { kind: 'taken', ids: taken.flatMap(({ SnapshotId }) => SnapshotId ?? []) } as const;
   };
 

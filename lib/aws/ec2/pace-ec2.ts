@@ -88,7 +88,10 @@ export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => 
 const turns = new WeakMap<object, Instant>();
 
 /** Marks a command's input as already having its slot from the `LaunchPacer`. */
-export const withReservedSlot = <Input extends object>(input: Input, turn: Instant | undefined): Input => {
+export const markCallAsAlreadyRateLimited = <Input extends object>(
+  input: Input,
+  turn: Instant | undefined,
+): Input => {
   if (turn !== undefined) turns.set(input, turn);
   return input;
 };

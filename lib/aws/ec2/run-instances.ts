@@ -10,7 +10,7 @@ import type { LaunchCall } from '../../ports/instance-provider.js';
 import { toInstanceDescription } from './describe.js';
 import { ec2ErrorText, translateLaunchError } from './ec2-errors.js';
 import { toRunInstancesInput } from './launch-input.js';
-import { withReservedSlot } from './pace-ec2.js';
+import { markCallAsAlreadyRateLimited } from './pace-ec2.js';
 import { PER_ATTEMPT_MIDDLEWARE, trackUnansweredAttempts } from './track-unanswered-tries.js';
 
 /**
@@ -27,7 +27,7 @@ export async function runInstances(
     MaxCount: call.count,
     ClientToken: call.token,
   };
-  const command = new RunInstancesCommand(withReservedSlot(input, call.turn));
+  const command = new RunInstancesCommand(markCallAsAlreadyRateLimited(input, call.turn));
   const { note, isInDoubt } = trackUnansweredAttempts();
   command.middlewareStack.add((next) => (args) => note(next(args)), PER_ATTEMPT_MIDDLEWARE);
   try {

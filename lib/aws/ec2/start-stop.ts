@@ -5,7 +5,7 @@ import {
   StartInstancesCommand,
   StopInstancesCommand,
 } from '@aws-sdk/client-ec2';
-import { failedCallField } from '../../core/base/failed-call.js';
+import { failedIamActionField } from '../../core/base/failed-call.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import { WARM_TAG } from '../../core/member/tags.js';
 import type { StartOrStopOutcome } from '../../ports/instance-provider.js';
@@ -68,7 +68,7 @@ const outcomeOf = (id: InstanceId, error: unknown): StartOrStopOutcome => {
     default:
       if (!(error instanceof EC2ServiceException)) throw error;
       return ['launch-denied', 'account-restricted'].includes(launchRefusalDetailsOf(error).class ?? '')
-        ? { id, kind: 'denied', reason, ...failedCallField(error) }
+        ? { id, kind: 'denied', reason, ...failedIamActionField(error) }
         : { id, kind: 'refused', reason };
   }
 };

@@ -8,7 +8,7 @@ import { type InstanceId, instanceId } from '../../core/base/ids.js';
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { ScheduledEvent } from '../../core/member/scheduled-event.js';
 import {
-  areStatusChecksUndecided,
+  areStatusChecksInconclusive,
   type CheckStatus,
   type ImpairedInstances,
   type StatusChecks,
@@ -54,7 +54,7 @@ export async function findImpairedInstances(client: EC2Client): Promise<Impaired
     }
   }
   const undecided = new Set(
-    [...found].flatMap(([id, checks]) => (areStatusChecksUndecided(checks) ? id : [])),
+    [...found].flatMap(([id, checks]) => (areStatusChecksInconclusive(checks) ? id : [])),
   );
   return Object.assign(new Set(found.keys()), { undecided });
 }

@@ -11,7 +11,7 @@ import { LAMBDA_TIMEOUTS } from '../../core/base/patience.js';
 import { type ApiAlias, FUNCTION_SETTINGS } from '../../core/deployment.js';
 import { awsClientConfig } from '../client-config.js';
 import { isThrottling } from '../is-throttling.js';
-import { proveCaller } from '../prove-caller.js';
+import { signCallerIdentityProof } from '../prove-caller.js';
 
 /** The group API of a deployed control plane. */
 export interface GroupApiCaller {
@@ -54,7 +54,9 @@ const callerOf = async (
   request: Parameters<typeof requestDigest>[1],
 ) => ({
   Stated: 'CloudFormation',
-  Proof: await proveCaller(client, requestDigest(functionName, request), process.env).catch(() => undefined),
+  Proof: await signCallerIdentityProof(client, requestDigest(functionName, request), process.env).catch(
+    () => undefined,
+  ),
 });
 
 const invoke = async (

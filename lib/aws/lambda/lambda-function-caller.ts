@@ -1,7 +1,7 @@
 import { InvokeCommand, type LambdaClient } from '@aws-sdk/client-lambda';
 import { HoldfastError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
 import type { FunctionName } from '../../core/deployment.js';
-import type { FunctionCaller } from '../../ports/outbox.js';
+import type { InternalFunctionInvoker } from '../../ports/outbox.js';
 import { isThrottling } from '../is-throttling.js';
 
 /** Lambda's errors for a function that timed out or crashed. The request may have taken effect. */
@@ -11,7 +11,7 @@ const CUT_OFF = /^(?:Sandbox\.Timedout|Runtime\.\w+|Extension\.\w+)$|Task timed 
 export function lambdaFunctionCaller(options: {
   readonly client: LambdaClient;
   readonly names: Readonly<Partial<Record<FunctionName, string>>>;
-}): FunctionCaller {
+}): InternalFunctionInvoker {
   const { client, names } = options;
   return {
     call: async (name, input) => {

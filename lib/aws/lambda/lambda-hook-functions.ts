@@ -1,13 +1,13 @@
 import { InvokeCommand, type LambdaClient } from '@aws-sdk/client-lambda';
 import { NotFoundError, RefusedError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
-import type { HookFunctions } from '../../ports/hook-functions.js';
+import type { HookFunctionInvoker } from '../../ports/hook-functions.js';
 import { isThrottling } from '../is-throttling.js';
 
 /**
  * Invokes the Lambda functions of hooks asynchronously, so that Lambda queues the request and retries a failed function. A dry run
  * checks the permission (API Reference, "Invoke").
  */
-export const lambdaHookFunctions = (client: LambdaClient): HookFunctions => ({
+export const lambdaHookFunctions = (client: LambdaClient): HookFunctionInvoker => ({
   ask: (name, question) =>
     invoke(client, name, { InvocationType: 'Event', Payload: Buffer.from(JSON.stringify(question)) }),
   check: (name) => invoke(client, name, { InvocationType: 'DryRun' }),

@@ -10,21 +10,21 @@ import { translateGroupSettings } from './asg-settings.js';
 import { convertUnitsToInstances } from './asg-units.js';
 import { translateWarmPool } from './asg-warm.js';
 import {
+  applicableOmittedSettings,
   type OmittedSetting,
-  omittedSettingsWhere,
   withoutEmptyValues,
   withoutUndefinedKeys,
 } from './leftover.js';
 import { unsupportedFieldNotes } from './named-fields.js';
 
-export interface AsgDocument {
+export interface TranslatedAsgConfig {
   /** A group's Properties that do what the Auto Scaling group does. */
   readonly properties: JsonObject;
   readonly left: readonly OmittedSetting[];
 }
 
 /** Translates an Auto Scaling group into a group's Properties, and lists each setting that cannot be carried over. It is pure. */
-export function translateAsg(read: AsgFacts, now: Instant): AsgDocument {
+export function translateAsg(read: AsgFacts, now: Instant): TranslatedAsgConfig {
   const { facts, left: units } = convertUnitsToInstances(read);
   const policies = translateScalingPolicies(facts);
   const scheduled = translateScheduledActions(facts, policies, now);
@@ -56,7 +56,7 @@ export function translateAsg(read: AsgFacts, now: Instant): AsgDocument {
       ...units,
       ...policies.left,
       ...scheduled.left,
-      ...omittedSettingsWhere(
+      ...applicableOmittedSettings(
         [
           Max === 0,
           'MaxSize 0',

@@ -1,7 +1,7 @@
 import type { LifecycleHook } from '@aws-sdk/client-auto-scaling';
 import {
-  omittedSettingsWhere,
-  type TranslatedKeys,
+  applicableOmittedSettings,
+  type TranslatedAsgSettings,
   toDocumentDuration,
   withoutUndefinedKeys,
 } from './leftover.js';
@@ -10,7 +10,7 @@ import {
  * Translates lifecycle hooks. A group has one for launch and one for termination, and their handlers must call Holdfast
  * instead of Auto Scaling.
  */
-export function translateLifecycleHooks(hooks: readonly LifecycleHook[]): TranslatedKeys {
+export function translateLifecycleHooks(hooks: readonly LifecycleHook[]): TranslatedAsgSettings {
   const of = (transition: string) =>
     hooks.filter(({ LifecycleTransition = '' }) => LifecycleTransition.endsWith(transition));
   const [launching, terminating] = [of('LAUNCHING'), of('TERMINATING')];
@@ -30,7 +30,7 @@ export function translateLifecycleHooks(hooks: readonly LifecycleHook[]): Transl
   });
   return {
     keys: kept.length > 0 ? { Hooks } : {},
-    left: omittedSettingsWhere(
+    left: applicableOmittedSettings(
       [
         kept.length > 0,
         `handler of ${kept.join(', ')}`,

@@ -4,9 +4,9 @@ import { translateAsgTags } from './asg-tags.js';
 import { asgTargetGroupsOf, classicLoadBalancersOf, latticeTargetGroupsOf } from './asg-traffic.js';
 import { translateInstanceTypes } from './asg-types.js';
 import {
-  omittedBeyondLimit,
-  omittedSettingsWhere,
-  type TranslatedKeys,
+  applicableOmittedSettings,
+  noteItemsOverListLimit,
+  type TranslatedAsgSettings,
   withoutUndefinedKeys,
 } from './leftover.js';
 
@@ -14,7 +14,7 @@ import {
 const MAX_LIST_LENGTHS = { subnets: 16, targetGroups: 5 };
 
 /** The properties of `aws/ec2-instance`: the source of instances, and where they run. */
-export function translateInstanceSettings(facts: AsgFacts): TranslatedKeys {
+export function translateInstanceSettings(facts: AsgFacts): TranslatedAsgSettings {
   const { group, defaultSubnets } = facts;
   const subnets = asgSubnetsOf(group).length > 0 ? asgSubnetsOf(group) : defaultSubnets;
   const types = translateInstanceTypes(facts);
@@ -34,9 +34,9 @@ export function translateInstanceSettings(facts: AsgFacts): TranslatedKeys {
     left: [
       ...launch.left,
       ...types.left,
-      ...omittedBeyondLimit('VPCZoneIdentifier', subnets, MAX_LIST_LENGTHS.subnets),
-      ...omittedBeyondLimit('TargetGroupARNs', targetGroups, MAX_LIST_LENGTHS.targetGroups),
-      ...omittedSettingsWhere(
+      ...noteItemsOverListLimit('VPCZoneIdentifier', subnets, MAX_LIST_LENGTHS.subnets),
+      ...noteItemsOverListLimit('TargetGroupARNs', targetGroups, MAX_LIST_LENGTHS.targetGroups),
+      ...applicableOmittedSettings(
         [subnets.length === 0, 'AvailabilityZones', 'they have no default subnets; add Subnets'],
         [
           classic.length > 0,

@@ -5,9 +5,9 @@ import { type AsgFacts, asgLaunchTemplateOf } from './asg-facts.js';
 import type { TranslatedInstanceTypes } from './asg-types.js';
 import { translateUserData } from './asg-user-data.js';
 import {
+  applicableOmittedSettings,
   type OmittedSetting,
-  omittedSettingsWhere,
-  type TranslatedKeys,
+  type TranslatedAsgSettings,
   withoutEmptyValues,
 } from './leftover.js';
 import { translateSecurityGroups } from './security-groups.js';
@@ -17,7 +17,10 @@ import { translateSecurityGroups } from './security-groups.js';
  * document's keys for types and images, which take precedence. A launch template is referred to, unless RunInstances cannot use it;
  * then it is written out, like a launch configuration.
  */
-export function translateLaunchSource(facts: AsgFacts, types: TranslatedInstanceTypes): TranslatedKeys {
+export function translateLaunchSource(
+  facts: AsgFacts,
+  types: TranslatedInstanceTypes,
+): TranslatedAsgSettings {
   const { configuration, template = {} } = facts;
   const groups = translateSecurityGroups(facts);
   const obstacles = obstaclesIn(template);
@@ -51,7 +54,7 @@ export function translateLaunchSource(facts: AsgFacts, types: TranslatedInstance
       ...network.left,
       ...metadata.left,
       ...accessOf(facts, input),
-      ...omittedSettingsWhere([
+      ...applicableOmittedSettings([
         mustStop,
         'InstanceInitiatedShutdownBehavior terminate',
         'an instance from the warm pool stops when it shuts down',
@@ -70,7 +73,7 @@ const referredTo = ({ group }: AsgFacts): Source => {
   const which = LaunchTemplateName === undefined ? { LaunchTemplateId } : { LaunchTemplateName };
   return {
     keys: { LaunchTemplate: { ...which, Version } },
-    left: omittedSettingsWhere([
+    left: applicableOmittedSettings([
       !/^\d+$/.test(Version ?? ''),
       `launch template version ${Version || '$Default'}`,
       'a commit pins the version; a newer one is used after `holdfast group restart`, or with Refresh',
@@ -82,7 +85,7 @@ const referredTo = ({ group }: AsgFacts): Source => {
 const obstaclesIn = (template: Template): readonly OmittedSetting[] => {
   const { SpotOptions: spot = {} } = template.InstanceMarketOptions ?? {};
   const { AvailabilityZone, AvailabilityZoneId } = template.Placement ?? {};
-  return omittedSettingsWhere(
+  return applicableOmittedSettings(
     // EC2 API Reference, RequestLaunchTemplateData: "with the RunInstances API … you can't specify InstanceRequirements".
     [
       template.InstanceRequirements !== undefined,
@@ -154,7 +157,7 @@ const writtenOut = (template: Template, obstacles: readonly OmittedSetting[]): S
         setting: 'launch template',
         why: 'it is written out without these settings, so later versions of it are not used',
       },
-      ...omittedSettingsWhere(
+      ...applicableOmittedSettings(
         [market?.MarketType === INTERRUPTIBLE, `MarketType ${INTERRUPTIBLE}`, 'instances are on-demand'],
         [
           (same.SecondaryInterfaces ?? []).some(
@@ -220,7 +223,7 @@ const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   const further = all.length - (primary === undefined ? 0 : 1);
   return {
     keys: { NetworkInterfaces: [{ ...kept, DeviceIndex: 0 }] },
-    left: omittedSettingsWhere(
+    left: applicableOmittedSettings(
       [
         further > 0,
         `${further} more NetworkInterfaces of the launch template`,
@@ -269,7 +272,7 @@ const metadataOf = ({ template, configuration, metadata }: AsgFacts): Source => 
   const { State, ...options }: JsonObject = configuration ? { HttpTokens: 'optional', ...known } : known;
   return {
     keys: { MetadataOptions: options },
-    left: omittedSettingsWhere([
+    left: applicableOmittedSettings([
       options.HttpTokens === undefined && options.HttpEndpoint !== 'disabled',
       'MetadataOptions.HttpTokens',
       'neither the template, a running instance nor the defaults of account and image could show it, so new instances require IMDSv2; write "optional" if their software sends no token',
@@ -285,7 +288,7 @@ const accessOf = ({ template, configuration }: AsgFacts, input: JsonObject): rea
   const { Arn, Name } = template?.IamInstanceProfile ?? {};
   const profile = configuration?.IamInstanceProfile || Arn || Name;
   const keys = new Set((template?.BlockDeviceMappings ?? []).flatMap(({ Ebs }) => Ebs?.KmsKeyId || []));
-  return omittedSettingsWhere(
+  return applicableOmittedSettings(
     [
       Boolean(profile),
       `IamInstanceProfile ${profile}`,

@@ -4,16 +4,16 @@ import { type AsgFacts, isAsgProcessSuspended } from './asg-facts.js';
 import { translateStepPolicy } from './asg-rules.js';
 import { translateTargetTracking } from './asg-track.js';
 import {
+  applicableOmittedSettings,
   type OmittedSetting,
-  omittedSettingsWhere,
-  type TranslatedKeys,
+  type TranslatedAsgSettings,
   withoutUndefinedKeys,
 } from './leftover.js';
 
 /** The most items of `Track` and `Rules` that a config document accepts. */
 const MAX_SCALING_ITEMS = { Track: 5, Rules: 20 };
 
-export interface TranslatedPolicies extends TranslatedKeys {
+export interface TranslatedScalingPolicies extends TranslatedAsgSettings {
   /** Whether the size follows a load or an alarm. */
   readonly followsLoad: boolean;
   /** Whether only CPU and requests can raise the size, which both need a running instance. */
@@ -30,7 +30,7 @@ interface Candidate {
 }
 
 /** Scaling policies as keys of `Scaling`, with their numbers unchanged. */
-export function translateScalingPolicies(facts: AsgFacts): TranslatedPolicies {
+export function translateScalingPolicies(facts: AsgFacts): TranslatedScalingPolicies {
   const translated = facts.policies.map((policy) => ({ policy, ...translate(policy, facts) }));
   const track = chosen(
     'Track',
@@ -56,11 +56,11 @@ export function translateScalingPolicies(facts: AsgFacts): TranslatedPolicies {
       rules.kept.every(({ rank }) => rank < 0),
     left: [
       ...translated.flatMap(({ policy, remarks }) =>
-        omittedSettingsWhere([remarks.length > 0, `policy ${policy.PolicyName}`, remarks.join('; ')]),
+        applicableOmittedSettings([remarks.length > 0, `policy ${policy.PolicyName}`, remarks.join('; ')]),
       ),
       ...track.left,
       ...rules.left,
-      ...omittedSettingsWhere(
+      ...applicableOmittedSettings(
         [
           keepers.length > 0 && (!neverIn || rules.kept.some(({ rank }) => rank < 0)),
           `DisableScaleIn of ${keepers.map(({ policy }) => policy.PolicyName).join(', ')}`,

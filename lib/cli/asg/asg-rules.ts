@@ -1,7 +1,7 @@
 import type { ScalingPolicy, StepAdjustment } from '@aws-sdk/client-auto-scaling';
 import type { JsonObject } from '../../core/base/json.js';
 import type { AsgFacts } from './asg-facts.js';
-import { remarksWhere, toDocumentDuration } from './leftover.js';
+import { applicableRemarks, toDocumentDuration } from './leftover.js';
 
 /** The largest change that a rule takes. */
 const MAX_RULE_CHANGE = 9_999;
@@ -46,7 +46,7 @@ export function translateStepPolicy(policy: ScalingPolicy, { group }: AsgFacts):
   return {
     items: alarms.map((Alarm) => ({ Alarm, Change: text(change), Cooldown })),
     change,
-    remarks: remarksWhere(
+    remarks: applicableRemarks(
       [
         further.length > 0,
         `a rule has one change; left out: ${further.join(', ')} further from the threshold`,

@@ -4,19 +4,19 @@ import type { ScalingProperties } from '../../config/keys/scaling.js';
 import type { Instant } from '../../core/base/ids.js';
 import { clampToSizeLimits } from '../../core/scaling/size-limits.js';
 import { type AsgFacts, isAsgProcessSuspended } from './asg-facts.js';
-import type { TranslatedPolicies } from './asg-policies.js';
-import { type OmittedSetting, omittedSettingsWhere, toDocumentDuration } from './leftover.js';
+import type { TranslatedScalingPolicies } from './asg-policies.js';
+import { applicableOmittedSettings, type OmittedSetting, toDocumentDuration } from './leftover.js';
 import {
-  type ActionFiring,
   type AsgSizes,
+  actionRunsInComingWeek,
   areSizesEqual,
-  DESIRED_AS_MINIMUM_MS,
-  firingsOfWeek,
+  DESIRED_CAPACITY_HOLD_MS,
   highestSizes,
-  sizeChangesByFirings,
+  type ScheduledActionRun,
+  setDesiredCapacityToMinimum,
+  sizeChangesFromActionRuns,
   sizesAfterAction,
   WEEK_MS,
-  withDesiredAtMinimum,
 } from './scheduled-sizes.js';
 import { sizeDifferencesInWeek } from './week-differences.js';
 import { type WeeklyActions, weeklyActions } from './weekly-actions.js';
@@ -25,7 +25,7 @@ import { type WeeklyActions, weeklyActions } from './weekly-actions.js';
 const MAX_SCHEDULE_WINDOWS = 50;
 const DAYS = ['SUN', 'MON', 'TUE', 'WED', 'THU', 'FRI', 'SAT'];
 
-type Load = Pick<TranslatedPolicies, 'followsLoad' | 'needsInstance'>;
+type Load = Pick<TranslatedScalingPolicies, 'followsLoad' | 'needsInstance'>;
 type Window = NonNullable<ScalingProperties['Schedules']>[number];
 
 export interface TranslatedSchedules {
@@ -70,7 +70,7 @@ export function translateScheduledActions(
     ...plan,
     left: [
       ...weekly.left,
-      ...omittedSettingsWhere(
+      ...applicableOmittedSettings(
         [
           isOff && schedules.length > 0,
           `scheduled action ${names(schedules)}`,
@@ -84,7 +84,7 @@ export function translateScheduledActions(
         [
           load.followsLoad && whyNot === undefined && lifting.size > 0,
           `DesiredCapacity of ${[...lifting].join(', ')}`,
-          `it is the Min for ${toDocumentDuration(DESIRED_AS_MINIMUM_MS / 1000)}, and lowers nothing; then the load decides between the limits`,
+          `it is the Min for ${toDocumentDuration(DESIRED_CAPACITY_HOLD_MS / 1000)}, and lowers nothing; then the load decides between the limits`,
         ],
         [
           weekly.hasSummerTime && (plan.keys.Schedules ?? []).length > 0 && cycle?.spansNight === true,
@@ -122,7 +122,7 @@ const whyNoWindows = (
 
 /** The sizes over a typical week. */
 const stretchesOf = (
-  firings: readonly ActionFiring[],
+  firings: readonly ScheduledActionRun[],
   today: AsgSizes,
   followsLoad: boolean,
 ): readonly Stretch[] => {
@@ -131,7 +131,9 @@ const stretchesOf = (
   const weeks = [-2, -1, 0, 1].flatMap((week) =>
     firings.map(({ at, action }) => ({ at: at + week * WEEK_MS, action })),
   );
-  const week = sizeChangesByFirings(weeks, today, followsLoad).filter(({ at }) => at >= 0 && at < WEEK_MS);
+  const week = sizeChangesFromActionRuns(weeks, today, followsLoad).filter(
+    ({ at }) => at >= 0 && at < WEEK_MS,
+  );
   const starts = week.filter(({ sizes }, index) => !areSizesEqual(sizes, week.at(index - 1)?.sizes ?? sizes));
   if (starts.length === 0) return week.slice(0, 1).map(({ sizes }) => ({ from: 0, length: WEEK_MS, sizes }));
   return starts.map(({ at, sizes }, index) => ({
@@ -151,13 +153,13 @@ const largest = (
   load: Load,
   now: Instant,
 ): TranslatedSchedules => {
-  const firings = firingsOfWeek(
+  const firings = actionRunsInComingWeek(
     actions.filter(({ Recurrence }) => Recurrence),
     now,
   );
   const sizes = highestSizes([
     today,
-    ...sizeChangesByFirings(firings, today, false).map(({ sizes }) => sizes),
+    ...sizeChangesFromActionRuns(firings, today, false).map(({ sizes }) => sizes),
   ]);
   const { min, max } = awake(sizes, load);
   return {
@@ -172,10 +174,12 @@ const largest = (
  * that is turned off stays off.
  */
 const awake = (sizes: AsgSizes, { needsInstance }: Load): AsgSizes =>
-  needsInstance && sizes.min === 0 && sizes.max > 0 ? withDesiredAtMinimum({ ...sizes, min: 1 }) : sizes;
+  needsInstance && sizes.min === 0 && sizes.max > 0
+    ? setDesiredCapacityToMinimum({ ...sizes, min: 1 })
+    : sizes;
 
 const raisedNote = (isRaised: boolean): readonly OmittedSetting[] =>
-  omittedSettingsWhere([
+  applicableOmittedSettings([
     isRaised,
     'MinSize 0',
     'without an instance in service there are no requests and no CPU, so nothing would start the group again: Min is 1',

@@ -2,13 +2,13 @@ import { MAX_USER_TAGS } from '../../config/ec2/ec2-instance.js';
 import { forbiddenKeyError } from '../../config/read/key-problem.js';
 import { RESERVED_TAGS, WARM_TAG } from '../../core/member/tags.js';
 import type { AsgFacts } from './asg-facts.js';
-import { omittedBeyondLimit, omittedSettingsWhere, type TranslatedKeys } from './leftover.js';
+import { applicableOmittedSettings, noteItemsOverListLimit, type TranslatedAsgSettings } from './leftover.js';
 
 /**
  * The tags of instances. The template's are repeated, because Holdfast's request has tag specifications of its own. The group's take
  * precedence (Auto Scaling User Guide, "Tag Auto Scaling groups and instances").
  */
-export function translateAsgTags({ group, template }: AsgFacts): TranslatedKeys {
+export function translateAsgTags({ group, template }: AsgFacts): TranslatedAsgSettings {
   const specified = (template?.TagSpecifications ?? []).flatMap(({ ResourceType, Tags = [] }) =>
     Tags.map(({ Key = '', Value = '' }) => ({ ResourceType, Key, Value })),
   );
@@ -31,12 +31,12 @@ export function translateAsgTags({ group, template }: AsgFacts): TranslatedKeys 
   return {
     keys: usable.length > 0 ? { Tags: Object.fromEntries(usable.slice(0, most)) } : {},
     left: [
-      ...omittedBeyondLimit(
+      ...noteItemsOverListLimit(
         'Tags',
         usable.map(([key]) => key),
         most,
       ),
-      ...omittedSettingsWhere(
+      ...applicableOmittedSettings(
         [reserved.length > 0, `Tags: ${reserved.join(', ')}`, 'a document cannot set these keys'],
         [
           ofOthers.length > 0,

@@ -9,7 +9,7 @@ import { firstJsonMistake } from '../../config/read/check-json.js';
 import type { JsonObject } from '../../core/base/json.js';
 import type { AsgFacts } from './asg-facts.js';
 import { asgTargetGroupsOf } from './asg-traffic.js';
-import { remarksWhere, withoutUndefinedKeys } from './leftover.js';
+import { applicableRemarks, withoutUndefinedKeys } from './leftover.js';
 
 /** A load as `Scaling.Track` names it, without its target. */
 interface Load {
@@ -20,7 +20,7 @@ interface Load {
 }
 
 /** An item of `Scaling.Track` with its differences from the policy, or only the reason why there is no item. */
-export interface TranslatedTracking {
+export interface TranslatedTrackingPolicy {
   readonly item?: JsonObject;
   /** A key for the load, which is equal for two policies that track the same load. */
   readonly load?: string;
@@ -34,7 +34,7 @@ const EACH_MINUTE = 'loads are read once a minute, not more often';
  * Translates a target tracking policy into an item of `Scaling.Track`. The target is an average per instance, or per instance and
  * minute (API Reference, PredefinedMetricSpecification).
  */
-export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts): TranslatedTracking {
+export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts): TranslatedTrackingPolicy {
   const { TargetValue = 0 } = policy.TargetTrackingConfiguration ?? {};
   const load = loadOf(policy, facts);
   if (typeof load === 'string') return { remarks: [load] };
@@ -50,7 +50,7 @@ export function translateTargetTracking(policy: ScalingPolicy, facts: AsgFacts):
     load: JSON.stringify(load.source),
     remarks: [
       ...(load.remarks ?? []),
-      ...remarksWhere(
+      ...applicableRemarks(
         [
           target !== TargetValue,
           `its target of ${TargetValue} was rounded down, as a document takes whole numbers up to ${MAX_TRACK_TARGETS[load.key]}`,
@@ -104,7 +104,7 @@ const cpuOf = (metric: CustomizedMetricSpecification, facts: AsgFacts): Load | s
   return {
     source: {},
     key: 'CPU',
-    remarks: remarksWhere(
+    remarks: applicableRemarks(
       [Statistic !== 'Average', `Statistic ${Statistic}: the average counts`],
       [Period < 60, EACH_MINUTE],
     ),
@@ -135,7 +135,7 @@ const totalOf = (
   const isFast = queries.some(
     ({ Period, MetricStat }) => Math.min(Period ?? 60, MetricStat?.Period ?? 60) < 60,
   );
-  return { ...load, remarks: [...(load.remarks ?? []), ...remarksWhere([isFast, EACH_MINUTE])] };
+  return { ...load, remarks: [...(load.remarks ?? []), ...applicableRemarks([isFast, EACH_MINUTE])] };
 };
 
 const metricOf = (
@@ -164,7 +164,7 @@ const metricOf = (
       }),
     },
     key: 'PerInstance',
-    remarks: remarksWhere(
+    remarks: applicableRemarks(
       [
         'AutoScalingGroupName' in dimensions,
         'its metric has the dimension AutoScalingGroupName, and may fall silent when the instances leave',

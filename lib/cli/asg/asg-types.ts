@@ -9,17 +9,17 @@ import {
 } from '../../core/spec/instance-types.js';
 import type { AsgFacts } from './asg-facts.js';
 import {
+  applicableOmittedSettings,
+  noteItemsOverListLimit,
   type OmittedSetting,
-  omittedBeyondLimit,
-  omittedSettingsWhere,
-  type TranslatedKeys,
+  type TranslatedAsgSettings,
   withoutEmptyValues,
   withoutUndefinedKeys,
 } from './leftover.js';
 
 const OVERRIDES = 'MixedInstancesPolicy.LaunchTemplate.Overrides';
 
-export interface TranslatedInstanceTypes extends TranslatedKeys {
+export interface TranslatedInstanceTypes extends TranslatedAsgSettings {
   /** The one image that all overrides have in place of the template's. */
   readonly image?: string | undefined;
 }
@@ -52,8 +52,8 @@ export function translateInstanceTypes(facts: AsgFacts): TranslatedInstanceTypes
     }),
     image: images.image,
     left: [
-      ...omittedBeyondLimit(OVERRIDES, names, MAX_INSTANCE_TYPES),
-      ...omittedSettingsWhere(
+      ...noteItemsOverListLimit(OVERRIDES, names, MAX_INSTANCE_TYPES),
+      ...applicableOmittedSettings(
         [
           all.length > 0 && requirements === undefined,
           setting,
@@ -84,7 +84,7 @@ const overridesOf = ({ group }: AsgFacts): readonly LaunchTemplateOverrides[] =>
  * Translates the overrides' instance requirements into the single set that a document has. Sets that differ only in the CPU
  * manufacturer, as for two architectures, are merged.
  */
-const requirementsOf = (all: readonly object[]): TranslatedKeys | undefined => {
+const requirementsOf = (all: readonly object[]): TranslatedAsgSettings | undefined => {
   const sets = all
     .map(withoutEmptyValues)
     .map(effectiveRequirements)
@@ -103,7 +103,7 @@ const requirementsOf = (all: readonly object[]): TranslatedKeys | undefined => {
       ...others,
       CpuManufacturers: makers,
     }),
-    left: omittedSettingsWhere([
+    left: applicableOmittedSettings([
       alike.length < sets.length,
       `${sets.length - alike.length} more InstanceRequirements of the overrides`,
       'a group has one set of requirements, so the document has the first; widen it, or make a group for each',
@@ -165,7 +165,7 @@ const otherTemplates = (facts: AsgFacts): readonly OmittedSetting[] => {
       (key) => !isDeepStrictEqual(common[key], own[key]),
     );
     const what = read === undefined ? 'all settings, which were not read' : keys.join(', ');
-    return omittedSettingsWhere([
+    return applicableOmittedSettings([
       what !== '',
       `launch template ${named.LaunchTemplateName ?? named.LaunchTemplateId} of an override`,
       `only its image is used; the group's launch template replaces it in: ${what}`,

@@ -1,7 +1,7 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { MAX_GROUP_SIZE } from '../../config/keys/allocation.js';
 import type { AsgFacts } from './asg-facts.js';
-import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
+import { applicableOmittedSettings, type OmittedSetting } from './leftover.js';
 import { smallestWeight } from './smallest-weight.js';
 
 /**
@@ -42,7 +42,7 @@ export function convertUnitsToInstances(facts: AsgFacts): {
       },
       schedules: schedules.map((action) => ({ ...action, ...sizes(action) })),
     },
-    left: omittedSettingsWhere(
+    left: applicableOmittedSettings(
       [
         smallest !== undefined,
         type === 'units' ? 'Overrides.WeightedCapacity' : `DesiredCapacityType ${type}`,

@@ -1,5 +1,5 @@
 import type { AsgFacts } from './asg-facts.js';
-import { omittedSettingsWhere, type TranslatedKeys } from './leftover.js';
+import { applicableOmittedSettings, type TranslatedAsgSettings } from './leftover.js';
 
 /** The maximum of `Warm.Size`. */
 const MAX_IMPORTED_WARM_SIZE = 100;
@@ -11,7 +11,7 @@ const MAX_IMPORTED_WARM_SIZE = 100;
 export function translateWarmPool(
   { group, template, configuration }: AsgFacts,
   isSpot: boolean,
-): TranslatedKeys {
+): TranslatedAsgSettings {
   const { WarmPoolConfiguration: pool, MaxSize = 0, DesiredCapacity = 0 } = group;
   if (pool === undefined) return { keys: {}, left: [] };
   if (pool.Status === 'PendingDelete')
@@ -28,7 +28,7 @@ export function translateWarmPool(
   return {
     // The boot script comes from the launch template, so it cannot signal that it has finished.
     keys: { Warm: { Size, Ready: '10m' } },
-    left: omittedSettingsWhere(
+    left: applicableOmittedSettings(
       [
         true,
         'WarmPoolConfiguration',

@@ -1,12 +1,12 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { isAsgProcessSuspended } from './asg-facts.js';
 import { asgTargetGroupsOf, classicLoadBalancersOf } from './asg-traffic.js';
-import { remarksWhere } from './leftover.js';
+import { applicableRemarks } from './leftover.js';
 import { settingsBeforeMoveOf } from './quiet-asg.js';
 import type { TaggedInstance } from './tagged-instances.js';
 
 /** Facts of EC2 that decide whether instances can be attached; absent where they could not be read. */
-export interface AttachFacts {
+export interface InstanceAttachPreconditions {
   /** The images of the instances that still exist. */
   readonly images?: readonly string[] | undefined;
   /** The VPC of the Auto Scaling group's subnets, and so of its load balancers. */
@@ -17,10 +17,10 @@ export interface AttachFacts {
  * Every reason for which AWS would refuse to attach these instances, or to restore the minimum afterwards. Sources: Auto Scaling User Guide,
  * "Attach EC2 instances" and "Suspend and resume a process"; API Reference, `AutoScalingGroup`.
  */
-export function attachRefusals(
+export function reasonsAsgWouldRefuseAttach(
   group: AutoScalingGroup,
   instances: readonly TaggedInstance[],
-  { images, vpc }: AttachFacts,
+  { images, vpc }: InstanceAttachPreconditions,
 ): readonly string[] {
   const { DesiredCapacity = 0, MaxSize = 0, AvailabilityZones = [], Operator, Status } = group;
   const coming = instances.filter(({ id }) => !isInstanceInAsg(group, id));
@@ -36,7 +36,7 @@ export function attachRefusals(
     const refused = coming.filter(isRefused).map((instance) => `${instance.id} (${instance[detail]})`);
     return [refused.length > 0, why(refused.join(', '))];
   };
-  return remarksWhere(
+  return applicableRemarks(
     [Boolean(Status), `its status is "${Status}"`],
     [Boolean(Operator?.Principal), `only ${Operator?.Principal} may change it`],
     [size > MaxSize, `it would have ${size} ${unit}, and its maximum is ${MaxSize}: raise that first`],

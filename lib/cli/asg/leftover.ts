@@ -9,28 +9,28 @@ export interface OmittedSetting {
 }
 
 /** Some keys of an imported document, and the settings that they leave out. */
-export interface TranslatedKeys {
+export interface TranslatedAsgSettings {
   readonly keys: JsonObject;
   readonly left: readonly OmittedSetting[];
 }
 
 /** Returns an omitted setting for each row whose condition holds. */
-export const omittedSettingsWhere = (
+export const applicableOmittedSettings = (
   ...rows: readonly (readonly [isSet: boolean, setting: string, why: string])[]
 ): readonly OmittedSetting[] => rows.flatMap(([isSet, setting, why]) => (isSet ? [{ setting, why }] : []));
 
 /** The remarks whose condition holds. */
-export const remarksWhere = (
+export const applicableRemarks = (
   ...rows: readonly (readonly [holds: boolean, remark: string])[]
 ): readonly string[] => rows.flatMap(([holds, remark]) => (holds ? [remark] : []));
 
 /** Names the items of a list that do not fit into a document. */
-export const omittedBeyondLimit = (
+export const noteItemsOverListLimit = (
   setting: string,
   all: readonly string[],
   most: number,
 ): readonly OmittedSetting[] =>
-  omittedSettingsWhere([
+  applicableOmittedSettings([
     all.length > most,
     `${setting}: ${all.slice(most).join(', ')}`,
     `a document takes ${most}, so the first ${most} are in it`,

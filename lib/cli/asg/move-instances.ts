@@ -2,24 +2,29 @@ import type { AutoScalingGroup, Instance } from '@aws-sdk/client-auto-scaling';
 import type { SpecDocument } from '../../app/api-types.js';
 import { isJsonObject } from '../../core/base/json.js';
 import { configHashOf } from '../../core/spec/config-hash.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
+import { replaceAllocation } from '../../core/spec/with-allocation.js';
 import type { CommandContext } from '../command.js';
 import { waitForGroups } from '../commands/group-wait.js';
 import { CommandFailure } from '../failure.js';
-import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../target/on-aws.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import type { AsgAccount } from './asg-facts.js';
 import { isInTransientState, nextBatchToMove } from './next-batch.js';
 import { type AsgSettingsBeforeMove, prepareAsgForMove } from './quiet-asg.js';
 import { findAsg } from './read-asg.js';
-import { liveInstanceIdsAmong, readTaggedInstances, tagForGroup } from './tagged-instances.js';
-import { countedInstanceIds, describeGroupIfExists, MAX_MOVE_WAIT_MS, waitUntilTrue } from './waiting.js';
+import { liveInstanceIdsAmong, readTaggedInstances, tagInstancesForAdoption } from './tagged-instances.js';
+import {
+  describeGroupIfExists,
+  instanceIdsCountingTowardSize,
+  MAX_MOVE_WAIT_MS,
+  waitUntilTrue,
+} from './waiting.js';
 
 /** The duration of the freeze during an adoption. It expires by itself if the command is interrupted. */
 const FROZEN_FOR = '15m';
 const FREEZE_REASON = 'instances are being moved here';
 
-export interface AsgMove {
+export interface MoveFromAsgOptions {
   readonly account: AsgAccount;
   readonly target: ControlPlaneClient;
   /** The Auto Scaling group's name. */
@@ -38,10 +43,10 @@ export interface AsgMove {
  */
 export async function moveInstances(
   context: CommandContext,
-  move: AsgMove,
+  move: MoveFromAsgOptions,
 ): Promise<{ readonly moved: readonly string[]; readonly before: AsgSettingsBeforeMove }> {
   const { account, target, name, spec, most } = move;
-  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
+  const ask = <T>(work: () => Promise<T>): Promise<T> => callAwsAndTranslateErrors(work, context.io.signal);
   const membersOf = async (): Promise<readonly Instance[]> =>
     (await ask(() => findAsg(account, name))).Instances ?? [];
   const served = () =>
@@ -83,14 +88,14 @@ export async function moveInstances(
  * Counts the instances that the group will have: its members, the batch that is being moved, and the instances still in the Auto
  * Scaling group.
  */
-export async function countAfterMove(
+export async function countInstancesAfterMove(
   { io }: CommandContext,
-  { account, target, spec }: AsgMove,
+  { account, target, spec }: MoveFromAsgOptions,
   { Instances = [] }: AutoScalingGroup,
 ): Promise<number> {
-  const tagged = await withAwsErrorsAsFailures(() => readTaggedInstances(account, spec.ID), io.signal);
+  const tagged = await callAwsAndTranslateErrors(() => readTaggedInstances(account, spec.ID), io.signal);
   return new Set([
-    ...countedInstanceIds(await describeGroupIfExists(target, spec.ID)),
+    ...instanceIdsCountingTowardSize(await describeGroupIfExists(target, spec.ID)),
     ...tagged.flatMap(({ id, isOwned }) => (isOwned ? [] : [id])),
     ...Instances.flatMap(({ InstanceId = '', LifecycleState = '' }) =>
       /^(?:InService|Pending)/.test(LifecycleState) ? [InstanceId] : [],
@@ -108,7 +113,7 @@ const leave = async (
   group: string,
   batch: readonly string[],
 ): Promise<void> => {
-  await tagForGroup(account, batch, group);
+  await tagInstancesForAdoption(account, batch, group);
   const { Instances = [] } = await findAsg(account, AutoScalingGroupName);
   const InstanceIds = Instances.flatMap(({ InstanceId = '', LifecycleState }) =>
     batch.includes(InstanceId) && LifecycleState === 'InService' ? [InstanceId] : [],
@@ -121,7 +126,7 @@ const leave = async (
 };
 
 /** Creates the group before any instance is tagged, so that no commit adopts more instances than it declares. */
-const prepareGroup = async (context: CommandContext, { target, spec }: AsgMove): Promise<void> => {
+const prepareGroup = async (context: CommandContext, { target, spec }: MoveFromAsgOptions): Promise<void> => {
   const before = await describeGroupIfExists(target, spec.ID);
   if (before?.Watch !== 'watched') return commit(context, target, spec, 0);
   if (before.Freeze !== undefined && before.Freeze.Reason !== FREEZE_REASON)
@@ -136,7 +141,7 @@ const prepareGroup = async (context: CommandContext, { target, spec }: AsgMove):
     );
 };
 
-const thaw = async ({ world }: CommandContext, { target, spec }: AsgMove): Promise<void> => {
+const thaw = async ({ world }: CommandContext, { target, spec }: MoveFromAsgOptions): Promise<void> => {
   if ((await describeGroupIfExists(target, spec.ID))?.Freeze !== undefined)
     await target.call('Group.Thaw', { ID: spec.ID, RequestId: world.random.id() });
 };
@@ -145,7 +150,11 @@ const thaw = async ({ world }: CommandContext, { target, spec }: AsgMove): Promi
  * Freezes the group during the adoption. While its reads lag behind the tags, it would otherwise launch instances in
  * place of the arriving ones.
  */
-const adopt = async (context: CommandContext, move: AsgMove, batch: readonly string[]): Promise<void> => {
+const adopt = async (
+  context: CommandContext,
+  move: MoveFromAsgOptions,
+  batch: readonly string[],
+): Promise<void> => {
   const { account, target, spec } = move;
   await target.call('Group.Freeze', {
     ID: spec.ID,
@@ -153,10 +162,10 @@ const adopt = async (context: CommandContext, move: AsgMove, batch: readonly str
     ...{ Reason: FREEZE_REASON, For: FROZEN_FOR },
   });
   await waitUntilTrue(context, `${batch.join(', ')}: joining ${spec.ID}`, async () => {
-    const members = countedInstanceIds(await describeGroupIfExists(target, spec.ID));
+    const members = instanceIdsCountingTowardSize(await describeGroupIfExists(target, spec.ID));
     const absent = batch.filter((id) => !members.includes(id));
     // The group replaces an instance that was terminated during the move.
-    const missing = await withAwsErrorsAsFailures(
+    const missing = await callAwsAndTranslateErrors(
       () => liveInstanceIdsAmong(account, absent),
       context.io.signal,
     );
@@ -177,7 +186,7 @@ const commit = async (
   const given = isJsonObject(spec.Properties) ? spec.Properties : {};
   const { Scaling, Spot, Lifetime, Refresh, Warm, Repair, ...quiet } = given;
   const { Rebalance, ...repair } = isJsonObject(Repair) ? Repair : {};
-  const Properties = withAllocation(
+  const Properties = replaceAllocation(
     { ...quiet, ...(Object.keys(repair).length > 0 && { Repair: repair }) },
     { kind: 'size', size },
   );

@@ -5,12 +5,12 @@ import {
   type FieldTreatmentTree,
   isFieldTreatment,
 } from './asg-fields.js';
-import { type OmittedSetting, omittedSettingsWhere, withoutEmptyValues } from './leftover.js';
+import { applicableOmittedSettings, type OmittedSetting, withoutEmptyValues } from './leftover.js';
 
 /** Returns one note for each field in use that `ASG_FIELD_TREATMENTS` has a message for. */
 export const unsupportedFieldNotes = (facts: AsgFacts): readonly OmittedSetting[] => [
   ...notesOf(ASG_FIELD_TREATMENTS, [facts], []),
-  ...omittedSettingsWhere([
+  ...applicableOmittedSettings([
     facts.notifications === undefined,
     'notifications',
     'they could not be read (autoscaling:DescribeNotificationConfigurations), and none is carried over',
@@ -43,5 +43,5 @@ const notesOf = (
   const texts = new Set(used.filter((value) => typeof value === 'string'));
   // The path starts with a key of the facts, which is not part of AWS's name.
   const setting = [path.slice(1).join('.'), [...texts].join(', ')].join(' ').trim();
-  return omittedSettingsWhere([used.length > 0, setting, entry.why]);
+  return applicableOmittedSettings([used.length > 0, setting, entry.why]);
 };

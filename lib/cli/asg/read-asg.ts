@@ -15,7 +15,7 @@ import { readMetadataDefaults } from './read-metadata-defaults.js';
 import { readOverrides } from './read-overrides.js';
 import { readSecurityGroups } from './security-groups.js';
 import { smallestWeight } from './smallest-weight.js';
-import { readUnlessRefused } from './unless-refused.js';
+import { readOrUndefinedOnAwsError } from './unless-refused.js';
 
 /**
  * Reads an Auto Scaling group by name.
@@ -76,12 +76,12 @@ export async function readAsg(account: AsgAccount, name: string): Promise<AsgFac
     policies,
     schedules,
     hooks,
-    notifications: await readUnlessRefused(() => readNotifications(account, name)),
+    notifications: await readOrUndefinedOnAwsError(() => readNotifications(account, name)),
     template,
     ...(await readOverrides(account, group, template, (named) => readTemplate(account, named))),
     configuration,
     defaultSubnets,
-    securityGroups: await readUnlessRefused(() =>
+    securityGroups: await readOrUndefinedOnAwsError(() =>
       readSecurityGroups(account, { template, configuration }, asgSubnetsOf(group)[0] ?? defaultSubnets[0]),
     ),
     metadata: await readMetadataDefaults(account, group, (template ?? configuration)?.ImageId),

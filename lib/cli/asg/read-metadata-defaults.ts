@@ -2,7 +2,7 @@ import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import type { AsgAccount, AsgFacts } from './asg-facts.js';
 import { readImages } from './read-images.js';
 import { describeLiveInstances } from './tagged-instances.js';
-import { readUnlessRefused } from './unless-refused.js';
+import { readOrUndefinedOnAwsError } from './unless-refused.js';
 
 /** The most instances that are described. A few are enough to find one that runs the current image. */
 const MAX_SAMPLED_INSTANCES = 100;
@@ -22,19 +22,23 @@ export async function readMetadataDefaults(
   const running =
     Values.length === 0
       ? []
-      : await readUnlessRefused(() => describeLiveInstances(account, { Name: 'instance-id', Values }));
+      : await readOrUndefinedOnAwsError(() =>
+          describeLiveInstances(account, { Name: 'instance-id', Values }),
+        );
   const [newest] = (running ?? [])
     .filter(({ ImageId, MetadataOptions }) => MetadataOptions?.HttpTokens && (isAlias || ImageId === imageId))
     .sort((one, other) => +new Date(other.LaunchTime ?? 0) - +new Date(one.LaunchTime ?? 0));
   if (newest !== undefined) return newest.MetadataOptions;
 
   const { GetInstanceMetadataDefaultsCommand } = await import('@aws-sdk/client-ec2');
-  const defaults = await readUnlessRefused(() =>
+  const defaults = await readOrUndefinedOnAwsError(() =>
     account.ec2.send(new GetInstanceMetadataDefaultsCommand({})),
   );
   if (defaults === undefined) return undefined;
   const { HttpTokens } = defaults.AccountLevel ?? {};
   if (HttpTokens === 'optional' || HttpTokens === 'required') return { HttpTokens };
-  const [image] = isAlias ? [] : ((await readUnlessRefused(() => readImages(account, [imageId]))) ?? []);
+  const [image] = isAlias
+    ? []
+    : ((await readOrUndefinedOnAwsError(() => readImages(account, [imageId]))) ?? []);
   return image && { HttpTokens: image.ImdsSupport === 'v2.0' ? 'required' : 'optional' };
 }

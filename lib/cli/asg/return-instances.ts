@@ -2,11 +2,11 @@ import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { CommandContext } from '../command.js';
 import { CommandFailure } from '../failure.js';
-import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../target/on-aws.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import { type AsgAccount, asgSubnetsOf } from './asg-facts.js';
-import { attachRefusals, isInstanceInAsg } from './attach-refusals.js';
-import { remarksWhere } from './leftover.js';
+import { isInstanceInAsg, reasonsAsgWouldRefuseAttach } from './attach-refusals.js';
+import { applicableRemarks } from './leftover.js';
 import { MAX_ATTACH_BATCH } from './next-batch.js';
 import { restoreAsgSettings } from './quiet-asg.js';
 import { findAsg } from './read-asg.js';
@@ -17,10 +17,10 @@ import {
   stoppedInstanceIds,
   type TaggedInstance,
 } from './tagged-instances.js';
-import { readUnlessRefused } from './unless-refused.js';
+import { readOrUndefinedOnAwsError } from './unless-refused.js';
 import { describeGroupIfExists, waitUntilTrue } from './waiting.js';
 
-export interface AsgMoveBack {
+export interface MoveBackToAsgOptions {
   readonly account: AsgAccount;
   readonly target: ControlPlaneClient;
   readonly id: string;
@@ -40,9 +40,12 @@ export interface MoveBackResult {
  * Unwatches the group and attaches its instances to the Auto Scaling group. They stay in their target groups all the time. Safe to
  * repeat. @throws {CommandFailure} before anything is changed, when AWS would refuse.
  */
-export async function moveInstancesBack(context: CommandContext, way: AsgMoveBack): Promise<MoveBackResult> {
+export async function moveInstancesBack(
+  context: CommandContext,
+  way: MoveBackToAsgOptions,
+): Promise<MoveBackResult> {
   const { account, target, id, name } = way;
-  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
+  const ask = <T>(work: () => Promise<T>): Promise<T> => callAwsAndTranslateErrors(work, context.io.signal);
   const instances = await ask(() => readTaggedInstances(account, id));
   const group = await ask(() => findAsg(account, name));
   const there = await describeGroupIfExists(target, id);
@@ -50,9 +53,9 @@ export async function moveInstancesBack(context: CommandContext, way: AsgMoveBac
   if (there === undefined && instances.length === 0) throw new CommandFailure('NotFound', `no group "${id}"`);
   if (there?.Watch === 'destroying')
     throw new CommandFailure('Refused', `group "${id}" is being destroyed, and its instances with it`);
-  const images = await ask(() => readUnlessRefused(() => imagesOf(account, instances)));
-  const vpc = await ask(() => readUnlessRefused(() => vpcOf(account, group)));
-  const refusals = attachRefusals(group, instances, { images, vpc: vpc?.id });
+  const images = await ask(() => readOrUndefinedOnAwsError(() => imagesOf(account, instances)));
+  const vpc = await ask(() => readOrUndefinedOnAwsError(() => vpcOf(account, group)));
+  const refusals = reasonsAsgWouldRefuseAttach(group, instances, { images, vpc: vpc?.id });
   if (refusals.length > 0)
     throw new CommandFailure(
       'NoRoom',
@@ -64,7 +67,7 @@ export async function moveInstancesBack(context: CommandContext, way: AsgMoveBac
     return {
       moved: await handOver(context, way),
       stopped: await ask(() => stoppedInstanceIds(account, id)),
-      unchecked: remarksWhere(
+      unchecked: applicableRemarks(
         [images === undefined, 'ec2:DescribeImages'],
         [vpc === undefined, 'ec2:DescribeSubnets'],
       ),
@@ -106,9 +109,9 @@ const vpcOf = async (
  */
 const handOver = async (
   context: CommandContext,
-  { account, target, id, name }: AsgMoveBack,
+  { account, target, id, name }: MoveBackToAsgOptions,
 ): Promise<readonly string[]> => {
-  const ask = <T>(work: () => Promise<T>): Promise<T> => withAwsErrorsAsFailures(work, context.io.signal);
+  const ask = <T>(work: () => Promise<T>): Promise<T> => callAwsAndTranslateErrors(work, context.io.signal);
   let left: readonly TaggedInstance[] = [];
   // AWS takes running instances only, and a launch may have been on its way.
   await waitUntilTrue(context, `${id}: unwatching`, async () => {

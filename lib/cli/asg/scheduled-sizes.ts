@@ -1,5 +1,5 @@
 import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-scaling';
-import { cronStarts, DAY_MS, MINUTE_MS } from '../../app/window/cron-starts.js';
+import { DAY_MS, MINUTE_MS, parseCronSchedule } from '../../app/window/cron-starts.js';
 import { cronExpressionError } from '../../config/keys/cron.js';
 import { isKnownTimeZone } from '../../config/keys/time-zone.js';
 import type { Instant } from '../../core/base/ids.js';
@@ -9,7 +9,7 @@ import type { Instant } from '../../core/base/ids.js';
 export const WEEK_MS = 7 * DAY_MS;
 
 /** A group that follows a load has the desired capacity of an action as its minimum for this long; then the load decides again. */
-export const DESIRED_AS_MINIMUM_MS = 15 * MINUTE_MS;
+export const DESIRED_CAPACITY_HOLD_MS = 15 * MINUTE_MS;
 
 export interface AsgSizes {
   readonly min: number;
@@ -17,7 +17,7 @@ export interface AsgSizes {
   readonly desired: number;
 }
 
-export interface ActionFiring {
+export interface ScheduledActionRun {
   readonly at: Instant;
   readonly action: Action;
 }
@@ -58,8 +58,8 @@ export const sizesAfterAction = (
  * Returns the size changes that these firings make, in order and one for each instant. With `followsLoad` only the limits count, so
  * `desired` is the minimum. An action that asks for more raises it for `DESIRED_AS_MINIMUM_MS`.
  */
-export const sizeChangesByFirings = (
-  firings: readonly ActionFiring[],
+export const sizeChangesFromActionRuns = (
+  firings: readonly ScheduledActionRun[],
   from: AsgSizes,
   followsLoad: boolean,
 ): readonly AsgSizeChange[] => {
@@ -67,17 +67,17 @@ export const sizeChangesByFirings = (
   let sizes = from;
   firings.forEach(({ at, action }, index) => {
     sizes = sizesAfterAction(sizes, action);
-    changes.set(at, followsLoad ? withDesiredAtMinimum(sizes) : sizes);
+    changes.set(at, followsLoad ? setDesiredCapacityToMinimum(sizes) : sizes);
     if (!followsLoad || action.DesiredCapacity === undefined) return;
     const lifted = Math.max(sizes.min, Math.min(sizes.max, action.DesiredCapacity));
-    changes.set(at, withDesiredAtMinimum({ ...sizes, min: lifted }));
-    if (at + DESIRED_AS_MINIMUM_MS < (firings[index + 1]?.at ?? Number.POSITIVE_INFINITY))
-      changes.set(at + DESIRED_AS_MINIMUM_MS, withDesiredAtMinimum(sizes));
+    changes.set(at, setDesiredCapacityToMinimum({ ...sizes, min: lifted }));
+    if (at + DESIRED_CAPACITY_HOLD_MS < (firings[index + 1]?.at ?? Number.POSITIVE_INFINITY))
+      changes.set(at + DESIRED_CAPACITY_HOLD_MS, setDesiredCapacityToMinimum(sizes));
   });
   return [...changes].map(([at, sizes]) => ({ at, sizes }));
 };
 
-export const withDesiredAtMinimum = ({ min, max }: AsgSizes): AsgSizes => ({ min, max, desired: min });
+export const setDesiredCapacityToMinimum = ({ min, max }: AsgSizes): AsgSizes => ({ min, max, desired: min });
 
 /** Converts a date of the SDK to an instant. Dates of the local cloud arrive as text. */
 export const instantOfDate = (date: Date | undefined): Instant | undefined =>
@@ -94,7 +94,10 @@ export const isScheduleParsable = ({ Recurrence, TimeZone }: Action): boolean =>
  * The firings of the week after `now`, in order. API Reference, PutScheduledUpdateGroupAction: an action is performed at its `StartTime`,
  * and then by its `Recurrence` until its `EndTime`; the default time zone is UTC.
  */
-export const firingsOfWeek = (actions: readonly Action[], now: Instant): readonly ActionFiring[] =>
+export const actionRunsInComingWeek = (
+  actions: readonly Action[],
+  now: Instant,
+): readonly ScheduledActionRun[] =>
   actions
     .filter(isScheduleParsable)
     .flatMap((action) => {
@@ -108,7 +111,7 @@ export const firingsOfWeek = (actions: readonly Action[], now: Instant): readonl
 /** Returns the times at which an action recurs, from a day before the coming week to a day after it, which covers every time zone. */
 const recurrences = ({ Recurrence, TimeZone }: Action, now: Instant): readonly Instant[] => {
   if (!Recurrence) return [];
-  const cron = cronStarts(Recurrence.trim(), TimeZone || 'UTC');
+  const cron = parseCronSchedule(Recurrence.trim(), TimeZone || 'UTC');
   const days = Array.from({ length: 10 }, (_, index) => (Math.floor(now / DAY_MS) - 1 + index) * DAY_MS);
   return days.filter(cron.isOn).flatMap((day) => {
     const offset = cron.steadyOffset(day);

@@ -1,7 +1,7 @@
 /** EC2 refuses the names of security groups beside a subnet: "The parameter groupName cannot be used with the parameter subnet". */
 
 import type { AsgAccount, AsgFacts } from './asg-facts.js';
-import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
+import { applicableOmittedSettings, type OmittedSetting } from './leftover.js';
 
 type Source = Pick<AsgFacts, 'template' | 'configuration'>;
 
@@ -41,7 +41,7 @@ export function translateSecurityGroups(facts: AsgFacts): {
   const names = all.filter((it) => !isId(it));
   return {
     ids: all.filter(isId),
-    left: omittedSettingsWhere([
+    left: applicableOmittedSettings([
       names.length > 0,
       `SecurityGroups: ${names.join(', ')}`,
       "ec2:DescribeSecurityGroups did not show their IDs; add those to SecurityGroupIds, or to the network interface's Groups",

@@ -6,7 +6,7 @@ import { clampToSizeLimits, scheduledSizeLimits } from '../../core/scaling/size-
 import { plural } from '../../core/text/plural.js';
 import { usageError } from '../failure.js';
 
-export interface MoveSizeFacts {
+export interface AsgSizesDuringMove {
   /** The instances that the group has when all have moved. */
   readonly instances: number;
   /** The size of the Auto Scaling group when the move began. */
@@ -23,7 +23,7 @@ export interface MoveSizeFacts {
  * lowered, because the move may run during an off-peak window.
  * @throws {CommandFailure} when the document's limits would terminate instances that move.
  */
-export function sizeAfterMove(properties: JsonObject, fleet: MoveSizeFacts, now: Instant): number {
+export function sizeAfterMove(properties: JsonObject, fleet: AsgSizesDuringMove, now: Instant): number {
   const declared = Number((isJsonObject(properties.Allocation) && properties.Allocation.Size) || 0);
   const found = Math.max(fleet.instances, fleet.desired);
   const written = scalingSchema.safeParse(properties.Scaling).data;

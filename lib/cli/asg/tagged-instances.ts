@@ -64,7 +64,11 @@ export const liveInstanceIdsAmong = async (
     : (await living(account, { Name: 'instance-id', Values: [...ids] })).map(({ id }) => id);
 
 /** Adds the tags with which a commit adopts instances as up to date. */
-export async function tagForGroup({ ec2 }: AsgAccount, ids: readonly string[], group: string): Promise<void> {
+export async function tagInstancesForAdoption(
+  { ec2 }: AsgAccount,
+  ids: readonly string[],
+  group: string,
+): Promise<void> {
   const { CreateTagsCommand } = await import('@aws-sdk/client-ec2');
   const Tags = [
     { Key: GROUP_TAG, Value: group },

@@ -2,7 +2,7 @@
  * The result of an optional read; `undefined` when AWS answers with an error, usually for a missing permission.
  * The caller must tell the user what stayed unknown.
  */
-export async function readUnlessRefused<T>(read: () => Promise<T>): Promise<T | undefined> {
+export async function readOrUndefinedOnAwsError<T>(read: () => Promise<T>): Promise<T | undefined> {
   try {
     return await read();
   } catch (error) {

@@ -49,5 +49,5 @@ export async function describeGroupIfExists(
 const BESIDE = ['ending', 'gone', 'warm', 'standby', 'stopped'];
 
 /** Returns the IDs of the instances that count towards the group's size. */
-export const countedInstanceIds = (view: GroupView | undefined): readonly string[] =>
+export const instanceIdsCountingTowardSize = (view: GroupView | undefined): readonly string[] =>
   (view?.Instances ?? []).flatMap(({ ID, Bucket }) => (BESIDE.includes(Bucket) ? [] : [ID]));

@@ -4,7 +4,12 @@ import { type ScalingProperties, toScalingPolicy } from '../../config/keys/scali
 import type { Instant } from '../../core/base/ids.js';
 import { clampToSizeLimits, type SizeLimits } from '../../core/scaling/size-limits.js';
 import type { OmittedSetting } from './leftover.js';
-import { type AsgSizes, firingsOfWeek, sizeChangesByFirings, WEEK_MS } from './scheduled-sizes.js';
+import {
+  type AsgSizes,
+  actionRunsInComingWeek,
+  sizeChangesFromActionRuns,
+  WEEK_MS,
+} from './scheduled-sizes.js';
 
 /** The most times that are listed for one difference, and the most differences that are listed. */
 const MAX_LISTED_DIFFERENCES = { times: 3, differences: 6 };
@@ -33,7 +38,7 @@ export function sizeDifferencesInWeek(
   const { actions, today, followsLoad } = original;
   if (actions.length === 0) return [];
   const end = now + WEEK_MS;
-  const changes = sizeChangesByFirings(firingsOfWeek(actions, now), today, followsLoad);
+  const changes = sizeChangesFromActionRuns(actionRunsInComingWeek(actions, now), today, followsLoad);
   const scaling = toScalingPolicy(keys);
   const differences = new Map<string, { isFewer: boolean; times: { from: Instant; to: Instant }[] }>();
   let limits = sizeLimitsInForce(scaling, now) ?? scaling;

@@ -1,15 +1,15 @@
 import type { ScheduledUpdateGroupAction as Action } from '@aws-sdk/client-auto-scaling';
 import { DAY_MS, MINUTE_MS } from '../../app/window/cron-starts.js';
-import { zoneOffset } from '../../app/window/zone-offset.js';
+import { utcOffsetFunctionForZone } from '../../app/window/zone-offset.js';
 import { cronFieldValues } from '../../config/keys/cron.js';
 import { ianaTimeZoneName } from '../../config/keys/iana-zones.js';
 import type { Instant } from '../../core/base/ids.js';
-import { type OmittedSetting, omittedSettingsWhere } from './leftover.js';
+import { applicableOmittedSettings, type OmittedSetting } from './leftover.js';
 import {
-  type ActionFiring,
   actionStartTime,
   instantOfDate,
   isScheduleParsable,
+  type ScheduledActionRun,
   WEEK_MS,
 } from './scheduled-sizes.js';
 
@@ -19,7 +19,7 @@ const YEAR_MS = 366 * DAY_MS;
 
 export interface WeeklyActions {
   /** The firings in order. Their `at` counts from the start of Sunday in `timeZone`. */
-  readonly firings: readonly ActionFiring[];
+  readonly firings: readonly ScheduledActionRun[];
   readonly timeZone: string;
   readonly hasSummerTime: boolean;
   /** The recurring actions that are not part of `firings`. */
@@ -51,7 +51,7 @@ export function weeklyActions(actions: readonly Action[], now: Instant): WeeklyA
     left: [
       ...judged.flatMap(({ action, why }) => (why === undefined ? [] : [{ setting: named(action), why }])),
       ...shifted.flatMap(({ action, drifts }) =>
-        omittedSettingsWhere(
+        applicableOmittedSettings(
           [
             drifts,
             named(action),
@@ -68,7 +68,7 @@ const zoneOf = (action: Action | undefined): string => ianaTimeZoneName(action?.
 
 /** A zone's offset now and in each week of the coming year. */
 const offsetsOf = (zone: string, now: Instant): readonly number[] => {
-  const offset = zone === 'UTC' ? () => 0 : zoneOffset(zone);
+  const offset = zone === 'UTC' ? () => 0 : utcOffsetFunctionForZone(zone);
   return Array.from({ length: 53 }, (_, week) => offset(now + week * WEEK_MS));
 };
 

@@ -1,13 +1,13 @@
 import { basename, dirname, join } from 'node:path';
 import type { Json } from '../../core/base/json.js';
 import { addressInUseWarning } from '../address-warning.js';
-import type { Command, CommandContext, ReadTemplate } from '../command.js';
+import type { Command, CommandContext, StackTemplateReader } from '../command.js';
 import {
   type GroupFile,
   groupFileFromText,
   listFolder,
   readFileArgument,
-  withIssuePositions,
+  sendAndLocateIssuesInFile,
 } from '../documents.js';
 import { CommandFailure, usageError } from '../failure.js';
 import { addressesInUse } from '../local-addresses.js';
@@ -16,15 +16,15 @@ import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
 import { escapeToOneLine } from '../render/terminal-text.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import {
+  addWarningIfDeploymentFails,
   allowsShrinkInAdvance,
   whyDeploymentFails,
-  withDeploymentWarning,
 } from '../template/deployment-refusal.js';
 import { asObjectOrEmpty, templateSectionOf } from '../template/template.js';
 import { commitGroups, diffGroups } from './group-commit.js';
 import { TIMEOUT_FLAG, timeoutOptionMs, waitForGroups } from './group-wait.js';
 
-type Declared = Awaited<ReturnType<ReadTemplate>>;
+type Declared = Awaited<ReturnType<StackTemplateReader>>;
 
 const TEMPLATE = '.template.json';
 
@@ -146,12 +146,12 @@ const propertiesOf = ({ specs }: GroupFile, id: string): Json =>
 const asDeployment = (written: GroupFile): GroupFile => ({
   ...written,
   warned: (plans) =>
-    written.warned(plans).map((plan) => withDeploymentWarning(plan, propertiesOf(written, plan.ID))),
+    written.warned(plans).map((plan) => addWarningIfDeploymentFails(plan, propertiesOf(written, plan.ID))),
 });
 
 /** Fails if a commit would ask for confirmation, as a stack's deployment would. Neither a terminal nor `--yes` can give it. */
 async function requireNoQuestion(target: ControlPlaneClient, written: GroupFile): Promise<void> {
-  const { Groups } = await withIssuePositions(written, () =>
+  const { Groups } = await sendAndLocateIssuesInFile(written, () =>
     target.call('Group.CommitGroups', { ...written.declares, Pretend: true }),
   );
   for (const plan of Groups) {

@@ -1,8 +1,8 @@
 import type { Command } from '../command.js';
 import { documentPaths, RECURSIVE_FLAG } from '../document-paths.js';
-import { createTextBudget, readGroupFile } from '../documents.js';
+import { createTotalTextSizeGuard, readGroupFile } from '../documents.js';
 import { CommandFailure, usageError } from '../failure.js';
-import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../target/on-aws.js';
 
 export const cloudImportCommand: Command = {
   name: 'import',
@@ -19,7 +19,7 @@ export const cloudImportCommand: Command = {
       throw usageError('the copy goes to the local cloud; leave out --stack and HOLDFAST_STACK');
     }
     const specs = [];
-    const spend = createTextBudget();
+    const spend = createTotalTextSizeGuard();
     for (const file of (await documentPaths(context, given)).paths)
       specs.push(...(await readGroupFile(context, file, spend)).specs);
     const [profile, region] = [given.text('profile'), given.text('region')];
@@ -27,7 +27,7 @@ export const cloudImportCommand: Command = {
     if (readAccount === undefined) throw new CommandFailure('Missing', 'this build has no local cloud');
     const from = { ...(profile && { profile }), ...(region && { region }) };
     const documents = specs.map(({ Properties }) => Properties);
-    const reading = await withAwsErrorsAsFailures(() => readAccount(from, documents), io.signal);
+    const reading = await callAwsAndTranslateErrors(() => readAccount(from, documents), io.signal);
     const target = await context.targetToChange();
     for (const fact of reading.found) await target.cloud('Cloud.Add', fact);
     const copied = reading.found.map(({ Kind, ID }) => ({ kind: Kind, id: ID }));

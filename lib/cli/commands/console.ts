@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
 import { CommandFailure } from '../failure.js';
-import { portOption } from '../options/port-option.js';
+import { parsePortOption } from '../options/port-option.js';
 
 /** The console's default port. It differs from the local cloud's, so that both can run. */
 const PORT = '4581';
@@ -19,7 +19,7 @@ export const consoleCommand: Command = {
   ],
   run: async (context, given) => {
     const { io, world, choice } = context;
-    const port = portOption(given.text('port') ?? PORT);
+    const port = parsePortOption(given.text('port') ?? PORT);
     if (world.runConsole === undefined) throw new CommandFailure('Missing', 'this build has no console');
     const target = await context.target();
     // Fails here, in the terminal, when the control plane cannot be reached.

@@ -1,10 +1,10 @@
 import type { EvacuationView } from '../../app/api-types.js';
 import { evacuationProgressText } from '../../app/views/attention.js';
-import { withReadableTimes } from '../../core/text/readable-times.js';
+import { formatIsoTimesForDisplay } from '../../core/text/readable-times.js';
 import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
 import { usageError } from '../failure.js';
-import { durationOption } from '../options/duration-option.js';
+import { validateDurationOption } from '../options/duration-option.js';
 import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
 import { escapeToOneLine } from '../render/terminal-text.js';
 import { utcTimeText } from '../render/time.js';
@@ -51,7 +51,7 @@ export const evacuateCommand: Command = {
     }
     const wanted = {
       Zone,
-      ...(For === undefined ? {} : { For: durationOption(For) }),
+      ...(For === undefined ? {} : { For: validateDurationOption(For) }),
       ...(Reason ? { Reason } : {}),
     };
     if (isPretended) {
@@ -78,7 +78,9 @@ const evacuationText = (view: EvacuationView, isPretended: boolean): string => {
       : progress;
   return [
     head,
-    ...[...lines, ...(end ? [end] : [])].map((line) => `  ${withReadableTimes(escapeToOneLine(line))}`),
+    ...[...lines, ...(end ? [end] : [])].map(
+      (line) => `  ${formatIsoTimesForDisplay(escapeToOneLine(line))}`,
+    ),
   ].join('\n');
 };
 

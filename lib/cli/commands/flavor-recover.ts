@@ -1,15 +1,15 @@
 import type { ApiResult, InstanceView } from '../../app/api-types.js';
-import { DEAD_MEMBERS_TARGET, resumeWithoutCanaryCommand } from '../../core/cluster/way-back.js';
+import { DEAD_MEMBERS_ADVICE_TARGET, resumeWithoutCanaryCommand } from '../../core/cluster/way-back.js';
 import { toCamelCaseObject } from '../camel.js';
 import type { Command, CommandContext, PositionalArgument } from '../command.js';
 import { confirmByName } from '../confirm.js';
 import { CommandFailure, usageError } from '../failure.js';
-import { basedOnParamOf, restartIfGroupChanged } from '../plan-again.js';
+import { baseRevisionParamOf, restartIfGroupChanged } from '../plan-again.js';
 import { clusterReportText } from '../render/cluster.js';
-import { stepLines } from '../render/steps.js';
-import { affectedGroupsText, survivorsText, unreachableMembersWarning } from '../render/survivors.js';
+import { formatRemediationSteps } from '../render/steps.js';
+import { affectedGroupsText, formatQuorumSurvivors, unreachableMembersWarning } from '../render/survivors.js';
 import { hangingIndentText, wrapText } from '../render/wrap.js';
-import { stateWithTargetOptions } from '../target/address-steps.js';
+import { addStackFlagsToStateCommands } from '../target/address-steps.js';
 import { waitForNodeOperation } from '../wait-for-node.js';
 import { timeoutOptionMs } from './group-wait.js';
 
@@ -60,18 +60,20 @@ function requireLost(group: string, { Cluster }: ApiResult<'Flavor.Healthy'>): v
 
 /** Repeats the steps of `status` that restore the quorum without a loss, before the user is asked to choose a survivor. */
 function warnOfSaferWay(context: CommandContext, view: ApiResult<'Group.DescribeGroup'>): void {
-  const lost = stateWithTargetOptions(context, view).Problems.find(({ Name }) => Name === 'quorum lost');
+  const lost = addStackFlagsToStateCommands(context, view).Problems.find(
+    ({ Name }) => Name === 'quorum lost',
+  );
   const steps = lost?.Steps ?? [];
   const safe = steps.slice(
     0,
     steps.findLastIndex(
       ({ Target, Command }) =>
-        Target === DEAD_MEMBERS_TARGET || Command?.includes(resumeWithoutCanaryCommand(view.ID)),
+        Target === DEAD_MEMBERS_ADVICE_TARGET || Command?.includes(resumeWithoutCanaryCommand(view.ID)),
     ) + 1,
   );
   if (safe.length === 0) return;
   const warning = 'warning: a recovery can lose writes, and this way loses none:';
-  context.io.stderr.write(`${[warning, ...stepLines(safe, context.width)].join('\n')}\n\n`);
+  context.io.stderr.write(`${[warning, ...formatRemediationSteps(safe, context.width)].join('\n')}\n\n`);
 }
 
 export const flavorRecoverCommand: Command = {
@@ -105,7 +107,7 @@ export const flavorRecoverCommand: Command = {
     const shown = [
       ...(said.Cluster === undefined ? [] : [clusterReportText(said.Cluster, context)]),
       `${running.length} of ${view.Declared} declared members run:`,
-      survivorsText(running, said, context),
+      formatQuorumSurvivors(running, said, context),
     ];
     if (!context.json) context.io.stderr.write(`${shown.join('\n')}\n\n`);
     warnOfSaferWay(context, view);
@@ -145,7 +147,7 @@ export const flavorRecoverCommand: Command = {
     const request = { ID: group, Instance: survivor, Confirm: group };
     const begun = await target.call('Flavor.Recover', {
       ...request,
-      ...(confirmed === undefined && basedOnParamOf(view)),
+      ...(confirmed === undefined && baseRevisionParamOf(view)),
     });
     // Only the first answer says what the recovery leaves behind.
     if (begun.Resume !== undefined)

@@ -1,7 +1,7 @@
 import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
 import { confirmByName } from '../confirm.js';
-import { basedOnGroup, restartIfGroupChanged } from '../plan-again.js';
+import { readBaseRevisionParam, restartIfGroupChanged } from '../plan-again.js';
 
 export const flavorRetireCommand: Command = {
   name: 'retire',
@@ -16,7 +16,7 @@ export const flavorRetireCommand: Command = {
     const [group, address] = [given.word(0), given.word(1)];
     const target = await context.targetToChange();
     const confirmed = given.text('confirm');
-    const planned = confirmed === undefined && (await basedOnGroup(target, group));
+    const planned = confirmed === undefined && (await readBaseRevisionParam(target, group));
     await confirmByName(
       context,
       group,

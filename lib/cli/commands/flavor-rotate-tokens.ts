@@ -1,10 +1,10 @@
 import type { Command, CommandContext } from '../command.js';
 import { askForConfirmation } from '../confirm.js';
-import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../target/on-aws.js';
 
 const LOCKED_OUT = 'new nodes cannot join unless their role may use the key that encrypts the new tokens';
 
-export const rotateTokens: Command = {
+export const rotateTokensCommand: Command = {
   name: 'rotate-tokens',
   summary: 'create new join tokens and invalidate the old ones; existing members stay',
   words: [{ name: 'GROUP', help: 'the group whose members form the cluster' }],
@@ -34,13 +34,13 @@ async function risksFor(
     if (choice?.kind !== 'stack' || accountClients === undefined || group.includes('/')) continue;
     const documents = (await target.call('Group.InspectGroups', {})).Groups.map(({ Spec }) => Spec);
     const { profile, region } = choice;
-    const clients = await withAwsErrorsAsFailures(
+    const clients = await callAwsAndTranslateErrors(
       () => accountClients({ ...(profile && { profile }), ...(region && { region }) }),
       io.signal,
     );
     // Loaded only here: the SDK is slow to load.
-    const { rotationRisks } = await import('../doctor/rotation-risks.js');
-    risks.push(...(await rotationRisks(clients, { choice, group, documents })));
+    const { findTokenRotationRisks } = await import('../doctor/rotation-risks.js');
+    risks.push(...(await findTokenRotationRisks(clients, { choice, group, documents })));
   }
   return risks;
 }

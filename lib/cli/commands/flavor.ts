@@ -1,14 +1,14 @@
 import type { Json } from '../../core/base/json.js';
 import { toCamelCaseJson } from '../camel.js';
 import type { Command, CommandArguments, CommandContext, CommandFamily } from '../command.js';
-import { type ParsedFile, readObjectFile, withIssuePositions } from '../documents.js';
+import { type ParsedFile, readObjectFile, sendAndLocateIssuesInFile } from '../documents.js';
 import { usageError } from '../failure.js';
 import { clusterReportText } from '../render/cluster.js';
 import { healthCheckParagraphs } from '../render/health.js';
 import { flavorRecoverCommand } from './flavor-recover.js';
 import { flavorRestoreCommand } from './flavor-restore.js';
 import { flavorRetireCommand } from './flavor-retire.js';
-import { rotateTokens } from './flavor-rotate-tokens.js';
+import { rotateTokensCommand } from './flavor-rotate-tokens.js';
 
 const FILE = {
   name: 'FILE',
@@ -64,7 +64,9 @@ const validate: Command = {
   run: async (context, given) => {
     const { flavor, written } = await readFlavor(context, given);
     const target = await context.target();
-    const { Experimental } = await withIssuePositions(written, () => target.call('Flavor.Validate', flavor));
+    const { Experimental } = await sendAndLocateIssuesInFile(written, () =>
+      target.call('Flavor.Validate', flavor),
+    );
     const valid = `${given.word(0)} is valid: ${flavor.Plugin}`;
     const warning = `experimental: ${Experimental}`;
     return {
@@ -93,7 +95,7 @@ const prepare: Command = {
     const logicalId = given.text('logicalId');
     const group = given.text('group');
     const target = await context.target();
-    const { Init, Tags } = await withIssuePositions(written, () =>
+    const { Init, Tags } = await sendAndLocateIssuesInFile(written, () =>
       target.call('Flavor.Prepare', {
         ...flavor,
         ...(logicalId === undefined ? {} : { LogicalID: logicalId }),
@@ -149,6 +151,6 @@ export const flavorCommands: CommandFamily = {
     flavorRecoverCommand,
     flavorRestoreCommand,
     flavorRetireCommand,
-    rotateTokens,
+    rotateTokensCommand,
   ],
 };

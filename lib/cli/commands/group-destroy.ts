@@ -7,7 +7,7 @@ import { type DestroyWarnings, destroyWarnings } from '../destroy-warnings.js';
 import { CommandFailure } from '../failure.js';
 import { GROUP_PATTERN_HELP, isGroupPattern, resolveGroupIds } from '../named-groups.js';
 import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
-import { basedOnParamOf, restartIfGroupChanged } from '../plan-again.js';
+import { baseRevisionParamOf, restartIfGroupChanged } from '../plan-again.js';
 import { warningLines } from '../render/plan.js';
 import { storedSpecIfReadable } from '../spec-change.js';
 import type { ControlPlaneClient } from '../target/target.js';
@@ -49,7 +49,7 @@ export const groupDestroyCommand: Command = {
       const view = views?.get(ID);
       const answer = await target.call('Group.Destroy', {
         ID,
-        ...(view && basedOnParamOf(view)),
+        ...(view && baseRevisionParamOf(view)),
         ...(given.flag('skipHooks') ? { SkipHooks: true } : {}),
         ...(isPretended ? { Pretend: true } : { RequestId: context.world.random.id() }),
       });

@@ -1,13 +1,13 @@
 import type { EventView } from '../../app/api-types.js';
 import { parseDuration } from '../../core/base/duration.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
-import { withReadableTimes } from '../../core/text/readable-times.js';
+import { formatIsoTimesForDisplay } from '../../core/text/readable-times.js';
 import { toCamelCaseJson } from '../camel.js';
 import type { Command, CommandArguments, CommandContext } from '../command.js';
 import { usageError } from '../failure.js';
 import { GROUP_PATTERN_HELP, resolveGroupIds } from '../named-groups.js';
 import { readNewEvents } from '../new-events.js';
-import { durationOption } from '../options/duration-option.js';
+import { validateDurationOption } from '../options/duration-option.js';
 import { authorText } from '../render/by.js';
 import { utcTimeText } from '../render/time.js';
 import { hangingIndentText } from '../render/wrap.js';
@@ -80,7 +80,8 @@ type Wanted = (event: EventView) => boolean;
 const wantedBy = ({ world }: CommandContext, given: CommandArguments): Wanted => {
   const instance = given.text('instance');
   const since = given.text('since');
-  const from = since === undefined ? 0 : world.clock.now() - (parseDuration(durationOption(since)) ?? 0);
+  const from =
+    since === undefined ? 0 : world.clock.now() - (parseDuration(validateDurationOption(since)) ?? 0);
   return ({ Instance, Time }) =>
     (instance === undefined || Instance === instance) && Date.parse(Time) >= from;
 };
@@ -117,7 +118,9 @@ function eventText(event: EventView, { paint, width }: CommandContext, several: 
   const about = `${several ? `  ${Group}` : ''}${Instance === undefined ? '' : `  ${Instance}`}`;
   const who = By === undefined ? '' : `  by ${authorText(By)}`;
   const head = `${paint('faint', utcTimeText(Time))}  ${paint('heading', Event)}${about}${who}`;
-  return Reason === '' ? head : `${head}\n${hangingIndentText('    ', withReadableTimes(Reason), width)}`;
+  return Reason === ''
+    ? head
+    : `${head}\n${hangingIndentText('    ', formatIsoTimesForDisplay(Reason), width)}`;
 }
 
 function limitOf(text: string): number {

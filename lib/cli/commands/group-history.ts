@@ -1,21 +1,21 @@
 import type { ApiResult, RevisionView } from '../../app/api-types.js';
-import { stepView } from '../../app/views/problem-views.js';
-import { bootOutputStep } from '../../core/state/advice/step.js';
-import { withReadableTimes } from '../../core/text/readable-times.js';
+import { adviceStepView } from '../../app/views/problem-views.js';
+import { adviceToReadBootOutput } from '../../core/state/advice/step.js';
+import { formatIsoTimesForDisplay } from '../../core/text/readable-times.js';
 import { toCamelCaseJson } from '../camel.js';
 import type { Command, CommandContext } from '../command.js';
 import { authorText } from '../render/by.js';
 import type { TextStyle } from '../render/paint.js';
-import { stepLines } from '../render/steps.js';
+import { formatRemediationSteps } from '../render/steps.js';
 import { renderTable } from '../render/table.js';
 import type { TableCell } from '../render/table-cell.js';
 import { utcTimeText } from '../render/time.js';
 import { hangingIndentText } from '../render/wrap.js';
 import { revisionDiff } from '../revision-diff.js';
 import {
+  addStackFlagsToStateCommands,
+  addStackFlagsToStepCommands,
   splitStackAndGroup,
-  stateWithTargetOptions,
-  stepsWithTargetOptions,
 } from '../target/address-steps.js';
 
 const COLUMNS = [
@@ -60,17 +60,18 @@ async function failureTexts(
   const open = Revisions.find(({ Current }) => Current)?.Failure;
   const group = open && (await (await context.target()).call('Group.DescribeGroup', { ID }));
   const problem =
-    group && stateWithTargetOptions(context, group).Problems.find(({ Name }) => Name === 'rollout failed');
+    group &&
+    addStackFlagsToStateCommands(context, group).Problems.find(({ Name }) => Name === 'rollout failed');
   return [...failures.values()].map(({ Revision, Cause, Instance }) => {
-    const output = [bootOutputStep({ instance: Instance }) ?? []].flat().map(stepView);
+    const output = [adviceToReadBootOutput({ instance: Instance }) ?? []].flat().map(adviceStepView);
     const steps =
       (Revision === open?.Revision && problem?.Steps) ||
-      stepsWithTargetOptions(context, splitStackAndGroup(ID).label, output);
+      addStackFlagsToStepCommands(context, splitStackAndGroup(ID).label, output);
     const title = context.paint('bad', `Revision ${Revision} failed:`);
     return [
       title,
-      hangingIndentText('  ', withReadableTimes(Cause), context.width),
-      ...stepLines(steps, context.width),
+      hangingIndentText('  ', formatIsoTimesForDisplay(Cause), context.width),
+      ...formatRemediationSteps(steps, context.width),
     ].join('\n');
   });
 }

@@ -1,7 +1,7 @@
 import type { Command } from '../command.js';
-import { durationOption } from '../options/duration-option.js';
+import { validateDurationOption } from '../options/duration-option.js';
 import { utcTimeText } from '../render/time.js';
-import { withWarnings } from '../render/with-warnings.js';
+import { commandResultWithWarnings } from '../render/with-warnings.js';
 
 export const groupRepairCommand: Command = {
   name: 'repair',
@@ -10,14 +10,14 @@ export const groupRepairCommand: Command = {
   flags: [{ flags: '--override-breaker <duration>', help: 'for how long, such as 30m', required: true }],
   examples: ['holdfast group repair web --override-breaker 30m'],
   run: async (context, given) => {
-    const duration = durationOption(given.text('overrideBreaker') ?? '');
+    const duration = validateDurationOption(given.text('overrideBreaker') ?? '');
     const target = await context.targetToChange();
     const { ID, Until, Warnings } = await target.call('Group.OverrideBreaker', {
       ID: given.word(0),
       For: duration,
       RequestId: context.world.random.id(),
     });
-    return withWarnings(
+    return commandResultWithWarnings(
       `Breaker of ${ID} overridden until ${utcTimeText(Until)} UTC`,
       { id: ID, until: Until },
       Warnings,

@@ -10,8 +10,8 @@ import type {
 import { CommandFailure, usageError } from '../failure.js';
 import { GROUP_PATTERN_HELP, isGroupPattern, resolveGroupIds } from '../named-groups.js';
 import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
-import { plansCommandResult } from '../render/plan.js';
-import { withWarnings } from '../render/with-warnings.js';
+import { commandResultFromPlans } from '../render/plan.js';
+import { commandResultWithWarnings } from '../render/with-warnings.js';
 import { sendWithConfirmation } from '../send-confirmed.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import { TIMEOUT_FLAG, timeoutOptionMs, waitForGroups } from './group-wait.js';
@@ -59,7 +59,7 @@ export const groupResumeCommand: Command = {
       RequestId: context.world.random.id(),
     });
     const done = answer.Approved ? 'Approved the update of' : 'Resumed updating';
-    return withWarnings(`${done} ${answer.ID}`, toCamelCaseObject(answer), answer.Warnings);
+    return commandResultWithWarnings(`${done} ${answer.ID}`, toCamelCaseObject(answer), answer.Warnings);
   },
 };
 
@@ -92,7 +92,7 @@ export const groupRollbackCommand: Command = {
     if (hasPretendFlag(given) || ids.length > 1)
       for (const ID of ids)
         planned.push(await target.call('Group.Rollback', { ID, ...revision, Pretend: true }));
-    if (hasPretendFlag(given)) return plansCommandResult(planned, 'pretended', context);
+    if (hasPretendFlag(given)) return commandResultFromPlans(planned, 'pretended', context);
     const committed: GroupCommitResult[] = [];
     try {
       for (const ID of ids)
@@ -106,7 +106,7 @@ export const groupRollbackCommand: Command = {
         context.io.stderr.write(`already rolled back: ${committed.map(({ ID }) => ID).join(', ')}\n`);
       throw error;
     }
-    return plansCommandResult(committed, 'committed', context);
+    return commandResultFromPlans(committed, 'committed', context);
   },
 };
 
@@ -146,7 +146,7 @@ export const groupRestartCommand: Command = {
     const restarted: GroupCommitResult[] = [];
     if (hasPretendFlag(given)) {
       for (const ID of ids) restarted.push(await target.call('Group.Restart', { ID, Pretend: true }));
-      return plansCommandResult(restarted, 'pretended', context);
+      return commandResultFromPlans(restarted, 'pretended', context);
     }
     for (const ID of ids) {
       const committed = await sendWithConfirmation(context, given.flag('yes'), (asking) =>
@@ -157,6 +157,6 @@ export const groupRestartCommand: Command = {
       const timeout = Math.max(0, until - context.world.clock.now());
       if (ids.length > 1) await waitForGroups(context, target, { ids: [ID], wanted: 'converged', timeout });
     }
-    return plansCommandResult(restarted, 'committed', context);
+    return commandResultFromPlans(restarted, 'committed', context);
   },
 };

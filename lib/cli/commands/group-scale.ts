@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
 import { usageError } from '../failure.js';
-import { durationOption } from '../options/duration-option.js';
+import { validateDurationOption } from '../options/duration-option.js';
 import { hasPretendFlag, PRETEND_FLAGS } from '../options/pretend-option.js';
 import { headlineWithPlanText, planAsJson } from '../render/plan.js';
 import { confirmLargeGrowth, sendWithConfirmation } from '../send-confirmed.js';
@@ -43,7 +43,7 @@ export const groupScaleCommand: Command = {
     }
     const size = Number(wanted);
     const duration = given.text('for');
-    const lasting = duration === undefined ? undefined : durationOption(duration);
+    const lasting = duration === undefined ? undefined : validateDurationOption(duration);
     const target = await (hasPretendFlag(given) ? context.target() : context.targetToChange());
     const { Size: before } = await target.call('Group.Size', { ID: id });
     const request = { ID: id, Size: size, ...(lasting === undefined ? {} : { For: lasting }) };

@@ -1,8 +1,8 @@
-import { type SetAsideKind, setAsideKindText } from '../../core/member/set-aside.js';
+import { describeSetAsideKind, type SetAsideKind } from '../../core/member/set-aside.js';
 import { toCamelCaseObject } from '../camel.js';
 import type { Command } from '../command.js';
 import { usageError } from '../failure.js';
-import { durationOption } from '../options/duration-option.js';
+import { validateDurationOption } from '../options/duration-option.js';
 import { utcTimeText } from '../render/time.js';
 
 interface Way {
@@ -37,7 +37,7 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
     if (end && (reason !== undefined || duration !== undefined))
       throw usageError('--end ends it now: leave --for and --reason out');
     if (!end && !reason) throw usageError(`say why: --reason "${why}"`);
-    const lasting = duration === undefined ? {} : { For: durationOption(duration) };
+    const lasting = duration === undefined ? {} : { For: validateDurationOption(duration) };
     const target = await context.targetToChange();
     const asked = {
       ID: given.word(0),
@@ -50,7 +50,7 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
       const answer = await target.call('Group.TakeBack', asked);
       const text = answer.Changed
         ? `${named} ${back}`
-        : `${named} was not ${setAsideKindText(as)}: nothing changed`;
+        : `${named} was not ${describeSetAsideKind(as)}: nothing changed`;
       return { text, json: toCamelCaseObject(answer) };
     }
     const answer = await target.call('Group.SetAside', { ...asked, Reason: reason ?? '', ...lasting });
@@ -58,7 +58,7 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
   },
 });
 
-export const SET_ASIDE_COMMANDS: readonly Command[] = [
+export const PROTECT_STANDBY_DETACH_COMMANDS: readonly Command[] = [
   settingAside({
     name: 'protect',
     as: 'protected',

@@ -1,6 +1,6 @@
 import type { Command, CommandContext, SignText } from '../command.js';
 import { documentPaths, RECURSIVE_FLAG } from '../document-paths.js';
-import { createTextBudget, readDocumentText, readSignatureFile } from '../documents.js';
+import { createTotalTextSizeGuard, readDocumentText, readSignatureFile } from '../documents.js';
 import { CommandFailure, usageError } from '../failure.js';
 import { escapeToOneLine } from '../render/terminal-text.js';
 
@@ -29,7 +29,7 @@ export const groupSignCommand: Command = {
     if (given.words.includes('-')) throw usageError('signatures are stored beside a file: name one');
     if (signText === undefined) throw new CommandFailure('Missing', 'this build signs nothing');
     const { paths, hasFolder } = await documentPaths(context, given);
-    const spend = createTextBudget();
+    const spend = createTotalTextSizeGuard();
     const documents = [];
     for (const file of paths) {
       const { text } = await readDocumentText(context, file);

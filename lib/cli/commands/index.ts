@@ -34,7 +34,7 @@ import {
   stopUpdateCommand,
 } from './group-rollout.js';
 import { groupScaleCommand } from './group-scale.js';
-import { SET_ASIDE_COMMANDS } from './group-set-aside.js';
+import { PROTECT_STANDBY_DETACH_COMMANDS } from './group-set-aside.js';
 import { groupSignCommand } from './group-sign.js';
 import { groupUnwatchCommand } from './group-unwatch.js';
 import { groupWaitCommand } from './group-wait.js';
@@ -81,7 +81,7 @@ const group: CommandFamily = {
     ...under('One instance', [
       destroyInstanceCommand,
       reportUnhealthyCommand,
-      ...SET_ASIDE_COMMANDS,
+      ...PROTECT_STANDBY_DETACH_COMMANDS,
       completeHookCommand,
     ]),
     ...under('Remove', [groupUnwatchCommand, groupDestroyCommand]),

@@ -3,7 +3,12 @@ import { isJsonObject } from '../../core/base/json.js';
 import { describeAllInstances } from '../all-instances.js';
 import { toCamelCaseJson } from '../camel.js';
 import type { Command, CommandFamily } from '../command.js';
-import { readFileArgument, readObjectFile, requireStringFields, withIssuePositions } from '../documents.js';
+import {
+  readFileArgument,
+  readObjectFile,
+  requireStringFields,
+  sendAndLocateIssuesInFile,
+} from '../documents.js';
 import { parseKeyValuePairs } from '../options/pairs.js';
 import { instanceListText } from '../render/instances.js';
 
@@ -52,7 +57,7 @@ const validate: Command = {
   run: async (context, given) => {
     const written = await readObjectFile(context, given.word(0));
     const target = await context.target();
-    const { Warnings } = await withIssuePositions(written, () =>
+    const { Warnings } = await sendAndLocateIssuesInFile(written, () =>
       target.call('Instance.Validate', { Properties: written.value.Properties ?? written.value }),
     );
     return {
@@ -84,7 +89,7 @@ const provision: Command = {
       ...(isJsonObject(spec?.Tags) ? requireStringFields(spec.Tags, 'Tags') : {}),
       ...parseKeyValuePairs(given.texts('tag')),
     };
-    const { ID } = await withIssuePositions(written, () =>
+    const { ID } = await sendAndLocateIssuesInFile(written, () =>
       target.call('Instance.Provision', {
         Properties: spec?.Properties ?? document,
         Tags,

@@ -1,6 +1,6 @@
 import type { Command } from '../command.js';
 import { CommandFailure } from '../failure.js';
-import { portOption } from '../options/port-option.js';
+import { parsePortOption } from '../options/port-option.js';
 import { prometheusText, type ScrapedStack } from '../render/prometheus.js';
 
 const PORT = '9580';
@@ -19,7 +19,7 @@ export const metricsCommand: Command = {
     'holdfast --stack prod metrics --once > /var/lib/node_exporter/holdfast.prom',
   ],
   run: async (context, given) => {
-    const port = portOption(given.text('port') ?? PORT);
+    const port = parsePortOption(given.text('port') ?? PORT);
     const members = await context.members();
     const read = async (): Promise<string> =>
       prometheusText(

@@ -1,7 +1,7 @@
 import type { GroupView } from '../../app/api-types.js';
-import type { Command, CommandArguments, SessionTask } from '../command.js';
+import type { Command, CommandArguments, ShellSessionTask } from '../command.js';
 import { CommandFailure, usageError } from '../failure.js';
-import { portOption } from '../options/port-option.js';
+import { parsePortOption } from '../options/port-option.js';
 
 export const shellCommand: Command = {
   name: 'shell',
@@ -53,7 +53,7 @@ const requestOf = ({ words, afterDashes: command, text }: CommandArguments) => {
   return { id, named, task: taskOf(command, text('port')) };
 };
 
-const taskOf = (command: readonly string[] | undefined, ports: string | undefined): SessionTask => {
+const taskOf = (command: readonly string[] | undefined, ports: string | undefined): ShellSessionTask => {
   if (command === undefined) return ports === undefined ? { kind: 'shell' } : forwardingOf(ports);
   if (ports !== undefined)
     throw usageError('a session forwards a port or runs a command: leave out --port or the command');
@@ -61,11 +61,11 @@ const taskOf = (command: readonly string[] | undefined, ports: string | undefine
   return { kind: 'command', command };
 };
 
-const forwardingOf = (ports: string): SessionTask => {
+const forwardingOf = (ports: string): ShellSessionTask => {
   const [port = '', local = port, extra] = ports.split(':');
   if (extra !== undefined)
     throw usageError(`--port is "${ports}"; give PORT or PORT:LOCAL, such as 5432:15432`);
-  return { kind: 'port', port: portOption(port), localPort: portOption(local) };
+  return { kind: 'port', port: parsePortOption(port), localPort: parsePortOption(local) };
 };
 
 /** Returns the named instance, or else the leader, a healthy instance or any running one, in that order. */

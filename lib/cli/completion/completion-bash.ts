@@ -1,10 +1,10 @@
 import {
   type ArgumentCandidates,
+  CONTROL_PLANE_SELECTION_FLAGS,
   type CommandCompletions,
   type CompletionCandidate,
   type CompletionModel,
   NAME_LISTING_COMMANDS,
-  TARGET_FLAGS,
 } from './completion-model.js';
 
 const wordsOf = (candidates: readonly CompletionCandidate[]): string =>
@@ -53,7 +53,7 @@ export const bashCompletionScript = ({ places, valued, files }: CompletionModel)
     '      [[ "$word" == = ]] && continue',
     `      typed="$typed$word"`,
     `      if [[ "\${COMP_WORDS[index + 1]}" == : ]]; then index=$((index + 1)) typed="$typed:"; continue; fi`,
-    `      case "$value" in ${TARGET_FLAGS.join(' | ')}) target+=("$value" "$typed") ;; esac`,
+    `      case "$value" in ${CONTROL_PLANE_SELECTION_FLAGS.join(' | ')}) target+=("$value" "$typed") ;; esac`,
     "      value='' typed=''",
     '      continue',
     '    fi',

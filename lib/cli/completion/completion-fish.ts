@@ -1,10 +1,10 @@
 import {
   type ArgumentCandidates,
+  CONTROL_PLANE_SELECTION_FLAGS,
   type CommandCompletions,
   type CompletionCandidate,
   type CompletionModel,
   NAME_LISTING_COMMANDS,
-  TARGET_FLAGS,
 } from './completion-model.js';
 
 const quoted = (text: string): string => `'${text.replace(/\\/g, '\\\\').replace(/'/g, "\\'")}'`;
@@ -75,7 +75,7 @@ export const fishCompletionScript = ({ places, ...options }: CompletionModel): s
     '  set -l value',
     '  for word in (commandline -opc)[2..-1]',
     '    test -n "$value"; and printf "%s\\n" $value $word',
-    `    if contains -- $word ${TARGET_FLAGS.join(' ')}; set value $word; else; set value; end`,
+    `    if contains -- $word ${CONTROL_PLANE_SELECTION_FLAGS.join(' ')}; set value $word; else; set value; end`,
     '  end',
     'end',
     '# __holdfast_at COUNT PATH...: COUNT arguments were typed behind one of the paths; 2+ is two or more, any any number.',

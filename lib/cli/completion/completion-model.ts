@@ -11,7 +11,7 @@ export type ArgumentCandidates = readonly string[] | 'file' | 'group' | 'instanc
 export const NAME_LISTING_COMMANDS = { group: 'group ls', instance: 'instance describe' } as const;
 
 /** The options that select the target. */
-export const TARGET_FLAGS = ['--url', '--stack', '--profile', '--region'] as const;
+export const CONTROL_PLANE_SELECTION_FLAGS = ['--url', '--stack', '--profile', '--region'] as const;
 
 /** The completions that can follow the words of `paths`. */
 export interface CommandCompletions {

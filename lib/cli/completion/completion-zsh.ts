@@ -1,10 +1,10 @@
 import {
   type ArgumentCandidates,
+  CONTROL_PLANE_SELECTION_FLAGS,
   type CommandCompletions,
   type CompletionCandidate,
   type CompletionModel,
   NAME_LISTING_COMMANDS,
-  TARGET_FLAGS,
 } from './completion-model.js';
 
 /** Quotes a text for zsh, where nothing is special inside single quotes except the quote itself. */
@@ -50,7 +50,7 @@ export const zshCompletionScript = ({ places, valued, files }: CompletionModel):
     '  for ((index = 2; index < CURRENT; index += 1)); do',
     '    word="$words[index]"',
     '    if [[ -n "$value" ]]; then',
-    `      case "$value" in (${TARGET_FLAGS.join('|')}) target+=("$value" "$word") ;; esac`,
+    `      case "$value" in (${CONTROL_PLANE_SELECTION_FLAGS.join('|')}) target+=("$value" "$word") ;; esac`,
     "      value=''",
     '      continue',
     '    fi',

@@ -46,7 +46,7 @@ export async function accountClients(where: { readonly profile?: string; readonl
 }
 
 /** Adds a cache of reads to the clients, for one run of the doctor. */
-export function withReadCache(clients: AccountClients): DoctorAccount {
+export function addReadCacheToClients(clients: AccountClients): DoctorAccount {
   const answers = new Map<string, Promise<unknown>>();
   return {
     ...clients,

@@ -13,7 +13,7 @@ import {
   undefinedOnAwsError,
   warningVerdict,
 } from './finding.js';
-import { checkNamedResources, readGroupAccountNeeds } from './group-needs.js';
+import { checkNamedResources, readGroupAccountRequirements } from './group-needs.js';
 import { isAmazonPool } from './template-needs.js';
 
 /** The bootstrap version that the CDK's `DefaultStackSynthesizer` requires, and its default qualifier. */
@@ -120,7 +120,7 @@ export async function checkServiceRoles(
     'service-roles',
     groups,
     async (spec) => {
-      const { isAllSpot, hasTargetGroups } = await readGroupAccountNeeds(account, spec);
+      const { isAllSpot, hasTargetGroups } = await readGroupAccountRequirements(account, spec);
       return [
         ...(isAllSpot || spec.spot ? (['spot'] as const) : []),
         ...(hasTargetGroups ? (['elasticloadbalancing'] as const) : []),

@@ -4,10 +4,10 @@ import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { flavorRegistry } from '../../flavors/index.js';
 import type { DoctorAccount } from './account.js';
 import { type DoctorFinding, notCheckedVerdict, verdictOnError, warningVerdict } from './finding.js';
-import { readGroupAccountNeeds } from './group-needs.js';
+import { readGroupAccountRequirements } from './group-needs.js';
 
 /** Warns of each group whose role or image keeps its nodes from working. Unlike validation, it recognizes a stock image by its ID. */
-export async function checkBootObstacles(
+export async function checkNodeBootPrerequisites(
   account: DoctorAccount,
   groups: readonly GroupSpec[],
 ): Promise<readonly DoctorFinding[]> {
@@ -30,7 +30,7 @@ export async function checkBootObstacles(
 
 /** Returns the name of a cluster's AMI if that is public. A private image may have more software than its name suggests. */
 async function publicImageName(account: DoctorAccount, spec: GroupSpec): Promise<string | undefined> {
-  const { image, usesParameters } = await readGroupAccountNeeds(account, spec);
+  const { image, usesParameters } = await readGroupAccountRequirements(account, spec);
   if (!usesParameters || !image?.startsWith('ami-')) return undefined;
   const Filters = [{ Name: 'image-id', Values: [image] }];
   const { Images = [] } = await account.once(image, () =>

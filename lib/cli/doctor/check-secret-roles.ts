@@ -15,7 +15,7 @@ import {
   notCheckedVerdict,
   okVerdict,
 } from './finding.js';
-import { checkNamedResources, readGroupAccountNeeds } from './group-needs.js';
+import { checkNamedResources, readGroupAccountRequirements } from './group-needs.js';
 import type { DeployedControlPlane } from './read-stack.js';
 
 /** The secrets that a role decrypts, and those among them that it also encrypts. */
@@ -57,7 +57,7 @@ export const checkSecretRoles = (
       const writes = usesKey ? (inFolder.length > 0 ? inFolder : [`${folder}/*`]) : own;
       const reads = [...new Set([...writes, ...inFolder, ...others])];
       if (reads.length === 0) return [];
-      const { profile, template } = await readGroupAccountNeeds(account, spec);
+      const { profile, template } = await readGroupAccountRequirements(account, spec);
       // A launch template without a profile fails the check of node roles.
       const named = profile ?? (template === undefined ? await plane.nodeProfile() : undefined);
       return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes } }];

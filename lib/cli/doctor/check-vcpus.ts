@@ -20,7 +20,7 @@ import {
   verdictOnError,
   warningVerdict,
 } from './finding.js';
-import { firstInstanceTypeOf, readGroupAccountNeeds } from './group-needs.js';
+import { firstInstanceTypeOf, readGroupAccountRequirements } from './group-needs.js';
 
 interface Family extends Partial<Record<PurchaseMarket, string>> {
   readonly name: string;
@@ -117,7 +117,7 @@ function judge(
 
 async function demandsOf(account: DoctorAccount, spec: GroupSpec): Promise<readonly Demand[]> {
   const type = await firstInstanceTypeOf(account, spec);
-  const { isAllSpot } = await readGroupAccountNeeds(account, spec);
+  const { isAllSpot } = await readGroupAccountRequirements(account, spec);
   const { scaling, spot } = spec;
   const written = declaredSize(spec.allocation);
   const size = scaling ? Math.min(Math.max(written, scaling.min), scaling.max) : written;

@@ -1,5 +1,5 @@
 import { DescribeLaunchTemplateVersionsCommand, type RunInstancesRequest } from '@aws-sdk/client-ec2';
-import { pinResolver } from '../../aws/ec2/pin-resolver.js';
+import { ec2LaunchValueResolver } from '../../aws/ec2/pin-resolver.js';
 import { declaredVolumes } from '../../config/keys/volumes.js';
 import { instanceId } from '../../core/base/ids.js';
 import { mapConcurrently } from '../../core/base/in-flight.js';
@@ -31,7 +31,7 @@ interface Ec2Properties {
 }
 
 /** The resources that a group needs in its account. */
-export interface GroupAccountNeeds {
+export interface GroupAccountRequirements {
   /** Whether the launch request itself asks for Spot. `spec.spot` is the other way to get Spot instances. */
   readonly isAllSpot: boolean;
   /** The subnet IDs; empty for the default subnets, and where there are `interfaces`. */
@@ -64,10 +64,10 @@ const DEFAULT_TYPE = 'm1.small';
  * Returns the resources that a group needs in its account. It reads the launch template where the group names one; the request's
  * values override the template's.
  */
-export async function readGroupAccountNeeds(
+export async function readGroupAccountRequirements(
   account: DoctorAccount,
   spec: GroupSpec,
-): Promise<GroupAccountNeeds> {
+): Promise<GroupAccountRequirements> {
   const properties = withoutNulls(spec.instance.properties) as Ec2Properties;
   const own = properties.RunInstancesInput ?? {};
   const template = own.LaunchTemplate && (await templateData(account, own.LaunchTemplate));
@@ -118,7 +118,9 @@ export async function firstInstanceTypeOf(account: DoctorAccount, spec: GroupSpe
   // Subnets are left out, since those of a template do not exist before its deployment.
   const RunInstancesInput = { ImageId: own.ImageId, LaunchTemplate: own.LaunchTemplate };
   const question = JSON.stringify({ InstanceRequirements, ImageIds, RunInstancesInput });
-  const { types } = await account.once(question, () => pinResolver(account).resolve(JSON.parse(question)));
+  const { types } = await account.once(question, () =>
+    ec2LaunchValueResolver(account).resolve(JSON.parse(question)),
+  );
   return types?.[0]?.name ?? DEFAULT_TYPE;
 }
 

@@ -1,6 +1,6 @@
 import type { SpecDocument } from '../../app/api-types.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import { type AccountClients, withReadCache } from './account.js';
+import { type AccountClients, addReadCacheToClients } from './account.js';
 import { checkSecretRoles, secretsOfGroup } from './check-secret-roles.js';
 import { ec2SpecsOf } from './diagnose.js';
 import { type DoctorFinding, InconclusiveError, verdictOnError } from './finding.js';
@@ -20,7 +20,10 @@ interface Rotation {
  * The reasons why nodes may be unable to join after a rotation. New tokens are written with the control plane's key, but the old ones
  * may be under the AWS managed key, which every role can use. A role that cannot be checked is a reason too.
  */
-export async function rotationRisks(clients: AccountClients, rotation: Rotation): Promise<readonly string[]> {
+export async function findTokenRotationRisks(
+  clients: AccountClients,
+  rotation: Rotation,
+): Promise<readonly string[]> {
   const findings = await checkRoles(clients, rotation).catch((error: unknown) => [
     { subject: `stack ${rotation.choice.stack}`, ...verdictOnError(error) },
   ]);
@@ -40,7 +43,7 @@ async function checkRoles(
   const specs = ec2SpecsOf(documents);
   const [token] = specs.filter(({ id }) => id === group).map(workerTokenOf);
   if (token === undefined) return [];
-  const account = withReadCache(clients);
+  const account = addReadCacheToClients(clients);
   const { plane, verdict } = await readControlPlaneStack(account, choice);
   if (plane?.stackTag === undefined) throw new InconclusiveError(verdict.message);
   if ((await plane.secretsKey()) === undefined) return [];

@@ -1,7 +1,7 @@
 import type { SpecDocument } from '../../app/api-types.js';
 
 /** The parts of a synthesized stack that the doctor checks. */
-export interface TemplateNeeds {
+export interface TemplateAccountRequirements {
   /** The template's groups. They name subnets and roles that do not exist before the deployment. */
   readonly groups: readonly SpecDocument[];
   /** The number of its SSM documents. */
@@ -13,7 +13,10 @@ export interface TemplateNeeds {
 }
 
 /** Reads the needs from the values of a template's `Resources`, which may be malformed. */
-export function templateNeeds(groups: readonly SpecDocument[], resources: readonly unknown[]): TemplateNeeds {
+export function accountRequirementsOfTemplate(
+  groups: readonly SpecDocument[],
+  resources: readonly unknown[],
+): TemplateAccountRequirements {
   const ofType = (type: string) =>
     resources.filter((it) => Object(it).Type === type).map((it) => Object(Object(it).Properties));
   const policies = [

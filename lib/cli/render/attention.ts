@@ -1,14 +1,14 @@
 import type { GroupStateView } from '../../app/views/api-views.js';
-import type { AttentionEntry } from '../../app/views/fold-attention.js';
+import type { MergedAttentionItem } from '../../app/views/fold-attention.js';
 import { truncatedListText } from '../../core/text/first-of.js';
-import { withReadableTimes } from '../../core/text/readable-times.js';
+import { formatIsoTimesForDisplay } from '../../core/text/readable-times.js';
 import type { CommandContext } from '../command.js';
 import type { TextStyle } from './paint.js';
-import { stepLines } from './steps.js';
+import { formatRemediationSteps } from './steps.js';
 import { utcTimeText } from './time.js';
 import { hangingIndentText } from './wrap.js';
 
-const STYLES: Readonly<Record<AttentionEntry['Level'], TextStyle>> = {
+const STYLES: Readonly<Record<MergedAttentionItem['Level'], TextStyle>> = {
   notice: 'heading',
   blocked: 'bad',
   warning: 'doubtful',
@@ -22,12 +22,12 @@ const timePhrase = (word: string, time: string | undefined): string =>
 
 /** Returns a text that says how many members of these groups are healthy. */
 export type HealthyCountFormatter = (
-  groups: readonly Pick<AttentionEntry, 'Stack' | 'Group'>[],
+  groups: readonly Pick<MergedAttentionItem, 'Stack' | 'Group'>[],
 ) => string | undefined;
 
 /** Renders one entry of `holdfast status`: a cause, the groups that it affects, and the next steps. */
-export function attentionEntryText(
-  entry: AttentionEntry,
+export function formatProblemWithNextSteps(
+  entry: MergedAttentionItem,
   serving: HealthyCountFormatter,
   { stacks, paint, width }: CommandContext,
 ): string {
@@ -44,7 +44,7 @@ export function attentionEntryText(
           `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${truncatedListText(Groups, MAX_NAMED_STATUS_GROUPS)}`,
         ]
       : []),
-    `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${withReadableTimes(Cause)}`,
+    `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${formatIsoTimesForDisplay(Cause)}`,
     ...(Consequences.length === 0 ? [] : [`as a result: ${Consequences.join(', ')}`]),
   ];
   return [
@@ -53,7 +53,7 @@ export function attentionEntryText(
       `${subject}: ${Name}${level}${timePhrase('since', Diagnosis?.Since)}${timePhrase('until', Until)}`,
     ),
     ...lines.map((line) => hangingIndentText('  ', line, width)),
-    ...stepLines(entry.Steps, width),
+    ...formatRemediationSteps(entry.Steps, width),
   ].join('\n');
 }
 
@@ -88,7 +88,7 @@ export function progressingGroupsText(
         ),
         hangingIndentText(
           '  ',
-          withReadableTimes([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')),
+          formatIsoTimesForDisplay([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')),
           width,
         ),
       ];

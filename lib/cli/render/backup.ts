@@ -44,7 +44,7 @@ export const backupLines = (
  * Returns the line that names the archive from which a group was restored. The source has no `s3://`, because scripts find the
  * group's own archive by that prefix.
  */
-export const restoredFromLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
+export const restoreSourceLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
   if (RestoredFrom === undefined) return [];
   const { From, Time, Pending } = RestoredFrom;
   const time = Time === undefined ? 'up to its end' : `as of ${utcTimeText(Time)} UTC`;

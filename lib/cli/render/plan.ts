@@ -50,7 +50,7 @@ export const skippedGroupLines = (groups: readonly GroupCommitResult[]): readonl
 };
 
 /** The plan of each group, whether committed or pretended. `details` has further lines for some groups. */
-export const plansCommandResult = (
+export const commandResultFromPlans = (
   groups: readonly GroupCommitResult[],
   how: 'committed' | 'pretended',
   context: Pick<CommandContext, 'paint'>,

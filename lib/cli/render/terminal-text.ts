@@ -33,7 +33,7 @@ export const escapeToOneLine = (text: string): string =>
   text.includes(OURS) ? text : text.replace(/\r\n?|\n/g, '\\n').replace(OBEYED, escaped);
 
 /** Wraps the streams so that all output and prompts are escaped. */
-export const withEscapedOutput = (io: ProcessIo): ProcessIo => {
+export const wrapIoWithTerminalEscaping = (io: ProcessIo): ProcessIo => {
   const output = (stream: OutputStream): OutputStream => ({
     ...stream,
     write: (text) => stream.write(escapeForTerminal(text)),

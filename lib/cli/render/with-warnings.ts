@@ -1,7 +1,7 @@
 import type { CommandResult } from '../command.js';
 
 /** A command's result, followed by the control plane's warnings if there are any. */
-export const withWarnings = (
+export const commandResultWithWarnings = (
   text: string,
   json: object,
   warnings: readonly string[] = [],

@@ -1,4 +1,4 @@
-import { zoneOffset } from '../../app/window/zone-offset.js';
+import { utcOffsetFunctionForZone } from '../../app/window/zone-offset.js';
 import type { Instant } from '../../core/base/ids.js';
 
 /** A date and a time of day, as a cell has them. */
@@ -90,7 +90,7 @@ export const isDayFirst = (stamps: readonly CellTimestamp[]): boolean | 'unknown
 
 /** Converts the wall times of a zone, oldest first. In the hour that is repeated in autumn, a time's second row is the later one. */
 export const wallTimeConverter = (timeZone: string): ((wall: Instant) => Instant) => {
-  const offsetAt = zoneOffset(timeZone);
+  const offsetAt = utcOffsetFunctionForZone(timeZone);
   const days = new Map<number, readonly number[]>();
   const repeated = new Set<Instant>();
   return (wall) => {

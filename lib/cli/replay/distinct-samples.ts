@@ -12,7 +12,7 @@ export interface LoadFileSample {
   readonly values: MetricPoints;
 }
 
-export const onLineText = ({ line }: LoadFileSample): string =>
+export const sampleLineNumberText = ({ line }: LoadFileSample): string =>
   line === undefined ? '' : ` on line ${line}`;
 
 /** How many of a file's times may have conflicting rows: one in a hundred, or three in a short file. */
@@ -52,11 +52,11 @@ export const distinctSamples = (
       ? 'the file has several series, so export their sum'
       : `keep one row for each time${hint}`;
     throw new LoadFileError(
-      `the time ${quotedValue(other.time)} has another load${onLineText(one)}; ${advice}`,
+      `the time ${quotedValue(other.time)} has another load${sampleLineNumberText(one)}; ${advice}`,
       other.line,
     );
   }
   const more = conflicts.size === 1 ? '' : ` and ${plural(conflicts.size - 1, 'later time')}`;
-  const note = `rows with different loads share the time ${quotedValue(one.time)}${onLineText(one)}${more}, so the replay has a gap there; keep one row for each time${hint}`;
+  const note = `rows with different loads share the time ${quotedValue(one.time)}${sampleLineNumberText(one)}${more}, so the replay has a gap there; keep one row for each time${hint}`;
   return { sorted, conflicts: [note] };
 };

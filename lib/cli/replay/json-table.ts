@@ -6,11 +6,11 @@ import { quotedValue } from '../../core/text/schema-issues.js';
 import { isNumericCell } from './csv-numbers.js';
 import { requireRowsWithinLimit } from './csv-rows.js';
 import { LoadFileError } from './load-file-error.js';
-import type { LoadColumn, LoadTable } from './load-table.js';
+import type { MetricColumnInfo, TableOfLoadMetrics } from './load-table.js';
 
 type Value = Json | undefined;
 
-interface Series extends Pick<LoadColumn, 'kind'> {
+interface Series extends Pick<MetricColumnInfo, 'kind'> {
   /** `--column` takes any of them; the first is shown. */
   readonly names: readonly string[];
   readonly times: readonly Value[];
@@ -31,7 +31,11 @@ const cellOf = (value: Value = null): string =>
  * Reads `count` series from the output of `aws cloudwatch get-metric-data` or `get-metric-statistics`, or from a range query of
  * Prometheus. `chosen` selects them by name or by number. @throws {LoadFileError}
  */
-export function parseJsonLoadTable(text: string, count: number, chosen: readonly string[]): LoadTable {
+export function parseJsonLoadTable(
+  text: string,
+  count: number,
+  chosen: readonly string[],
+): TableOfLoadMetrics {
   const document = parse(text);
   const series = choose(seriesOf(document), count, chosen);
   requireRowsWithinLimit(series.reduce((sum, { times }) => sum + times.length, 0));

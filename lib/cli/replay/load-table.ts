@@ -8,7 +8,7 @@ import { LoadFileError } from './load-file-error.js';
 import { requireOneSeries, skippedColumnNotes } from './other-columns.js';
 
 /** A column or series that is read as a load. */
-export interface LoadColumn {
+export interface MetricColumnInfo {
   /** The name in messages, such as `column 2 "requests"`. */
   readonly name: string;
   /** The kind of value, according to the file: a sum over each period, another statistic of CloudWatch, or the result of a PromQL query. */
@@ -16,12 +16,12 @@ export interface LoadColumn {
 }
 
 /** The rows of data in a file, as text. */
-export interface LoadTable {
+export interface TableOfLoadMetrics {
   readonly separator: string;
   /** The heading of the time column; empty if there is none. */
   readonly timeName: string;
   readonly hasDates: boolean;
-  readonly columns: readonly LoadColumn[];
+  readonly columns: readonly MetricColumnInfo[];
   readonly rows: readonly {
     /** The row's line in the file; absent for JSON. */
     readonly line?: number;
@@ -46,7 +46,11 @@ const hasData = ({ cells }: CsvRow): boolean =>
  * Finds the separator, the heading, the time column and `count` columns of load. `chosen` names these by heading or by number.
  * @throws {LoadFileError}
  */
-export function parseCsvLoadTable(text: string, count: number, chosen: readonly string[]): LoadTable {
+export function parseCsvLoadTable(
+  text: string,
+  count: number,
+  chosen: readonly string[],
+): TableOfLoadMetrics {
   const separator = separatorOf(text);
   const all = parseCsvRows(text, separator);
   const { first, dated, hasClock, numeric, withUnits, unlikely, columns } = layoutOf(all);

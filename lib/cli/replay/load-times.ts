@@ -4,7 +4,7 @@ import { quotedValue } from '../../core/text/schema-issues.js';
 import { isDayFirst, parseCellTimestamp, timestampAsUtcInstant, wallTimeConverter } from './csv-dates.js';
 import { decimalMarkOf, parseCellNumber } from './csv-numbers.js';
 import { LoadFileError } from './load-file-error.js';
-import type { LoadTable } from './load-table.js';
+import type { TableOfLoadMetrics } from './load-table.js';
 
 export interface RowTimes {
   /** The time of each row. */
@@ -24,17 +24,17 @@ const UNIX_UNITS = [
   [1e9, 1_000],
 ] as const;
 
-const notATime = ({ time, line }: LoadTable['rows'][number], like: string): LoadFileError =>
+const notATime = ({ time, line }: TableOfLoadMetrics['rows'][number], like: string): LoadFileError =>
   new LoadFileError(
     `${quotedValue(time)} is not ${like}, as the other rows have; correct or remove the row`,
     line,
   );
 
 /** Reads the time column. `timeZone` applies to times without an offset. @throws {LoadFileError} */
-export const parseTimeColumn = (table: LoadTable, timeZone: string | undefined): RowTimes =>
+export const parseTimeColumn = (table: TableOfLoadMetrics, timeZone: string | undefined): RowTimes =>
   table.hasDates ? fromDates(table, timeZone) : fromNumbers(table, timeZone);
 
-const fromDates = ({ rows }: LoadTable, timeZone: string | undefined): RowTimes => {
+const fromDates = ({ rows }: TableOfLoadMetrics, timeZone: string | undefined): RowTimes => {
   const like = 'a date and time such as "2026-01-31 10:00"';
   const stamps = rows.map((row) => {
     const stamp = parseCellTimestamp(row.time);
@@ -71,7 +71,7 @@ const inZone = (walls: readonly Instant[], timeZone: string | undefined): RowTim
   };
 };
 
-const fromNumbers = ({ rows, timeName }: LoadTable, timeZone: string | undefined): RowTimes => {
+const fromNumbers = ({ rows, timeName }: TableOfLoadMetrics, timeZone: string | undefined): RowTimes => {
   const mark = decimalMarkOf(rows.map(({ time }) => time));
   // Minutes are whole numbers, so a mark that could be either groups thousands, unless only zeros follow it.
   const isGrouping = typeof mark !== 'string' && !rows.every(({ time }) => /[.,]000$/.test(time));

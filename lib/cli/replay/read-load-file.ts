@@ -6,18 +6,18 @@ import { usageError } from '../failure.js';
 import { type DecimalMark, decimalMarkOf, isMissingValue, parseCellNumber } from './csv-numbers.js';
 import { decodeCsvText } from './csv-rows.js';
 import { parseCellQuantity } from './csv-units.js';
-import { distinctSamples, type LoadFileSample, onLineText } from './distinct-samples.js';
+import { distinctSamples, type LoadFileSample, sampleLineNumberText } from './distinct-samples.js';
 import { parseJsonLoadTable } from './json-table.js';
 import { LoadFileError } from './load-file-error.js';
-import { type LoadColumn, type LoadTable, parseCsvLoadTable } from './load-table.js';
+import { type MetricColumnInfo, parseCsvLoadTable, type TableOfLoadMetrics } from './load-table.js';
 import { parseTimeColumn } from './load-times.js';
 
-export const MAX_LOAD_BYTES = 16 * 1024 * 1024;
+export const MAX_LOAD_METRICS_FILE_BYTES = 16 * 1024 * 1024;
 const MAX_DAYS = 366;
 const MAX_ROW_STEP_MINUTES = 60;
 const MINUTE_MS = 60_000;
 
-export interface LoadOptions {
+export interface LoadMetricsFileOptions {
   /** The number of loads to read. */
   readonly count: number;
   readonly columns?: readonly string[];
@@ -25,12 +25,12 @@ export interface LoadOptions {
   readonly timeZone?: string | undefined;
 }
 
-export interface LoadFile {
+export interface ParsedLoadMetricsFile {
   readonly startsAt: Instant;
   /** For each load, the value of each minute. A row holds until the next one is due. */
   readonly loads: readonly MetricPoints[];
   /** Where each load was read, and the unit of its cells, which may be empty. */
-  readonly columns: readonly (LoadColumn & { readonly unit: string })[];
+  readonly columns: readonly (MetricColumnInfo & { readonly unit: string })[];
   /** The usual time between two rows. */
   readonly stepSeconds: number;
   readonly notes: readonly string[];
@@ -39,7 +39,11 @@ export interface LoadFile {
 }
 
 /** Reads CSV with a time and a load in each row, or a metric's JSON. @throws {Failure} that names the file, the line and the cause. */
-export function readLoadFile(file: string, bytes: Uint8Array, options: LoadOptions): LoadFile {
+export function parseLoadMetricsFile(
+  file: string,
+  bytes: Uint8Array,
+  options: LoadMetricsFileOptions,
+): ParsedLoadMetricsFile {
   try {
     const text = textOf(bytes);
     const table = (looksLikeJson(text) ? parseJsonLoadTable : parseCsvLoadTable)(
@@ -74,9 +78,9 @@ export function readLoadFile(file: string, bytes: Uint8Array, options: LoadOptio
 const looksLikeJson = (text: string): boolean => /^[[{]|\n\{\s{0,40}"/.test(text.trimStart().slice(0, 400));
 
 const textOf = (bytes: Uint8Array): string => {
-  if (bytes.length > MAX_LOAD_BYTES)
+  if (bytes.length > MAX_LOAD_METRICS_FILE_BYTES)
     throw new LoadFileError(
-      `the file is larger than ${MAX_LOAD_BYTES / 1024 / 1024} MiB; export a shorter time, or one row a minute`,
+      `the file is larger than ${MAX_LOAD_METRICS_FILE_BYTES / 1024 / 1024} MiB; export a shorter time, or one row a minute`,
     );
   const text = decodeCsvText(bytes);
   if (text.slice(0, 4_096).includes('\0'))
@@ -85,7 +89,7 @@ const textOf = (bytes: Uint8Array): string => {
 };
 
 /** The unit that all cells of a column share. A zero needs none. */
-const unitOf = ({ rows }: LoadTable, index: number): string => {
+const unitOf = ({ rows }: TableOfLoadMetrics, index: number): string => {
   const first = rows.find(({ loads }) => parseCellQuantity(loads[index] ?? '')?.unit)?.loads[index];
   const unit = parseCellQuantity(first ?? '')?.unit ?? '';
   for (const { line, loads } of first === undefined ? [] : rows) {
@@ -112,7 +116,7 @@ const isCounter = (values: readonly number[]): boolean => {
 };
 
 const valuesOf = (
-  { rows, separator }: LoadTable,
+  { rows, separator }: TableOfLoadMetrics,
   index: number,
   chosen: DecimalMark | undefined,
 ): MetricPoints => {
@@ -157,7 +161,7 @@ const stepOf = (samples: readonly LoadFileSample[]): number => {
 
 const byMinute = (
   samples: readonly LoadFileSample[],
-): Pick<LoadFile, 'startsAt' | 'loads' | 'stepSeconds'> => {
+): Pick<ParsedLoadMetricsFile, 'startsAt' | 'loads' | 'stepSeconds'> => {
   const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined || first === last)
     throw new LoadFileError('the file has only one time; give a row for each minute');
@@ -169,7 +173,7 @@ const byMinute = (
     )
   )
     throw new LoadFileError(
-      `its times run from ${quotedValue(first.time)}${onLineText(first)} to ${quotedValue(last.time)}${onLineText(last)}; at most ${MAX_DAYS} days since 1970 can be replayed`,
+      `its times run from ${quotedValue(first.time)}${sampleLineNumberText(first)} to ${quotedValue(last.time)}${sampleLineNumberText(last)}; at most ${MAX_DAYS} days since 1970 can be replayed`,
     );
   const step = stepOf(samples);
   const held = Math.max(1, Math.round(step / MINUTE_MS));

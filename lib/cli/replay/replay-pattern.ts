@@ -1,4 +1,4 @@
-import type { LoadReplay, LoadReplayResult } from '../../app/load/replay-load.js';
+import type { LoadReplayInput, LoadReplayResult } from '../../app/load/replay-load.js';
 import { MINUTES_PER_DAY } from '../../core/scaling/forecaster.js';
 import { expectedLoad, peaksPerInterval } from '../../core/scaling/pattern/expected-load.js';
 import { nextPlannedScaleOut, plannedScaleOuts } from '../../core/scaling/pattern/next-growths.js';
@@ -17,8 +17,8 @@ type ReplayedPattern = {
 };
 
 /** Summarizes the load pattern that a replay has learned, or returns `undefined` if no pattern was used. */
-export const replayedPatternOf = (
-  { spec, startsAt }: LoadReplay,
+export const summarizeLearnedLoadPattern = (
+  { spec, startsAt }: LoadReplayInput,
   played: LoadReplayResult,
 ): ReplayedPattern | undefined => {
   const { patternMinutes: minutesUsed, needs } = played;
@@ -38,7 +38,7 @@ export const replayedPatternOf = (
 };
 
 /** Renders the learned pattern for the report. `label` names a minute of the replay. */
-export const replayedPatternLines = (
+export const formatLearnedLoadPattern = (
   pattern: ReplayedPattern | undefined,
   scored: number,
   label: (minute: number) => string,

@@ -1,4 +1,8 @@
-import { type LoadReplay, type LoadReplayResult, UNDATED_LOAD_START } from '../../app/load/replay-load.js';
+import {
+  type LoadReplayInput,
+  type LoadReplayResult,
+  UNDATED_LOAD_START,
+} from '../../app/load/replay-load.js';
 import type { ReplayScore } from '../../core/scaling/play-load.js';
 import type { MetricPoints } from '../../core/scaling/read-points.js';
 import { roundUpInstances } from '../../core/scaling/whole-instances.js';
@@ -8,19 +12,19 @@ import { renderTable } from '../render/table.js';
 import { compactDurationText, utcTimeText } from '../render/time.js';
 import { wrapText } from '../render/wrap.js';
 import { replayChart } from './replay-chart.js';
-import { replayedPatternLines, replayedPatternOf } from './replay-pattern.js';
+import { formatLearnedLoadPattern, summarizeLearnedLoadPattern } from './replay-pattern.js';
 
 /** Where each load was read, and the reader's notes. */
-export interface LoadOrigin {
+export interface ReplayedLoadSources {
   readonly sources: readonly string[];
   readonly notes: readonly string[];
 }
 
 /** Compares a replay with the smallest fixed size that is short no more often, and with one that is never short. */
 export function replayReport(
-  replay: LoadReplay,
+  replay: LoadReplayInput,
   played: LoadReplayResult,
-  origin: LoadOrigin,
+  origin: ReplayedLoadSources,
   context: CommandContext,
 ): CommandResult {
   const { spec, scoreFrom, startsAt, bootSeconds } = replay;
@@ -84,7 +88,7 @@ export function replayReport(
     from: label(scoreFrom),
     until: label(played.needs.length),
   };
-  const pattern = replayedPatternOf(replay, played);
+  const pattern = summarizeLearnedLoadPattern(replay, played);
   return {
     text: [
       [
@@ -95,7 +99,7 @@ export function replayReport(
       table,
       ...(spec.scaling.short === undefined
         ? []
-        : [replayedPatternLines(pattern, needs.length, label).join('\n')]),
+        : [formatLearnedLoadPattern(pattern, needs.length, label).join('\n')]),
       ...(notes.length === 0
         ? []
         : [notes.flatMap((note) => wrapText(`note: ${note}`, context.width)).join('\n')]),
@@ -118,7 +122,7 @@ const hundredths = (value: number): number => Math.round(100 * value) / 100;
 
 /** The caveats of the result. `sizes` are the instances that the known minutes need. */
 const notesOf = (
-  { spec: { scaling }, loads }: LoadReplay,
+  { spec: { scaling }, loads }: LoadReplayInput,
   needs: MetricPoints,
   sizes: readonly number[],
 ): readonly string[] => {

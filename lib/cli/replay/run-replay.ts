@@ -1,5 +1,5 @@
 import type { SpecDocument } from '../../app/api-types.js';
-import { type LoadReplay, replayByDay } from '../../app/load/replay-load.js';
+import { type LoadReplayInput, replayByDay } from '../../app/load/replay-load.js';
 import { parseGroup } from '../../config/parse-group.js';
 import { parseDuration } from '../../core/base/duration.js';
 import type { TrackedLoad } from '../../core/scaling/load-source.js';
@@ -14,11 +14,11 @@ import { readGroupFiles } from '../group-files.js';
 import { compactDurationText } from '../render/time.js';
 import type { DecimalMark } from './csv-numbers.js';
 import { ratePeriodSeconds } from './csv-units.js';
-import { MAX_LOAD_BYTES, readLoadFile } from './read-load-file.js';
-import { type LoadOrigin, replayReport } from './replay-report.js';
+import { MAX_LOAD_METRICS_FILE_BYTES, parseLoadMetricsFile } from './read-load-file.js';
+import { type ReplayedLoadSources, replayReport } from './replay-report.js';
 
-type Spec = LoadReplay['spec'];
-type Loaded = Pick<LoadReplay, 'loads' | 'startsAt'> & LoadOrigin;
+type Spec = LoadReplayInput['spec'];
+type Loaded = Pick<LoadReplayInput, 'loads' | 'startsAt'> & ReplayedLoadSources;
 
 const FILE_FLAGS = { column: '--column', decimal: '--decimal', per: '--per', timeZone: '--time-zone' };
 
@@ -148,8 +148,15 @@ async function fromFile(
     decimal: decimalOf(given.text('decimal')),
     timeZone: zoneOf(given.text('timeZone')),
   };
-  const { file, bytes } = await readFileBytes(context, path, MAX_LOAD_BYTES);
-  const { startsAt, loads, columns: read, stepSeconds, notes, assumed } = readLoadFile(file, bytes, options);
+  const { file, bytes } = await readFileBytes(context, path, MAX_LOAD_METRICS_FILE_BYTES);
+  const {
+    startsAt,
+    loads,
+    columns: read,
+    stepSeconds,
+    notes,
+    assumed,
+  } = parseLoadMetricsFile(file, bytes, options);
   if (per !== undefined && !track.some(isSum))
     throw usageError('--per applies only to requests, and to metrics with a Stat of Sum or SampleCount');
   const step = compactDurationText(stepSeconds * 1000);

@@ -1,7 +1,11 @@
 import type { CloudFormationClient, StackResourceSummary } from '@aws-sdk/client-cloudformation';
-import { controlPlaneOfFunction, controlPlaneOfMarker, TEAM_ALIAS_PREFIX } from '../../core/deployment.js';
+import {
+  controlPlaneNameFromFunctionId,
+  controlPlaneNameFromMarkerId,
+  TEAM_ALIAS_PREFIX,
+} from '../../core/deployment.js';
 import { CommandFailure } from '../failure.js';
-import { withAwsErrorsAsFailures } from './on-aws.js';
+import { callAwsAndTranslateErrors } from './on-aws.js';
 import {
   type ApiFunction,
   apiFunctionFromOutputs,
@@ -20,7 +24,7 @@ export async function findApiFunction(
 ): Promise<ApiFunction> {
   const { DescribeStacksCommand } = await import('@aws-sdk/client-cloudformation');
   const { stack: StackName } = choice;
-  const { Stacks } = await withAwsErrorsAsFailures(
+  const { Stacks } = await callAwsAndTranslateErrors(
     () => client.send(new DescribeStacksCommand({ StackName })),
     signal,
   );
@@ -28,7 +32,7 @@ export async function findApiFunction(
   if (Outputs.length > 0 || status === undefined || status.endsWith('_COMPLETE'))
     return apiFunctionFromOutputs(Outputs, choice);
   const state = `stack "${StackName}" is ${status}`;
-  const resources = await withAwsErrorsAsFailures(() => existingResources(client, StackName), signal).catch(
+  const resources = await callAwsAndTranslateErrors(() => existingResources(client, StackName), signal).catch(
     (cause) => {
       if (!(cause instanceof CommandFailure) || !cause.code.startsWith('AccessDenied')) throw cause;
       const remedy =
@@ -62,8 +66,10 @@ function planesOf(
 ): ReadonlyMap<string, ApiFunction> {
   const planes = resources.flatMap(({ ResourceType, LogicalResourceId: id = '', PhysicalResourceId }) => {
     if (ResourceType !== 'AWS::Lambda::Function') return [];
-    const own = controlPlaneOfFunction(id);
-    const marked = resources.flatMap((it) => controlPlaneOfMarker(it.LogicalResourceId ?? '', id) ?? []);
+    const own = controlPlaneNameFromFunctionId(id);
+    const marked = resources.flatMap(
+      (it) => controlPlaneNameFromMarkerId(it.LogicalResourceId ?? '', id) ?? [],
+    );
     const plane = marked.find((it) => it === wanted) ?? marked[0] ?? own;
     if (plane === undefined) return [];
     const name = PhysicalResourceId ?? '';

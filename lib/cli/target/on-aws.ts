@@ -3,7 +3,7 @@ import { NoAnswerError } from './target.js';
 import { untrustedCertificateAdvice } from './untrusted-certificate.js';
 
 /** Runs calls to AWS. An AWS error becomes a failure under its own name, and a missing response becomes a `NoAnswerError`. */
-export async function withAwsErrorsAsFailures<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+export async function callAwsAndTranslateErrors<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   try {
     return await ask();
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { ApiMethod, ApiParams, ApiResult } from '../../app/api-types.js';
 import { describeAllInstances } from '../all-instances.js';
 import { CommandFailure, usageError } from '../failure.js';
-import type { ControlPlaneClient, LabelledTarget } from './target.js';
+import type { ControlPlaneClient, LabelledControlPlaneClient } from './target.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,7 +10,9 @@ type Fields = Readonly<Record<string, unknown>>;
  * request without a group goes to all stacks if it only lists. Otherwise it is refused, so that no stack is changed by
  * accident.
  */
-export function combineTargets(members: readonly LabelledTarget[]): ControlPlaneClient {
+export function combineControlPlaneClients(
+  members: readonly LabelledControlPlaneClient[],
+): ControlPlaneClient {
   const labels = members.map(({ label }) => label).join(', ');
 
   const ofAll = <M extends ApiMethod>(
@@ -33,7 +35,9 @@ export function combineTargets(members: readonly LabelledTarget[]): ControlPlane
     );
 
   /** Finds the control plane that has a group. The ID needs no stack if only one stack has such a group. */
-  const memberOf = async (id: string): Promise<{ readonly member: LabelledTarget; readonly own: string }> => {
+  const memberOf = async (
+    id: string,
+  ): Promise<{ readonly member: LabelledControlPlaneClient; readonly own: string }> => {
     const named = members.find(({ label }) => id.startsWith(`${label}/`));
     if (named !== undefined) return { member: named, own: id.slice(named.label.length + 1) };
     const known = (await ofAll('Group.List', {})).flatMap(({ Groups }) => Groups.map(({ ID }) => ID));

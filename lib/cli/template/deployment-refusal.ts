@@ -15,7 +15,7 @@ export function whyDeploymentFails(plan: GroupCommitResult, properties: Json): s
   return `it would terminate ${plural(plan.Destroys, 'instance')} at once: add "Allow": ["shrink"] to the group's properties, or shrink it in steps`;
 }
 
-export function withDeploymentWarning(plan: GroupCommitResult, properties: Json): GroupCommitResult {
+export function addWarningIfDeploymentFails(plan: GroupCommitResult, properties: Json): GroupCommitResult {
   const why = whyDeploymentFails(plan, properties);
   if (why === undefined) return plan;
   return { ...plan, Warnings: [...plan.Warnings, `the deployment will fail, because ${why}`] };

@@ -3,23 +3,23 @@ import type { CommandArguments, CommandContext, CommandResult } from '../command
 import { destroyWarnings } from '../destroy-warnings.js';
 import { CommandFailure, commandFailureText, usageError } from '../failure.js';
 import { markdownPlans, type PlannedGroup } from '../render/markdown-plan.js';
-import { plansCommandResult, warningLines } from '../render/plan.js';
+import { commandResultFromPlans, warningLines } from '../render/plan.js';
 import { escapeToOneLine } from '../render/terminal-text.js';
 import { specDiffLines, specTextsBeforeAndAfter, storedSpecIfReadable } from '../spec-change.js';
 import { findApiFunction } from '../target/find-api-function.js';
-import { withAwsErrorsAsFailures } from '../target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../target/on-aws.js';
 import type { ApiFunction } from '../target/stack-outputs.js';
-import { withDeploymentWarning } from './deployment-refusal.js';
+import { addWarningIfDeploymentFails } from './deployment-refusal.js';
 import { readDeployedStack } from './read-stack.js';
 import type { SynthesizedStack } from './read-template.js';
 import { asObjectOrEmpty } from './template.js';
 import { type TemplateChange, templateChanges } from './template-changes.js';
 import {
+  describeChangeWithoutPlan,
   describeGroupRemoval,
   describeRefusedRemoval,
   describeUnknownChange,
-  type UnplannedChange,
-  unplannedChange,
+  type TemplateChangeWithoutPlan,
 } from './unplanned.js';
 
 type Commit = Extract<TemplateChange, { kind: 'commit' }>;
@@ -46,9 +46,9 @@ export async function diffTemplate(
     );
   const { profile, region } = choice;
   const where = { ...(profile && { profile }), ...(region && { region }) };
-  const clients = await withAwsErrorsAsFailures(() => accountClients(where), io.signal);
+  const clients = await callAwsAndTranslateErrors(() => accountClients(where), io.signal);
   const changes = templateChanges(
-    await withAwsErrorsAsFailures(() => readDeployedStack(clients, synthesized), io.signal),
+    await callAwsAndTranslateErrors(() => readDeployedStack(clients, synthesized), io.signal),
     template,
   );
   let api: Promise<ApiFunction> | undefined;
@@ -73,12 +73,12 @@ export async function diffTemplate(
   const outcomes = await mapConcurrently(
     AT_ONCE,
     changes,
-    async (change): Promise<PlannedGroup | UnplannedChange> => {
+    async (change): Promise<PlannedGroup | TemplateChangeWithoutPlan> => {
       switch (change.kind) {
         case 'commit':
           return (await isHere(change))
             ? planOf(look, change)
-            : unplannedChange({ kind: 'elsewhere', id: change.id }, [
+            : describeChangeWithoutPlan({ kind: 'elsewhere', id: change.id }, [
                 'changes, but belongs to another control plane. Name that one with --stack',
               ]);
         case 'unknown':
@@ -88,14 +88,16 @@ export async function diffTemplate(
         case 'dropped':
           return describeRefusedRemoval(change);
         default:
-          return unplannedChange(change, ['is a nested stack that changes. Its groups cannot be compared']);
+          return describeChangeWithoutPlan(change, [
+            'is a nested stack that changes. Its groups cannot be compared',
+          ]);
       }
     },
   );
   const planned = outcomes.filter((it) => 'plan' in it);
   const others = outcomes.filter((it) => 'says' in it);
   const details = new Map(planned.map(({ plan, lines }) => [plan.ID, lines]));
-  const plans = plansCommandResult(
+  const plans = commandResultFromPlans(
     planned.map(({ plan }) => plan),
     'pretended',
     context,
@@ -120,32 +122,32 @@ export async function diffTemplate(
 async function planOf(
   context: CommandContext,
   { id, properties }: Commit,
-): Promise<PlannedGroup | UnplannedChange> {
+): Promise<PlannedGroup | TemplateChangeWithoutPlan> {
   const target = await context.target();
   try {
     const plan = await target.call('Group.DescribeUpdate', { Spec: { ID: id, Properties: properties } });
     if (!plan.Changed) return { plan, lines: [] };
     const { before, after } = await specTextsBeforeAndAfter(target, id, properties);
     return {
-      plan: withDeploymentWarning(plan, properties),
+      plan: addWarningIfDeploymentFails(plan, properties),
       lines: specDiffLines(before, after, context.paint),
     };
   } catch (error) {
     if (!(error instanceof CommandFailure) || !['InvalidInput', 'Refused'].includes(error.code)) throw error;
     const reason = error.issues.length > 0 ? commandFailureText(error).replaceAll('\n', '; ') : error.message;
-    return unplannedChange({ kind: 'refused', id, reason }, [
+    return describeChangeWithoutPlan({ kind: 'refused', id, reason }, [
       `would be refused, unless the deployment first changes the control plane or the resource named here: ${reason}`,
     ]);
   }
 }
 
-const asSection = ({ id, says, warnings, lines }: UnplannedChange): PlannedGroup => ({
+const asSection = ({ id, says, warnings, lines }: TemplateChangeWithoutPlan): PlannedGroup => ({
   plan: { ID: id, Plan: says.join('\n'), Changed: true, Destroys: 0, Warnings: warnings },
   lines,
 });
 
 const unplannedLines = (
-  { id, says: [first, ...more], warnings, lines }: UnplannedChange,
+  { id, says: [first, ...more], warnings, lines }: TemplateChangeWithoutPlan,
   context: CommandContext,
 ) => [
   escapeToOneLine(`${id}: ${first}`),

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/base/json.js';
 import { areEqualAtPath, getAtPath, keysAtPath } from '../../core/base/json-path.js';
-import { withReadablePlaceholders } from './references.js';
+import { formatPlaceholdersForDisplay } from './references.js';
 
 /** The effect of a commit on a group's pets, as far as it follows from the two documents. */
 export type MemberChanges = {
@@ -23,15 +23,15 @@ export function memberChanges(before: Json, after: Json): MemberChanges {
   const [was, is] = [logicalIdsOf(before), logicalIdsOf(after)];
   const names = keysAtPath([after], VOLUMES);
   return {
-    leave: was.filter((id) => !is.includes(id)).map(withReadablePlaceholders),
-    come: is.filter((id) => !was.includes(id)).map(withReadablePlaceholders),
+    leave: was.filter((id) => !is.includes(id)).map(formatPlaceholdersForDisplay),
+    come: is.filter((id) => !was.includes(id)).map(formatPlaceholdersForDisplay),
     move: is
       .filter((id) => was.includes(id) && !areEqualAtPath(before, after, interfaceOf(id)))
-      .map(withReadablePlaceholders),
+      .map(formatPlaceholdersForDisplay),
     volumesLeft: was.flatMap((id) =>
       keysAtPath([before], VOLUMES)
         .filter((name) => !is.includes(id) || !names.includes(name))
-        .map((name) => ({ logicalId: withReadablePlaceholders(id), name })),
+        .map((name) => ({ logicalId: formatPlaceholdersForDisplay(id), name })),
     ),
   };
 }

@@ -22,7 +22,7 @@ export const unknownReferencesIn = (value: Json): readonly string[] => [
 ];
 
 /** Shows each placeholder in a text as `<REFERENCE>`. */
-export const withReadablePlaceholders = (text: string): string =>
+export const formatPlaceholdersForDisplay = (text: string): string =>
   text.replace(UNKNOWN, (_, it: string) => `<${it.slice(0, it.lastIndexOf(' '))}>`);
 
 const isKnown = (value: Json): boolean => unknownReferencesIn(value).length === 0;

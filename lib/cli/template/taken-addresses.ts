@@ -1,7 +1,7 @@
 import type { ReferenceResolver, ReferencesBeforeAndAfter } from './references.js';
 
 /** The addresses of the referenced interfaces that another network interface of the stack has, before or after the deployment. */
-export const takenAddresses = (
+export const findConflictingInterfaceAddresses = (
   references: readonly string[],
   { before, after }: ReferencesBeforeAndAfter,
 ): readonly string[] => {

@@ -6,7 +6,7 @@ import { droppedProtectedGroups } from '../../core/group/group-listing.js';
 import { hashedConfigParts } from '../../core/spec/config-hash.js';
 import { flavorRegistry } from '../../flavors/index.js';
 import { ReferenceResolver, type ReferencesBeforeAndAfter, unknownReferencesIn } from './references.js';
-import { takenAddresses } from './taken-addresses.js';
+import { findConflictingInterfaceAddresses } from './taken-addresses.js';
 import { asObjectOrEmpty, type CfnTemplate, type DeployedStack, templateSectionOf } from './template.js';
 
 /** The effect of a deployment on a group, or on a nested stack that may declare some. */
@@ -156,7 +156,7 @@ function changeOf(
     references,
     config: !before ? 'new' : isKept ? 'same' : 'may change',
     ...(old && properties ? { documents: { before: old, after: properties } } : {}),
-    takenAddresses: takenAddresses(references, sides),
+    takenAddresses: findConflictingInterfaceAddresses(references, sides),
   };
 }
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
 import { RESERVED_TAGS } from '../../core/member/tags.js';
-import type { LaunchPool, PinnedValues } from '../../core/spec/group-spec.js';
+import type { LaunchPool, ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import { EC2_INSTANCE_PLUGIN } from '../../core/spec/instance-plugin.js';
 import { MAX_INSTANCE_TYPES } from '../../core/spec/instance-types.js';
 import { MAX_USER_DATA_BYTES } from '../../core/spec/user-data.js';
@@ -323,7 +323,7 @@ const textsOf = (value: Json | undefined): readonly string[] =>
  * The capacity pools of valid properties, in order of preference: each subnet for each type. A subnet may come from the
  * first network interface.
  */
-export const ec2CapacityPools = (properties: Json, pins: PinnedValues): readonly LaunchPool[] => {
+export const ec2CapacityPools = (properties: Json, pins: ValuesResolvedAtCommit): readonly LaunchPool[] => {
   const object = isJsonObject(properties) ? properties : {};
   const input = isJsonObject(object.RunInstancesInput) ? object.RunInstancesInput : {};
   const types = pins.types?.map(({ name }) => name) ?? textsOf(object.InstanceTypes);
@@ -337,7 +337,11 @@ export const ec2CapacityPools = (properties: Json, pins: PinnedValues): readonly
 export const ec2TargetGroups = (properties: Json): readonly string[] =>
   isJsonObject(properties) ? textsOf(properties.TargetGroupARNs) : [];
 
-const placesOf = (properties: JsonObject, input: JsonObject, pins: PinnedValues): readonly LaunchPool[] => {
+const placesOf = (
+  properties: JsonObject,
+  input: JsonObject,
+  pins: ValuesResolvedAtCommit,
+): readonly LaunchPool[] => {
   const facts = (id: string): LaunchPool => {
     const found = pins.subnets.find((candidate) => candidate.id === id);
     return found === undefined ? {} : { zone: found.zone, cidr: found.cidr };

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { LogicalId } from '../../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import type { GroupSpec, PinnedValues } from '../../core/spec/group-spec.js';
+import type { GroupSpec, ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 import type { InterfacesByLogicalId } from '../../core/spec/network-interface.js';
 import { type DocumentMistake, quotedValue } from '../../core/text/schema-issues.js';
 
@@ -17,10 +17,10 @@ export const declaredInterfaces = (properties: Json): Readonly<Record<string, st
 };
 
 /** The pinned interfaces of the declared pets, or `undefined` if each launch creates its own. */
-export const pinnedInterfacesOf = (
+export const resolvedInterfacesOfPets = (
   properties: Json,
   allocation: GroupSpec['allocation'],
-  { interfaces = [] }: PinnedValues,
+  { interfaces = [] }: ValuesResolvedAtCommit,
 ): InterfacesByLogicalId | undefined => {
   const declared = declaredInterfaces(properties);
   if (Object.keys(declared).length === 0 || allocation.kind === 'size') return undefined;

@@ -5,7 +5,7 @@ import type { GroupSpec } from '../../core/spec/group-spec.js';
 import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import { daysOrDurationSchema, daysOrDurationSeconds } from '../values.js';
 
-export const imagesFromSchema = z.strictObject({
+export const schemaOfImagesFromKey = z.strictObject({
   Group: z
     .string()
     .regex(GROUP_ID_PATTERN, { error: 'must be the ID of a group' })
@@ -19,14 +19,14 @@ export const imagesFromSchema = z.strictObject({
   }),
 });
 
-export type ImagesFromProperties = z.infer<typeof imagesFromSchema>;
+export type ImagesFromKeyValue = z.infer<typeof schemaOfImagesFromKey>;
 
-export const toImagesFrom = ({ Group, Healthy }: ImagesFromProperties): GroupSpec['imagesFrom'] & {} => ({
+export const parseImagesFromKey = ({ Group, Healthy }: ImagesFromKeyValue): GroupSpec['imagesFrom'] & {} => ({
   group: groupId(Group),
   healthySeconds: daysOrDurationSeconds(Healthy),
 });
 
-export const imagesFromMistakes = ({ ImagesFrom }: JsonObject, id: unknown): readonly DocumentMistake[] =>
+export const checkImagesFromKey = ({ ImagesFrom }: JsonObject, id: unknown): readonly DocumentMistake[] =>
   isJsonObject(ImagesFrom) && ImagesFrom.Group === id
     ? [
         {

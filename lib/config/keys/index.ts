@@ -11,7 +11,7 @@ import { scalingRules } from './scaling.js';
 import { spotRules } from './spot.js';
 import { ssmAgentRules } from './ssm-agent.js';
 import { tagRules } from './tags.js';
-import { updatingRules } from './updating.js';
+import { updatePolicyKeyRules } from './updating.js';
 import { volumeRules } from './volumes.js';
 import { warmPoolRules } from './warm.js';
 import { windowRules } from './window.js';
@@ -19,7 +19,7 @@ import { windowRules } from './window.js';
 /** The rules of all keys, in the order in which their mistakes are reported. */
 export const KEY_RULES: readonly KeyRules[] = [
   allocationRules,
-  updatingRules,
+  updatePolicyKeyRules,
   repairRules,
   scalingRules,
   windowRules,

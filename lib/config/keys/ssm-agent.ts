@@ -6,7 +6,7 @@ import { declaredBootScript } from '../own-script.js';
 import type { KeyRules, ValidatedFlavorConfig } from './key-rules.js';
 
 /** The script with the agent's installer before it, if the instance's properties ask for that. */
-export const withSsmAgentInstaller = (
+export const prependSsmInstallerIfRequested = (
   flavors: FlavorRegistry,
   instance: JsonObject,
   script: string,

@@ -51,7 +51,7 @@ export const isKnownTimeZone = (name: string): boolean => {
 };
 
 /** The error message for a time zone, which suggests the one that was probably meant. */
-export const timeZoneRuleText = (name: string): string => {
+export const invalidTimeZoneMessage = (name: string): string => {
   const short = name.toUpperCase();
   const meant =
     (Object.hasOwn(ZONE_BY_ABBREVIATION, short) ? ZONE_BY_ABBREVIATION[short] : undefined) ??
@@ -64,7 +64,9 @@ export const timeZoneRuleText = (name: string): string => {
  * others.
  */
 export const timeZoneMistake = (name: string): string | undefined =>
-  ianaTimeZoneName(name) === undefined ? `${timeZoneRuleText(name)}, not ${quotedValue(name)}` : undefined;
+  ianaTimeZoneName(name) === undefined
+    ? `${invalidTimeZoneMessage(name)}, not ${quotedValue(name)}`
+    : undefined;
 
 /** Warns about a zone that has no daylight saving time, if its name suggests otherwise. */
 export const timeZoneWarning = (name: string): string | undefined => {

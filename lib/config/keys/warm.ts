@@ -8,7 +8,7 @@ import { MAX_USER_TAGS } from '../ec2/ec2-instance.js';
 import { declaredBootScript } from '../own-script.js';
 import { durationSeconds, nonZeroDurationSchema } from '../values.js';
 import type { KeyRules, ValidatedFlavorConfig } from './key-rules.js';
-import { withSsmAgentInstaller } from './ssm-agent.js';
+import { prependSsmInstallerIfRequested } from './ssm-agent.js';
 
 const MAX_WARM = 100;
 
@@ -144,7 +144,7 @@ const warmFlavorMistakes = (
       },
     ];
   const tooLong = sizeIssue(
-    flavors.untilReady(withSsmAgentInstaller(flavors, propertiesOf(Instance), script)),
+    flavors.untilReady(prependSsmInstallerIfRequested(flavors, propertiesOf(Instance), script)),
   );
   return tooLong === undefined ? [] : [{ path, message: `${tooLong}, with what turns the instance off` }];
 };

@@ -7,7 +7,7 @@ import { KEY_DEFAULTS } from '../default-values.js';
 import { durationSeconds, nonZeroDurationSchema } from '../values.js';
 import { cronExpressionError } from './cron.js';
 import type { KeyRules } from './key-rules.js';
-import { isKnownTimeZone, timeZoneMistake, timeZoneRuleText } from './time-zone.js';
+import { invalidTimeZoneMessage, isKnownTimeZone, timeZoneMistake } from './time-zone.js';
 
 const cronSchema = z.string().superRefine((cron, context) => {
   const problem = cronExpressionError(cron);
@@ -34,7 +34,7 @@ export const windowKeySchemas = {
     .optional(),
   TimeZone: z
     .string()
-    .refine(isKnownTimeZone, { error: ({ input }) => timeZoneRuleText(String(input)) })
+    .refine(isKnownTimeZone, { error: ({ input }) => invalidTimeZoneMessage(String(input)) })
     .meta({
       description: 'Time zone of Cron and Until',
       shape: 'IANA time zone',

@@ -1,10 +1,10 @@
 import { RECENT_REVISIONS_LISTED } from '../../core/revision/history.js';
 import { MAX_USER_DATA_BYTES } from '../../core/spec/user-data.js';
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 import { MAX_USER_TAGS } from '../ec2/ec2-instance.js';
 import { MAX_GROUP_SIZE, MAX_PETS } from '../keys/allocation.js';
 import { MAX_SCHEDULES } from '../keys/scaling.js';
-import { MAX_UPDATING_LIST_ITEMS } from '../keys/updating.js';
+import { MAX_UPDATE_POLICY_LIST_ITEMS } from '../keys/updating.js';
 import { MAX_VOLUMES_PER_GROUP } from '../keys/volumes.js';
 import {
   MAX_CONFIG_TEXT_BYTES,
@@ -26,7 +26,7 @@ const ROWS: readonly (readonly [what: string, most: number, unit: string])[] = [
   ['Instances of a group by `Size`', MAX_GROUP_SIZE, ''],
   ['Instances of a group by `LogicalIDs`', MAX_PETS, ''],
   ['Volumes that a group declares: its logical IDs times its `Volumes`', MAX_VOLUMES_PER_GROUP, ''],
-  ['Items of `Checkpoints` and of `MaintenanceWindows`', MAX_UPDATING_LIST_ITEMS, ''],
+  ['Items of `Checkpoints` and of `MaintenanceWindows`', MAX_UPDATE_POLICY_LIST_ITEMS, ''],
   ['Items of `Schedules`', MAX_SCHEDULES, ''],
   ['Size of a boot script or `UserData`, after packing', MAX_USER_DATA_BYTES, 'bytes'],
   ['User tags on an instance', MAX_USER_TAGS, ''],
@@ -43,9 +43,7 @@ export const limitsMarkdownTable = (leaves: readonly SchemaLeaf[]): string => {
   return [
     '| Limit | Maximum |',
     '|---|---|',
-    ...ROWS.map(
-      ([what, most, unit]) => `| ${what} | ${withThousandsSeparators(most)}${unit && ` ${unit}`} |`,
-    ),
+    ...ROWS.map(([what, most, unit]) => `| ${what} | ${formatThousands(most)}${unit && ` ${unit}`} |`),
     ...[...lists].map(([path, most]) => `| Items of \`${path.split('.').at(-1)}\` | ${most} |`),
   ].join('\n');
 };

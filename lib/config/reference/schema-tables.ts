@@ -120,7 +120,7 @@ const ofAnyFlavor = (leaf: SchemaLeaf, flavors: readonly FlavorSchema[]): Schema
 const PLACE = /^<!-- keys of ([^\s]+) -->\n[\s\S]{0,100000}?^<!-- end of keys -->$/gm;
 
 /** Regenerates each table between its markers, and keeps the surrounding text. */
-export const withKeyReferenceTables = (page: string, tables: ReadonlyMap<string, string>): string =>
+export const replaceReferenceTablesInPage = (page: string, tables: ReadonlyMap<string, string>): string =>
   page.replace(PLACE, (_, name: string) => {
     const written = tables.get(name);
     if (written === undefined)

@@ -1,9 +1,9 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { withThousandsSeparators } from '../../core/text/in-figures.js';
+import { formatThousands } from '../../core/text/in-figures.js';
 import { schemaBranchesOf } from './leaf-keys.js';
 
 const code = (text: string): string => `\`${text}\``;
-const figure = (number: Json | undefined): string => withThousandsSeparators(Number(number));
+const figure = (number: Json | undefined): string => formatThousands(Number(number));
 
 /** A value's type and bounds, for a table cell: "1 to 1,000", "list of strings, at most 20". */
 export const schemaTypeText = (schema: JsonObject): string => {

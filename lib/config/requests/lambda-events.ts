@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { groupId, rolloutId } from '../../core/base/ids.js';
-import { EXECUTION_DUE_EVENT, TASK_VERSION } from '../../core/deployment.js';
+import { EXECUTION_DUE_EVENT, STATE_MACHINE_INPUT_VERSION } from '../../core/deployment.js';
 
 const poolSchema = z.object({
   subnet: z.string().optional(),
@@ -48,9 +48,9 @@ const ofExecution = {
 };
 
 /** The schema of a task's version. It is checked, because unknown fields from another release's execution would be dropped silently. */
-const version = z.literal(TASK_VERSION, {
+const version = z.literal(STATE_MACHINE_INPUT_VERSION, {
   error: ({ input }) =>
-    `version ${JSON.stringify(input)} is not known to this release, which knows ${TASK_VERSION}: deploy the release that the execution was started by`,
+    `version ${JSON.stringify(input)} is not known to this release, which knows ${STATE_MACHINE_INPUT_VERSION}: deploy the release that the execution was started by`,
 });
 
 /** Input of the rolling-update machine's step. */
@@ -60,7 +60,7 @@ export const rolloutStepSchema = z.strictObject({ version, ...ofExecution, turn:
 export const healthCheckTaskSchema = z.strictObject({ version, ...ofExecution, startedAt: eventTime });
 
 /** The event that requests an execution of the rolling-update state machine. */
-export const executionEventSchema = z.object({
+export const rolloutRequestEventSchema = z.object({
   'detail-type': z.literal(EXECUTION_DUE_EVENT),
   detail: z.strictObject({
     ...ofExecution,

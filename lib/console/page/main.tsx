@@ -6,7 +6,7 @@ import { closeDialog } from './state/dialogs.js';
 import { persistDrafts } from './state/draft.js';
 import { routeFromHash } from './state/place.js';
 import { listenForShortcuts } from './state/shortcuts.js';
-import { currentRoute, eventFilter, groupFilter, openCellKey, pageTitle } from './state/store.js';
+import { currentRoute, eventFilter, groupFilter, pageTitle, selectedCellKey } from './state/store.js';
 import { applyTheme } from './state/theme.js';
 
 const root = document.querySelector('#root');
@@ -17,7 +17,7 @@ persistDrafts();
 listenForShortcuts();
 addEventListener('hashchange', () => {
   currentRoute.value = routeFromHash(location.hash);
-  openCellKey.value = undefined;
+  selectedCellKey.value = undefined;
   eventFilter.value = '';
   closeDialog();
   scrollTo(0, 0);

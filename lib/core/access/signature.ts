@@ -14,7 +14,7 @@ export interface Signature {
  * How a revision was admitted where signatures are required. It is empty for a revision that was committed before they were
  * required.
  */
-export interface SignatureAdmission {
+export interface RevisionSignatureInfo {
   readonly signatures?: readonly Signature[];
   /** Why no signatures were required: a template declares the group, or the commit was an emergency. */
   readonly unsigned?: 'template' | 'emergency';
@@ -32,7 +32,7 @@ const signingKeys = ({
   signatures = [],
   unsigned,
   keptFrom = [],
-}: SignatureAdmission): readonly (readonly string[])[] => [
+}: RevisionSignatureInfo): readonly (readonly string[])[] => [
   ...(unsigned === 'template' ? [] : [[...new Set(signatures.map(({ key }) => key))].sort()]),
   ...keptFrom,
 ];
@@ -40,7 +40,7 @@ const signingKeys = ({
 /** Whether every part of a revision has enough signatures of keys that are trusted now. */
 export const hasEnoughSignatures = (
   { threshold, keys }: TrustedSigners,
-  admission: SignatureAdmission,
+  admission: RevisionSignatureInfo,
 ): boolean =>
   signingKeys(admission).every(
     (signed) => keys.filter(({ key }) => signed.includes(key)).length >= threshold,
@@ -49,10 +49,10 @@ export const hasEnoughSignatures = (
 const MAX_INHERITED_SIGNER_SETS = 2;
 
 /** The admission of a rollback that keeps values of other revisions. With more sets of signers than fit, it counts as unsigned. */
-export const withInheritedSigners = (
-  own: SignatureAdmission,
-  sources: readonly SignatureAdmission[],
-): SignatureAdmission => {
+export const addInheritedSigners = (
+  own: RevisionSignatureInfo,
+  sources: readonly RevisionSignatureInfo[],
+): RevisionSignatureInfo => {
   const sets = new Map(
     [...(own.keptFrom ?? []), ...sources.flatMap(signingKeys)].map((keys) => [keys.join(), keys]),
   );

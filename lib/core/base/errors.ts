@@ -167,7 +167,7 @@ export class UnansweredError extends HoldfastError {
 }
 
 /** An instance plugin gave no list of instances that can be trusted. This must never be treated as an empty list. */
-export class NotObservedError extends UnansweredError {}
+export class UnusableInstanceListError extends UnansweredError {}
 
 /** An instance plugin answered with an error. Without a `kind` (see `PLUGIN_ERROR_KINDS`), the call may have taken effect. */
 export class PluginError extends RefusedError {

@@ -44,7 +44,7 @@ export const nowWithoutTimer = instantOf;
 const RECOMPUTE_MS = 1_000;
 
 /** Reads a state that was computed before the plan, such as a window or a schedule. Its next change sets the timer. */
-export const readTimedState = <State extends { readonly changesAt?: Instant }>(
+export const readStateAndSetTimer = <State extends { readonly changesAt?: Instant }>(
   state: State | undefined,
   now: ClockOrInstant,
 ): State | undefined => {

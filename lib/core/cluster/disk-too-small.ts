@@ -2,7 +2,7 @@ import type { GroupRecord } from '../group/group-record.js';
 import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import type { Problem } from '../problem/problem.js';
 import type { Revision } from '../spec/group-spec.js';
-import { diskSizeKey } from '../volumes/disk-size-key.js';
+import { configKeyForDiskSize } from '../volumes/disk-size-key.js';
 
 interface Facts {
   readonly group: Pick<GroupRecord, 'backup'>;
@@ -16,7 +16,7 @@ export const diskTooSmallProblem = ({ group, revision, records }: Facts): Proble
     const volume = revision.volumes?.find((it) => it.mount === mount)?.name;
     const cause = {
       kind: 'disk-too-small',
-      key: diskSizeKey(revision.spec, volume),
+      key: configKeyForDiskSize(revision.spec, volume),
       ...(volume && { resource: volume }),
     } as const;
     return { name: 'disk too small', why, cause };

@@ -15,7 +15,7 @@ export const onlyQuorumMember = ({ revision, records }: ClusterFacts): InstanceR
  * Whether a successor would resume the member's data with the same config and image. Otherwise a release or a refresh that waits for
  * `AllowQuorumLoss` would reach the only volume. With another ID in the cluster's parameter, the successor would set the data aside.
  */
-export const wouldResumeUnchanged = (
+export const wouldSuccessorResumeUnchanged = (
   facts: ClusterFacts & { readonly identity?: ClusterIdentity | undefined },
   member: InstanceRecord,
 ): boolean =>

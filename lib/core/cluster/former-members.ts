@@ -9,7 +9,7 @@ import { type ListedClusterMember, memberRunsOnInstance } from './cluster.js';
 import { majoritySize } from './quorum-rule.js';
 
 /** The pending or reported problem. */
-export const formerMemberFinding = (findings: StatusFindings): Problem | undefined =>
+export const formerMemberListedProblem = (findings: StatusFindings): Problem | undefined =>
   findingByName(findings, 'dead voter') ?? findingByName(findings, 'member still listed');
 
 /** Returns the cause of that problem, which has the members' names. */

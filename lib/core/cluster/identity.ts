@@ -25,7 +25,7 @@ export interface ClusterIdentity {
 }
 
 /** A recovery or restore. It is stored before its command is sent, and again when that has finished. */
-export interface ClusterRefounding {
+export interface ClusterRecoveryOrRestore {
   readonly at: Instant;
   /** No member with data was left, and the waiting members found an empty cluster. */
   readonly isEmpty?: true;
@@ -36,11 +36,11 @@ export interface ClusterRefounding {
   /** The ID of a second cluster that was in the parameter before, and is no result of the command. */
   readonly except?: string | undefined;
   /** Set until the node's outcome is known. */
-  readonly open?: RunningRefounding;
+  readonly open?: RunningRecoveryOrRestore;
 }
 
 /** A recovery or restore that may still be running. */
-export interface RunningRefounding {
+export interface RunningRecoveryOrRestore {
   readonly kind: 'recovery' | 'restore';
   /** The group of the instance, which may be another group of the cluster. */
   readonly group: GroupId;
@@ -58,7 +58,7 @@ interface IdentityFacts {
   readonly view: ClusterView | undefined;
   readonly records: readonly InstanceRecord[];
   readonly configHash: string;
-  readonly refounding: ClusterRefounding | undefined;
+  readonly refounding: ClusterRecoveryOrRestore | undefined;
   readonly now: Instant;
 }
 

@@ -6,9 +6,9 @@ import { declaredSize, type Revision } from '../spec/group-spec.js';
  * How a cluster of one keeps its data through a replacement: a successor joins first, or the cluster grows to three members, from which
  * it may be able to shrink again (docs/internals/protocol/clusters.md#clusters-of-one).
  */
-export type LoneMemberReplacement = 'surge' | 'three-and-back' | 'three' | 'none' | 'destroy';
+export type OnlyMemberReplacementMethod = 'surge' | 'three-and-back' | 'three' | 'none' | 'destroy';
 
-export const loneMemberReplacement = ({ quorum, spec }: Revision): LoneMemberReplacement => {
+export const onlyMemberReplacementMethod = ({ quorum, spec }: Revision): OnlyMemberReplacementMethod => {
   if (declaredSize(spec.allocation) === 0) return 'destroy';
   if (quorum?.boundToFounder) return 'none';
   if (quorum?.staysListed) return 'three';
@@ -17,7 +17,7 @@ export const loneMemberReplacement = ({ quorum, spec }: Revision): LoneMemberRep
 
 /** Whether the document lets a successor join before the only member leaves. */
 export const successorJoinsFirst = (revision: Revision): boolean =>
-  loneMemberReplacement(revision) === 'surge' && disruptionBudgetOf(revision.spec, 1).ceiling > 1;
+  onlyMemberReplacementMethod(revision) === 'surge' && disruptionBudgetOf(revision.spec, 1).ceiling > 1;
 
 /**
  * Whether a rollout has launched this only member, which was never healthy, and a later commit has outdated it. The outage that
@@ -29,7 +29,7 @@ export const isFailedSuccessor = ({ quorum, spec }: Revision, member: InstanceRe
   !wasEverHealthy(member) &&
   member.configHash !== spec.configHash;
 
-export const LONE_REPLACEMENT_TEXTS: Readonly<Record<LoneMemberReplacement, string>> = {
+export const ONLY_MEMBER_REPLACEMENT_ADVICE: Readonly<Record<OnlyMemberReplacementMethod, string>> = {
   surge: 'set Updating.MaxSurge to 1, so that its successor joins first',
   'three-and-back': 'declare three members, including this one, and one again when the group has converged',
   three: 'declare three members, including this one',

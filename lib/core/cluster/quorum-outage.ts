@@ -14,7 +14,7 @@ export const quorumOutageReason = (
   return status.noQuorumSince === undefined ? undefined : 'members report no quorum';
 };
 
-export const STARTS_WITH_QUORUM_TEXT = 'starts as soon as the quorum returns';
+export const STARTS_WHEN_QUORUM_RETURNS_TEXT = 'starts as soon as the quorum returns';
 
 export const updateAwaitsQuorumText = (group: string, outage: string): string =>
-  `Its ${outage}: the update ${STARTS_WITH_QUORUM_TEXT}. To stop it, run holdfast group stop-update ${group}`;
+  `Its ${outage}: the update ${STARTS_WHEN_QUORUM_RETURNS_TEXT}. To stop it, run holdfast group stop-update ${group}`;

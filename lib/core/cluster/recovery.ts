@@ -1,7 +1,7 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { ClusterView } from './cluster.js';
-import type { ClusterRefounding } from './identity.js';
+import type { ClusterRecoveryOrRestore } from './identity.js';
 
 /** How a lost quorum is recovered: by `flavor recover`, by that once the document has a `Recover` command, or by hand. */
 export type QuorumRecoveryMethod = 'guided' | 'needs-command' | 'manual';
@@ -57,9 +57,9 @@ export const findRestoringMember = (
 };
 
 /** Returns the running member whose recovery or restore has no result yet, if it has not answered its health check. */
-export const silentRestorer = (
+export const unresponsiveRestoringMember = (
   records: readonly InstanceRecord[],
-  refounding: ClusterRefounding | undefined,
+  refounding: ClusterRecoveryOrRestore | undefined,
   answers: ReadonlyMap<InstanceId, unknown>,
 ): InstanceId | undefined =>
   records.find(

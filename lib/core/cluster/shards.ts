@@ -3,14 +3,14 @@
 import { getAtPath } from '../base/json-path.js';
 import { unfinishedDataCopy } from '../member/copy.js';
 import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../member/instance.js';
-import type { MoveFacts } from '../problem/cause-facts/shard-facts.js';
+import type { ShardMoveDetails } from '../problem/cause-facts/shard-facts.js';
 import type { Revision } from '../spec/group-spec.js';
 import { petsReturningWithData } from '../volumes/returning.js';
 import { type ClusterView, isWaitingToJoin, memberRunsOnInstance } from './cluster.js';
 import type { ClusterFacts } from './without-list.js';
 
 /** Whether the member may have shards, and no successor would get them with its volumes. */
-export const mayLoseShardsWith = (facts: ClusterFacts, member: InstanceRecord): boolean => {
+export const mayTerminationLoseShards = (facts: ClusterFacts, member: InstanceRecord): boolean => {
   const { group, revision, volumes, cluster } = facts;
   if (!revision.quorum?.sharded || isWaitingToJoin(cluster, member)) return false;
   if (!wasEverHealthy(member) && !wasAdmitted(member) && !takesPartInCluster(cluster, member)) return false;
@@ -45,10 +45,10 @@ export const isDeclaredPet = ({ allocation }: Revision['spec'], { logicalId }: I
  * Returns the key of the group's network interfaces if it no longer names one for the member. It becomes part of the cause of the
  * member's move.
  */
-export const removedInterfaceKey = (
+export const removedInterfaceConfigKey = (
   { spec, interfaces }: Revision,
   { logicalId }: InstanceRecord,
-): MoveFacts =>
+): ShardMoveDetails =>
   interfaces === undefined ||
   logicalId === undefined ||
   getAtPath(spec.instance.properties, ['NetworkInterfaceIds', logicalId])

@@ -21,7 +21,7 @@ export const staleMembersStartAt = ({ elector }: QuorumHistory = {}): Instant | 
  * Returns how and why members with stale data may start now; `undefined` if they must wait. `newest` has the declared volumes with
  * the newest data.
  */
-export const staleMembersStart = (
+export const decideStaleMemberStart = (
   view: ClusterView | undefined,
   history: QuorumHistory | undefined,
   newest: readonly VolumeRecord[],

@@ -33,7 +33,7 @@ export const terminationLosesData = (
  * Whether a stopped member that a user asked to terminate may be terminated without a drain, because no member list can be read.
  * That does not apply while running members report a lost quorum, which its start could end.
  */
-export const mayTerminateWithoutList = (
+export const mayTerminateWithoutMemberList = (
   { group, revision, records, cluster }: ClusterFacts,
   member: InstanceRecord,
 ): boolean =>

@@ -1,5 +1,5 @@
 import { HoldfastError, ThrottledError } from '../base/errors.js';
-import { failedCallField } from '../base/failed-call.js';
+import { failedIamActionField } from '../base/failed-call.js';
 import type { GroupId, InstanceId, Instant } from '../base/ids.js';
 import { truncateText } from '../text/issue-path.js';
 
@@ -84,5 +84,5 @@ const MAX_READ_ERROR_LENGTH = 500;
 export const healthReadFailureOf = (error: unknown): HealthReadFailure => ({
   why: truncateText(error instanceof HoldfastError ? error.message : String(error), MAX_READ_ERROR_LENGTH),
   ...(error instanceof ThrottledError && { throttled: true }),
-  ...failedCallField(error),
+  ...failedIamActionField(error),
 });

@@ -1,8 +1,12 @@
-import type { SignatureAdmission } from '../access/signature.js';
+import type { RevisionSignatureInfo } from '../access/signature.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import { canLoseMember } from '../cluster/quorum-rule.js';
 import type { RollbackExemption } from '../member/outdated.js';
-import { historyWithRevision, withAdmission, withImagesWithdrawn } from '../revision/history.js';
+import {
+  markImagesRolledBack,
+  prependRevisionToHistory,
+  replaceRevisionSignatures,
+} from '../revision/history.js';
 import { revisionOriginOf } from '../revision/origin.js';
 import { steadyRevisionForRelease } from '../revision/rollback-target.js';
 import { isRolloutRunning } from '../rollout.js';
@@ -10,7 +14,12 @@ import type { Allocation, Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { areSameResolutions, resolvedAliasesOf } from '../spec/resolved.js';
 import type { GroupChange, RevisionChange } from './group-change.js';
-import type { CommittedRevision, DestroyRequest, FallbackLimit, GroupRecord } from './group-record.js';
+import type {
+  CommittedRevision,
+  DestroyRequest,
+  GroupRecord,
+  SteadyRevisionInstanceLimit,
+} from './group-record.js';
 
 /** A commit that has passed its checks. */
 export interface ValidatedCommit {
@@ -19,7 +28,7 @@ export interface ValidatedCommit {
   /** The revision that it replaces, if the group is watched. */
   readonly before: Revision | undefined;
   /** The signatures that came with the document; absent if the commit repeats a stored revision. */
-  readonly admission?: SignatureAdmission;
+  readonly admission?: RevisionSignatureInfo;
   /** All instances are replaced, whatever their config. */
   readonly restart: boolean;
   /** Outdated members are replaced from now on. */
@@ -27,7 +36,7 @@ export interface ValidatedCommit {
   /** The commit has resolved the spec's aliases again. */
   readonly looksUp: boolean;
   readonly rolledBackTo?: RollbackExemption;
-  readonly fallbackLimit?: FallbackLimit;
+  readonly fallbackLimit?: SteadyRevisionInstanceLimit;
   readonly barredConfigs?: GroupRecord['barredConfigs'];
   readonly restoredFrom?: GroupRecord['restoredFrom'];
   /** The `Size` in the user's document; absent if the commit is derived from a stored revision. */
@@ -37,11 +46,11 @@ export interface ValidatedCommit {
 }
 
 /** The fields that declare a revision. */
-export const revisionFields = (
+export const groupFieldsForRevision = (
   record: GroupRecord | undefined,
   entry: CommittedRevision,
   allocation: Allocation,
-  admission?: SignatureAdmission,
+  admission?: RevisionSignatureInfo,
 ): RevisionChange => ({
   revision: entry.number,
   specHash: entry.specHash,
@@ -50,11 +59,11 @@ export const revisionFields = (
   history:
     record?.history[0]?.number === entry.number
       ? historyWithNewSignatures(record.history, admission)
-      : historyWithRevision(record ?? { history: [] }, entry),
+      : prependRevisionToHistory(record ?? { history: [] }, entry),
 });
 
 /** The fields that a commit sets. */
-export const commitFields = (
+export const groupFieldsSetByCommit = (
   record: GroupRecord | undefined,
   commit: ValidatedCommit,
   now: Instant,
@@ -69,11 +78,11 @@ export const commitFields = (
     ...record,
     steady,
     ...(swapsImages &&
-      origin === 'rollback' && { history: withImagesWithdrawn(record.history, entry.restores) }),
+      origin === 'rollback' && { history: markImagesRolledBack(record.history, entry.restores) }),
   };
   const marked = swapsImages && origin === 'restart' ? { ...entry, newImages: true as const } : entry;
   return {
-    ...revisionFields(known, marked, revision.spec.allocation, commit.admission),
+    ...groupFieldsForRevision(known, marked, revision.spec.allocation, commit.admission),
     ...(steady !== record?.steady && { steady }),
     basis: rolloutBasisOf(record, commit),
     rolls: rolls || (before !== undefined && record?.rolls) ? true : undefined,
@@ -86,7 +95,7 @@ export const commitFields = (
     ...(commit.looksUp ? { lookedUp: lookedUpAfterCommit(record, commit) } : {}),
     ...lastDocumentAfter(record, commit),
     ...adoptingWith(record, commit.adopts, now),
-    ...(naming === undefined ? {} : { destroying: withDestroyRequests(record, naming) }),
+    ...(naming === undefined ? {} : { destroying: mergeDestroyRequests(record, naming) }),
   };
 };
 
@@ -105,12 +114,12 @@ const lastDocumentAfter = (
 /** Stores new signatures on the current revision's history entry, so that a rollback can return to it. */
 const historyWithNewSignatures = (
   history: readonly CommittedRevision[],
-  admission: SignatureAdmission | undefined,
+  admission: RevisionSignatureInfo | undefined,
 ): readonly CommittedRevision[] => {
   const [current, ...before] = history;
   return current === undefined || !admission?.signatures?.length
     ? history
-    : [withAdmission(current, admission), ...before];
+    : [replaceRevisionSignatures(current, admission), ...before];
 };
 
 /**
@@ -181,7 +190,7 @@ const adoptingWith = (
 };
 
 /** Merges `naming` into the instances that users have already asked to destroy. */
-export const withDestroyRequests = (
+export const mergeDestroyRequests = (
   record: GroupRecord | undefined,
   naming: readonly DestroyRequest[],
 ): readonly DestroyRequest[] => [

@@ -1,6 +1,6 @@
 import type { Instant, LogicalId } from '../base/ids.js';
 import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
-import { type Cause, causeKey, causeResource } from '../problem/cause.js';
+import { type Cause, causeResource, configKeyOfCause } from '../problem/cause.js';
 
 /** Why EC2 would refuse a group's launches. */
 export interface LaunchCheckRefusal {
@@ -78,7 +78,7 @@ const identityOf = ({
 }: NonNullable<LaunchCheck['refusal']>): string =>
   JSON.stringify([
     cause.kind,
-    causeKey(cause),
+    configKeyOfCause(cause),
     causeResource(cause),
     extent,
     missingSubnets,

@@ -1,16 +1,16 @@
-import type { SignatureAdmission } from '../access/signature.js';
+import type { RevisionSignatureInfo } from '../access/signature.js';
 import type { Instant, SpecHash } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { RollbackExemption } from '../member/outdated.js';
 import { retainedMembersOf } from '../member/retained.js';
-import { admissionOf } from '../revision/history.js';
+import { signatureInfoOfRevision } from '../revision/history.js';
 import { mayRunOtherImages } from '../revision/kept-members.js';
 import type { Rollout } from '../rollout.js';
 import { isRolloutRunning, isRolloutSuspended } from '../rollout.js';
-import { withoutScaleInTimers } from '../scaling/scaled.js';
+import { resetScaleInTimers } from '../scaling/scaled.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
 import type { ValidatedCommit } from './commit-fields.js';
-import { commitFields, revisionFields } from './commit-fields.js';
+import { groupFieldsForRevision, groupFieldsSetByCommit } from './commit-fields.js';
 import { resetGroupFields } from './fields.js';
 import type { GroupChange, RevisionChange } from './group-change.js';
 import type { CommittedRevision, GroupRecord } from './group-record.js';
@@ -25,7 +25,7 @@ interface RolledBack {
   readonly hash: SpecHash;
   readonly allocation: Allocation;
   /** The signatures of the restored spec; by default, those of `good`. */
-  readonly admission?: SignatureAdmission;
+  readonly admission?: RevisionSignatureInfo;
   readonly rolledBackTo?: RollbackExemption;
   readonly keepsMax?: true;
   readonly targetSize?: number | undefined;
@@ -95,7 +95,7 @@ const changeAfterCommit = (
 ): RevisionChange => ({
   ...(record !== undefined && record.watch !== 'watched' ? watchedAgain(record, now) : {}),
   ...(record?.watch === 'destroyed' ? resetAfterDestroy(record, commit.entry.number, now) : {}),
-  ...commitFields(record, commit, now),
+  ...groupFieldsSetByCommit(record, commit, now),
   watch: 'watched',
 });
 
@@ -106,7 +106,7 @@ const changeAfterCommit = (
 const watchedAgain = (record: GroupRecord, now: Instant): GroupChange => ({
   ...resetGroupFields(record, ({ unwatch }) => unwatch !== 'kept', now),
   ...stillRetained(record),
-  scaled: record.scaled && withoutScaleInTimers(record.scaled),
+  scaled: record.scaled && resetScaleInTimers(record.scaled),
 });
 
 /** A new group that reuses the ID of a destroyed one inherits none of its state, and launches nothing from its revisions. */
@@ -145,7 +145,7 @@ const changeAfterRollback = (
     origin: 'rollback',
     ...(keepsMax && { keepsMax }),
     ...(targetSize !== undefined && { targetSize }),
-    ...(admission ?? admissionOf(group, good.number)),
+    ...(admission ?? signatureInfoOfRevision(group, good.number)),
   };
   // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.
   const { configHash } = good.spec;
@@ -166,7 +166,7 @@ const changeAfterRollback = (
     progressedAt: now,
   };
   return {
-    ...revisionFields(group, entry, allocation),
+    ...groupFieldsForRevision(group, entry, allocation),
     rolls: true,
     rollsSince: number,
     rolledBackTo,

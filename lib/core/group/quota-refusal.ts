@@ -26,11 +26,11 @@ const REMEMBERED_MS = 60 * 60_000;
 const MAX_REFUSALS = 40;
 
 /** Returns the time until which spares and probes leave the quota to the refused group. */
-export const quotaYieldedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
+export const quotaReservedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
   Math.min(lastAt + QUOTA_RETRY_MS, firstAt + MAX_QUOTA_YIELD_MS);
 
 /** Adds a refusal. A full list takes no further entry, since a dropped one would start its time again. */
-export const withQuotaRefusal = (
+export const addQuotaRefusal = (
   before: readonly QuotaRefusal[],
   group: GroupId,
   quota: VcpuQuota,

@@ -48,7 +48,7 @@ export const isSameOffering = (a: CapacityOffering, b: CapacityOffering): boolea
   a.zone === b.zone && a.instanceType === b.instanceType && a.market === b.market;
 
 /** Adds an entry, and drops those that have expired and the oldest beyond the limit. */
-export const withShortage = (
+export const addCapacityShortage = (
   before: readonly CapacityShortage[],
   added: CapacityShortage,
   now: Instant,

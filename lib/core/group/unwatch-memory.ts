@@ -5,7 +5,7 @@ import { runningSince } from '../member/standing.js';
 import { applyMemberEvent } from '../member/transition.js';
 
 /** The maximum number of new members that an unwatch remembers. It keeps the youngest, because a read is likeliest to miss them. */
-export const MAX_YOUNG_MEMBERS = 1_000;
+export const MAX_RECENT_MEMBERS_AT_UNWATCH = 1_000;
 
 type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
 
@@ -13,7 +13,7 @@ type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
  * An unwatch drops the members' records. These attributes keep what the commit that watches the group again cannot read from EC2. Only
  * this file reads or writes them. If a fourth is needed, consider keeping the members' records instead.
  */
-export interface UnwatchMemory {
+export interface MemberDataKeptAtUnwatch {
   /** Members that were so new that reads may miss them, and until when. */
   readonly young?: { readonly instances: readonly InstanceId[]; readonly until: Instant };
   /** The group's pets. A list of live instances omits a pet that is shutting down and still holds its place. */
@@ -23,16 +23,16 @@ export interface UnwatchMemory {
 }
 
 /** Returns the member data that an unwatch stores before it drops the records. */
-export const rememberAtUnwatch = (
-  before: UnwatchMemory,
+export const memberDataToKeepAtUnwatch = (
+  before: MemberDataKeptAtUnwatch,
   records: readonly InstanceRecord[],
   hasVolumes: boolean,
   now: Instant,
-): UnwatchMemory => {
+): MemberDataKeptAtUnwatch => {
   const young = records
     .filter((it) => isLiveMember(it) && now < it.launchedAt + MAX_READ_LAG_MS)
     .sort((a, b) => b.launchedAt - a.launchedAt)
-    .slice(0, MAX_YOUNG_MEMBERS);
+    .slice(0, MAX_RECENT_MEMBERS_AT_UNWATCH);
   const pets = records.filter(({ logicalId, goneAt }) => logicalId !== undefined && goneAt === undefined);
   const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + MAX_READ_LAG_MS;
   const freedDisks = pets
@@ -47,7 +47,7 @@ export const rememberAtUnwatch = (
 
 /** Former members that are missing from a list of live instances, although they may hold a place. */
 export const unlistedFormerMembers = (
-  { young, freedPets = [] }: UnwatchMemory,
+  { young, freedPets = [] }: MemberDataKeptAtUnwatch,
   listed: readonly { readonly id: InstanceId }[],
   now: Instant,
 ) => {
@@ -56,8 +56,10 @@ export const unlistedFormerMembers = (
   return { recent: recent.filter((id) => !ids.has(id)), pets: freedPets.filter((id) => !ids.has(id)) };
 };
 
-export const wasLaunchedForVolumes = ({ freedDisks = [] }: UnwatchMemory, instance: InstanceId): boolean =>
-  freedDisks.some(({ id }) => id === instance);
+export const wasLaunchedForVolumes = (
+  { freedDisks = [] }: MemberDataKeptAtUnwatch,
+  instance: InstanceId,
+): boolean => freedDisks.some(({ id }) => id === instance);
 
 /**
  * Whether the member uses the volumes of its logical ID. A member that has been healthy without the volumes of its place was
@@ -67,8 +69,8 @@ const usesVolumes = ({ disks, everHealthy }: InstanceRecord): boolean =>
   disks?.volumes?.length !== 0 && (!everHealthy || disks?.since !== undefined || disks?.why === 'lost');
 
 /** Restores what was known of an adopted pet's volumes. A pet that was restarted meanwhile has nothing mounted, and waits for them again. */
-export const withRememberedDisks = (
-  { freedDisks }: UnwatchMemory,
+export const restoreSavedVolumeState = (
+  { freedDisks }: MemberDataKeptAtUnwatch,
   record: InstanceRecord,
   now: Instant,
 ): InstanceRecord => {

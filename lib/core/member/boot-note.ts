@@ -2,4 +2,4 @@
 const NOTE = /^holdfast: ((?:is trying to|its image lacks) .{1,200}|cannot .{1,200} yet; see \S{1,40}$)/m;
 
 /** Reads the reason for a boot script's wait from the standard error of a health check. */
-export const bootNoteIn = (stderr = ''): string | undefined => NOTE.exec(stderr)?.[1];
+export const parseBootWaitReason = (stderr = ''): string | undefined => NOTE.exec(stderr)?.[1];

@@ -3,7 +3,7 @@ import type { Allocation } from '../spec/group-spec.js';
 import type { ClassifiedMember } from './classify.js';
 import { type MemberCounts, ZERO_MEMBER_COUNTS } from './member-counts.js';
 import { memberStatus } from './member-status.js';
-import { holdsPlaceInGroup, isStoppedOrStandby } from './standing.js';
+import { countsTowardsGroupSize, isStoppedOrStandby } from './standing.js';
 
 /** Counts a group's members. The planner and every view use this function, so that they cannot disagree. */
 export const countMembers = (
@@ -18,7 +18,7 @@ export const countMembers = (
     if (status === 'warm' || status === 'terminating') continue;
     counts[status] += 1;
     if (!isStoppedOrStandby(entry)) counts.instances += 1;
-    const isPlaced = holdsPlaceInGroup(entry) && (places?.has(entry.member.logicalId) ?? true);
+    const isPlaced = countsTowardsGroupSize(entry) && (places?.has(entry.member.logicalId) ?? true);
     if (isPlaced && !entry.outdated && !entry.adoptedAsIs) counts.upToDate += 1;
   }
   for (const order of orders) {

@@ -16,7 +16,7 @@ export interface InitializingState {
 }
 
 /** Applies a health report, and returns the same object if nothing has changed. */
-export const initializingAfterReport = (
+export const nextInitializingState = (
   before: InitializingState | undefined,
   report: { readonly initializing?: true; readonly unanswered?: true },
   now: Instant,
@@ -27,7 +27,7 @@ export const initializingAfterReport = (
 };
 
 /** Until when EC2's delay excuses a member that is not healthy yet. */
-export const initializingExcusedUntil = (
+export const statusCheckGraceEndsAt = (
   { endedAt = Number.POSITIVE_INFINITY }: InitializingState,
   launchedAt: Instant,
 ): Instant => Math.min(launchedAt + STATUS_CHECKS_GRACE_SECONDS * 1000, endedAt + FIRST_CHECK_MS);

@@ -41,12 +41,12 @@ export const ZERO_MEMBER_COUNTS: MemberCounts = {
 };
 
 /** The counts that a status stores beside its three totals. Zeros are left out, since the sweep reads every status each minute. */
-export type OtherMemberCounts = Partial<Omit<MemberCounts, 'instances' | 'healthy' | 'upToDate'>>;
+export type StoredNonZeroMemberCounts = Partial<Omit<MemberCounts, 'instances' | 'healthy' | 'upToDate'>>;
 
-export const otherMemberCounts = ({
+export const nonZeroMemberCountsToStore = ({
   instances: _,
   healthy: __,
   upToDate: ___,
   ...others
-}: MemberCounts): OtherMemberCounts =>
+}: MemberCounts): StoredNonZeroMemberCounts =>
   Object.fromEntries(Object.entries(others).filter(([, count]) => count > 0));

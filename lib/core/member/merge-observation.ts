@@ -1,8 +1,8 @@
 import type { InstanceId, Instant, OrderId } from '../base/ids.js';
 import {
-  type ClosedLaunchToken,
   type LaunchOrder,
   type LedgerOrder,
+  type PartialLaunchToken,
   terminatingInstances,
 } from '../order.js';
 import type { InstanceDescription, InstanceRecord } from './instance.js';
@@ -24,7 +24,7 @@ export interface Ec2Reads {
 /** The evidence that makes an unknown instance a member. */
 export interface MembershipEvidence {
   readonly orders: readonly LedgerOrder[];
-  readonly closedTokens: readonly ClosedLaunchToken[];
+  readonly closedTokens: readonly PartialLaunchToken[];
   /** Instances chosen for adoption, which do not carry our tag yet. */
   readonly adopting?: readonly InstanceId[];
   /** The tags that a member carries. */
@@ -81,8 +81,8 @@ export const mergeObservation = (
 const tokensOf = ({
   orders,
   closedTokens,
-}: MembershipEvidence): ReadonlyMap<OrderId, LaunchOrder | ClosedLaunchToken> =>
-  new Map<OrderId, LaunchOrder | ClosedLaunchToken>([
+}: MembershipEvidence): ReadonlyMap<OrderId, LaunchOrder | PartialLaunchToken> =>
+  new Map<OrderId, LaunchOrder | PartialLaunchToken>([
     ...closedTokens.map((closed) => [closed.token, closed] as const),
     ...orders.flatMap((order) => (order.kind === 'launch' ? [[order.id, order] as const] : [])),
   ]);

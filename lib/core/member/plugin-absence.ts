@@ -2,7 +2,7 @@ import type { InstanceId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { PluginCapabilities } from '../spec/capabilities.js';
 import type { InstanceDescription, InstanceRecord } from './instance.js';
-import { isInstanceOfItsOrder } from './plugin-listing.js';
+import { hasIdDerivedFromLaunchToken } from './plugin-listing.js';
 
 /**
  * The unlisted members of a plugin whose absence counts towards their end (docs/reference/instance-plugins.md#guarantees): a user has given the
@@ -18,7 +18,7 @@ export const confirmedAbsentMembers = (
   const accepted = new Set(
     orders.flatMap((order) => (order.kind === 'destroy' && order.accepted ? order.instance : [])),
   );
-  const hasWitness = fleet.some(isInstanceOfItsOrder);
+  const hasWitness = fleet.some(hasIdDerivedFromLaunchToken);
   const counts = (id: InstanceId) => givenUp.has(id) || (!ends && (accepted.has(id) || hasWitness));
   return new Set(unlisted.map(({ id }) => id).filter(counts));
 };
@@ -39,6 +39,7 @@ export const findDuplicateInstances = (
   const launched = listed.filter(({ provider, token }) => provider !== undefined && token !== undefined);
   const returned = launched.filter(({ id }) => gone.get(id)?.destroyedByUs);
   const isTwin = (one: InstanceDescription) =>
-    !isInstanceOfItsOrder(one) || (gone.get(one.id)?.state === 'terminated' && !returned.includes(one));
+    !hasIdDerivedFromLaunchToken(one) ||
+    (gone.get(one.id)?.state === 'terminated' && !returned.includes(one));
   return { returned, twins: launched.filter(isTwin) };
 };

@@ -75,7 +75,7 @@ const unmanagedIdOf = (pluginId: string): InstanceId =>
   instanceId(`i-y${contentHash(pluginId).slice(0, 16)}`);
 
 /** Whether the instance is the only one that stands for its launch order. */
-export const isInstanceOfItsOrder = ({ id, token }: InstanceDescription): boolean =>
+export const hasIdDerivedFromLaunchToken = ({ id, token }: InstanceDescription): boolean =>
   token !== undefined && id === memberIdOfOrderToken(token);
 
 const STATES: Readonly<Record<PluginState, InstanceState>> = {

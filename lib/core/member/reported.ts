@@ -32,7 +32,7 @@ export const overrideAsUnhealthy = (report: HealthReport, reason: string): Healt
 };
 
 /** Overrides the flavor's health reports with users' reports. */
-export const withUnhealthyReports = (
+export const overrideHealthWithUserReports = (
   reports: ReadonlyMap<InstanceId, HealthReport>,
   reported: readonly UnhealthyReport[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {

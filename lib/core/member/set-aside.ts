@@ -65,7 +65,7 @@ export const outOfServiceEntries = (
   );
 
 /** The entries that the status shows, grouped by kind. */
-export const setAsideEntriesForStatus = (
+export const groupSetAsideEntriesByKind = (
   aside: readonly SetAsideEntry[] | undefined,
   there: ReadonlySet<InstanceId>,
   now: ClockOrInstant,
@@ -105,10 +105,10 @@ const WORDS: Readonly<Record<SetAsideKind, string>> = {
   standby: 'in standby',
   detached: 'detached',
 };
-export const setAsideKindText = (as: SetAsideKind): string => WORDS[as];
+export const describeSetAsideKind = (as: SetAsideKind): string => WORDS[as];
 
 /** Describes an entry, such as `protected until 2026-06-01T12:00:00.000Z (a long job)`. */
-export const setAsideText = ({ as, until, reason, retained }: SetAsideEntry): string =>
+export const describeSetAsideEntry = ({ as, until, reason, retained }: SetAsideEntry): string =>
   retained
     ? `retained (${reason})`
-    : `${setAsideKindText(as)} until ${new Date(until).toISOString()} (${reason})`;
+    : `${describeSetAsideKind(as)} until ${new Date(until).toISOString()} (${reason})`;

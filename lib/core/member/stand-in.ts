@@ -11,7 +11,7 @@ export type StandInKind = 'early' | 'probe' | 'usual';
 /** Why a member that no cause may terminate yet gets a stand-in. `repair`: with `LaunchFirst: true`, its repair waits for one. */
 export type StandInCause = 'failed' | 'repair' | 'halted' | 'unreached' | 'zone-failure';
 
-export interface StandInMarks {
+export interface StandInRecordFields {
   /** The instance runs beyond the size. It loses the mark when it takes over a place. */
   readonly standIn?: StandInKind;
   /** The member has a stand-in. A desired size below `size` shows that the group is scaling in. */
@@ -24,9 +24,9 @@ export interface StandInMarks {
  * Whether the instance is an early stand-in or a probe. The failures of such launches have their own back-off, so that they delay
  * no refill.
  */
-export const isEarlyStandIn = ({ standIn }: Pick<StandInMarks, 'standIn'>): boolean =>
+export const isEarlyStandIn = ({ standIn }: Pick<StandInRecordFields, 'standIn'>): boolean =>
   standIn === 'early' || standIn === 'probe';
 
 /** Whether the instance is an early stand-in that was never healthy. It has taken no work, so nothing on it is worth retaining. */
-export const isUnusedStandIn = (member: StandInMarks & { readonly everHealthy: boolean }): boolean =>
+export const isUnusedStandIn = (member: StandInRecordFields & { readonly everHealthy: boolean }): boolean =>
   isEarlyStandIn(member) && !member.everHealthy;

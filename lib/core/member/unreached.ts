@@ -16,13 +16,15 @@ export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classif
 const lastCheckMissed = ({ member, proving }: ClassifiedMember): boolean =>
   (proving ? member.checks?.unreached : member.unreached) === true;
 
-export const isUnreachedSinceBoot = (entry: ClassifiedMember): boolean =>
+export const isUnresponsiveSinceBoot = (entry: ClassifiedMember): boolean =>
   hasNeverAnswered(entry) && (entry.pastGrace || entry.proving) && lastCheckMissed(entry);
 
 /** Whether the node's agent was not Online, or returned no result. For a rollout's new instance, the rollout's own checks decide. */
-export const gaveNoAnswer = ({ proving, checks, unreached }: InstanceRecord): boolean =>
+export const nodeGaveNoAnswer = ({ proving, checks, unreached }: InstanceRecord): boolean =>
   (unreached ?? (proving !== undefined && checks?.unreached)) === true;
 
 /** Whether the node has run its last health check, so its agent, its role and its network work. */
 export const hasAnsweredLastCheck = (member: InstanceRecord): boolean =>
-  member.state === 'running' && !gaveNoAnswer(member) && (member.unasked ?? member.unstarted) === undefined;
+  member.state === 'running' &&
+  !nodeGaveNoAnswer(member) &&
+  (member.unasked ?? member.unstarted) === undefined;

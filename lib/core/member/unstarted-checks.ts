@@ -5,7 +5,7 @@ import type { HealthReport, UnstartedChecks } from './instance.js';
  * Adds the agent's error to the report of a member whose health check could not start. If the flavor takes that error for a failed
  * check, it is counted here, because the node can no longer count.
  */
-export const withUnstartedCheck = (
+export const addAgentErrorToHealthReport = (
   { failsAfter, ...report }: HealthReport,
   error: string,
   before: UnstartedChecks | undefined,

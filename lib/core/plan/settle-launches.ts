@@ -2,12 +2,12 @@ import type { PlanDraft } from '../plan.js';
 import { isRolloutRunning } from '../rollout.js';
 import { hasWorkBegun, type WaitingWork } from '../wait.js';
 import { churnProblem, churnStateOf, isFailedLaunch } from './facts/churn.js';
-import { launchesFailingProblem } from './facts/launch-problems.js';
+import { failingLaunchesProblem } from './facts/launch-problems.js';
 import { desiredSizeOf, openLaunchOrders, type PlanSituation } from './facts/situation.js';
 import { countPetsInStandby } from './report/divergence.js';
 
 /** Ends the reports about failed launches once the whole plan wants no further launch, as when members have returned or the size has fallen. */
-export const clearSettledLaunchFailures = (plan: PlanDraft, situation: PlanSituation): PlanDraft => {
+export const dropObsoleteLaunchProblems = (plan: PlanDraft, situation: PlanSituation): PlanDraft => {
   const { group, churn, now } = situation;
   const isUnsettled =
     churn?.ends.some(isFailedLaunch) ||
@@ -23,7 +23,7 @@ export const clearSettledLaunchFailures = (plan: PlanDraft, situation: PlanSitua
     churn: settled?.stored,
     problems: plan.problems.flatMap((it) => {
       if (it.name === 'churning') return churnProblem({ ...situation, churn: settled }) ?? [];
-      return it.name === 'launches failing' ? (launchesFailingProblem(after) ?? []) : it;
+      return it.name === 'launches failing' ? (failingLaunchesProblem(after) ?? []) : it;
     }),
   };
 };

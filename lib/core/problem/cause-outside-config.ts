@@ -1,8 +1,8 @@
-import { type InstanceRecord, lackedVolumeQuota, volumeWaitReason } from '../member/instance.js';
+import { failedOnVolumeQuota, type InstanceRecord, volumeWaitReason } from '../member/instance.js';
 import type { Cause } from './cause.js';
 
 /** Returns the cause of a new member's failure if any revision would have failed in that way. */
-export const causeOutsideConfig = (
+export const configIndependentFailureCause = (
   member: InstanceRecord | undefined,
 ): Cause<'volume-stuck' | 'resource-quota-full'> | undefined => {
   if (member === undefined) return undefined;
@@ -10,5 +10,5 @@ export const causeOutsideConfig = (
   const hasFailed = disks?.since === undefined && (disks?.why === 'stuck' || disks?.why === 'refused');
   if (hasFailed || volumeWaitReason(member) !== undefined)
     return { kind: 'volume-stuck', resource: disks?.volumes?.join(', ') };
-  return lackedVolumeQuota(member) ? { kind: 'resource-quota-full' } : undefined;
+  return failedOnVolumeQuota(member) ? { kind: 'resource-quota-full' } : undefined;
 };

@@ -36,7 +36,10 @@ export const marketForPool = (revision: Revision, { market }: LaunchPool): Purch
     : 'on-demand');
 
 /** Returns the launch candidates of a revision: these pools, in each market that it may use. */
-export const launchCandidatesOf = (revision: Revision, pools = revision.pools): readonly LaunchPool[] => {
+export const launchPoolsInAllMarkets = (
+  revision: Revision,
+  pools = revision.pools,
+): readonly LaunchPool[] => {
   const { spot } = revision.spec;
   if (spot === undefined) return pools;
   const markets: PurchaseMarket[] = spot.sharePercent > 0 ? ['spot'] : [];
@@ -73,7 +76,7 @@ const keys = new WeakMap<Revision, string>();
  * Identifies everything in a revision that can make a launch fail. Unlike the config hash it covers resolved images, target groups,
  * health checks and hooks, so a commit that fixes one of them inherits no failure. A change of size inherits all.
  */
-export const launchFailureKey = (revision: Revision): string => {
+export const hashOfLaunchSettings = (revision: Revision): string => {
   const { configHash, instance, flavor, hooks } = revision.spec;
   const key =
     keys.get(revision) ??

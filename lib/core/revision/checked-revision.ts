@@ -13,7 +13,7 @@ const isAtLimit = (rollout: Rollout | undefined): boolean =>
   isRolloutRunning(rollout) && (rollout.phase === 'canary-bake' || rollout.phase === 'checkpoint');
 
 /** The revision that would replace a lost instance. */
-export const revisionToCheck = (
+export const revisionForLaunchDryRun = (
   { rollout }: { readonly rollout?: Rollout },
   declared: Revision,
   steady: Revision | undefined,

@@ -2,7 +2,7 @@ import type { CommittedRevision } from '../group/group-record.js';
 import type { Rollout, RolloutFailure } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { hasRevisionConverged, revisionStanding } from './revision-standing.js';
+import { hasRevisionConverged, trackRecordOfRevision } from './revision-standing.js';
 
 /** The revisions whose rollout failed, by number. */
 export const failedRevisions = (
@@ -11,7 +11,7 @@ export const failedRevisions = (
 ): ReadonlyMap<number, RolloutFailure> =>
   new Map(
     group.history.flatMap(({ number }) => {
-      const { failure } = revisionStanding(group, number, rollouts);
+      const { failure } = trackRecordOfRevision(group, number, rollouts);
       return failure === undefined ? [] : [[number, failure]];
     }),
   );

@@ -1,12 +1,12 @@
-import type { SignatureAdmission } from '../access/signature.js';
+import type { RevisionSignatureInfo } from '../access/signature.js';
 import type { CommittedRevision, GroupRecord, RestoreOrigin } from '../group/group-record.js';
 import { revisionChangesImages, revisionOriginOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
 import {
-  displacedWithdrawnRelease,
   fileRevertTarget,
   type RevisionHistory,
   rollbackTarget,
+  withdrawnReleaseNoLongerSteady,
 } from './rollback-target.js';
 
 /** How many of the newest revisions the group's item lists. */
@@ -16,7 +16,7 @@ export const RECENT_REVISIONS_LISTED = 10;
 export const MAX_COMMIT_MESSAGE_LENGTH = 500;
 
 /** Prepends a revision to the history. A rollback marks the revisions whose config it leaves. */
-export const historyWithRevision = (
+export const prependRevisionToHistory = (
   group: RevisionFacts,
   entry: CommittedRevision,
 ): readonly CommittedRevision[] => {
@@ -28,7 +28,7 @@ export const historyWithRevision = (
 };
 
 /** Marks the revisions since the last change of images, for a rollback that keeps the config and restores other images. */
-export const withImagesWithdrawn = (
+export const markImagesRolledBack = (
   history: readonly CommittedRevision[],
   restores = 0,
 ): readonly CommittedRevision[] => {
@@ -67,7 +67,7 @@ const MAX_HISTORY_ENTRIES = RECENT_REVISIONS_LISTED + 5;
 
 /** A withdrawn release that may become the steady revision again, and the target that a rollback would have then. */
 const displacedEntries = (group: RevisionHistory): readonly CommittedRevision[] => {
-  const steady = displacedWithdrawnRelease(group);
+  const steady = withdrawnReleaseNoLongerSteady(group);
   if (steady === undefined) return [];
   const target = rollbackTarget({ ...group, steady });
   return group.history.filter((it) => it === steady || it === target);
@@ -122,9 +122,9 @@ export const isRolledBack = (
 };
 
 /** Replaces the signatures of an entry with those of a document that has all its values. */
-export const withAdmission = (
+export const replaceRevisionSignatures = (
   { keptFrom: _, ...entry }: CommittedRevision,
-  admission: SignatureAdmission,
+  admission: RevisionSignatureInfo,
 ): CommittedRevision => ({ ...entry, ...admission });
 
 /** Whether `scale`, or a commit that kept the config hash, came after this revision. */
@@ -138,10 +138,10 @@ export const wasScaledSince = ({ history }: Pick<GroupRecord, 'history'>, revisi
   });
 
 /** The signatures or exemption that admitted a revision; empty if the history no longer has it. */
-export const admissionOf = (
+export const signatureInfoOfRevision = (
   { history }: { readonly history: readonly CommittedRevision[] },
   number: number | undefined,
-): SignatureAdmission => {
+): RevisionSignatureInfo => {
   const { signatures, unsigned, keptFrom } = history.find((entry) => entry.number === number) ?? {};
   return {
     ...(signatures ? { signatures } : {}),
@@ -157,7 +157,7 @@ export const isOfDestroyedGroup = (
 ): boolean => number < (createdAgain?.revision ?? 0);
 
 /** The archive that the group's data was restored from, if that is on record. */
-export const restoredFromOf = (
+export const restoreOriginOf = (
   record: Pick<GroupRecord, 'createdAgain' | 'restoredFrom'>,
 ): RestoreOrigin | undefined =>
   record.restoredFrom && !isOfDestroyedGroup(record, record.restoredFrom.revision)

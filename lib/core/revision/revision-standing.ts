@@ -5,7 +5,7 @@ import { rolloutFailureOf } from '../rollout.js';
 export type RevisionFacts = Pick<GroupRecord, 'history' | 'steady' | 'finished' | 'untried'>;
 
 /** Everything that a group knows about one revision. The parts are independent: a user can roll back from a revision that converged. */
-export interface RevisionStanding {
+export interface RevisionTrackRecord {
   /** `untried`: a pass found that none of its instances has been healthy. `tried`: neither that nor a convergence is on record. */
   readonly evidence: 'untried' | 'tried' | 'converged';
   /** Why its rollout failed, unless the group converged under it or an old member's drain was at fault. */
@@ -14,11 +14,11 @@ export interface RevisionStanding {
 }
 
 /** Answers whether a revision is good (docs/internals/protocol/rollouts.md#good-revisions). Failures are found only in the given `rollouts`, newest first. */
-export const revisionStanding = (
+export const trackRecordOfRevision = (
   { history, steady, finished = [], untried = [] }: RevisionFacts,
   number: number,
   rollouts: readonly Rollout[] = [],
-): RevisionStanding => {
+): RevisionTrackRecord => {
   const rolledBackFrom = history.some((entry) => entry.number === number && (entry.left || entry.imagesLeft));
   // A record may have only `steady`.
   if (finished.includes(number) || steady?.number === number)
@@ -30,10 +30,10 @@ export const revisionStanding = (
 };
 
 export const hasRevisionConverged = (group: RevisionFacts, number: number): boolean =>
-  revisionStanding(group, number).evidence === 'converged';
+  trackRecordOfRevision(group, number).evidence === 'converged';
 
 export const isRevisionWithdrawn = (group: RevisionFacts, number: number): boolean =>
-  revisionStanding(group, number).rolledBackFrom;
+  trackRecordOfRevision(group, number).rolledBackFrom;
 
 /**
  * Whether a rollout covers this revision. A rollout continues under commits that keep its config, such as a scale, so it covers

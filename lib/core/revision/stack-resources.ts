@@ -52,7 +52,10 @@ export const isDeclaredByStack = (group: Parameters<typeof stackResourcesOf>[0])
   );
 
 /** Records a resource's request. A resource that is neither new nor on record is the unknown one. */
-export const withStackResource = (all: Resources, { resource, isNew }: StackDeclaration): Resources => {
+export const recordStackResourceRequest = (
+  all: Resources,
+  { resource, isNew }: StackDeclaration,
+): Resources => {
   if (resource.request !== undefined && all.some(({ request }) => request === resource.request)) return all;
   const replaced = isNew || all.some(({ id }) => id === resource.id) ? resource.id : UNKNOWN;
   // A move is over by the next deployment. Otherwise no resource could ever remove a group that it took over from a user.
@@ -63,5 +66,5 @@ export const withStackResource = (all: Resources, { resource, isNew }: StackDecl
 };
 
 /** The list after a resource's Delete, or after the failed creation of a new resource. */
-export const withoutStackResource = (resources: Resources, id: string, isNew: boolean): Resources =>
-  withStackResource(resources, { resource: { id, deleted: true }, isNew });
+export const markStackResourceDeleted = (resources: Resources, id: string, isNew: boolean): Resources =>
+  recordStackResourceRequest(resources, { resource: { id, deleted: true }, isNew });

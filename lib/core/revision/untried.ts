@@ -4,7 +4,7 @@ import type { ClassifiedMember } from '../member/classify.js';
 import type { Revision } from '../spec/group-spec.js';
 import { areSameResolutions, resolvedAliasesOf } from '../spec/resolved.js';
 import { revisionOriginOf } from './origin.js';
-import { hasRevisionConverged, revisionStanding } from './revision-standing.js';
+import { hasRevisionConverged, trackRecordOfRevision } from './revision-standing.js';
 
 /** Returns a key for the instances that a revision launches: a hash of its config hash, and the images that its aliases resolved to. */
 export const revisionKey = (revision: Revision): string =>
@@ -25,7 +25,7 @@ export const fallbackRevisionOf = (
 };
 
 /** Whether the declared revision launches the same instances as the steady one. */
-export const launchesLikeSteady = (
+export const launchesSameAsSteadyRevision = (
   { steady }: Pick<GroupRecord, 'steady'>,
   { configHash }: Pick<GroupRecord, 'configHash'>,
   fallback: Revision | undefined,
@@ -39,7 +39,7 @@ export const isRevisionUntried = (
   members: readonly ClassifiedMember[],
 ): boolean => {
   if (
-    launchesLikeSteady(group, declared.spec, fallback) ||
+    launchesSameAsSteadyRevision(group, declared.spec, fallback) ||
     members.some(isEvidence) ||
     repeatsConverged(group)
   )
@@ -55,7 +55,8 @@ const repeatsConverged = (group: GroupRecord): boolean => {
   const { history, specHash, configHash } = group;
   const restored = history[0]?.restores;
   // The images of a failed `Refresh` have the config hash of a revision that converged.
-  const restoresUntried = restored !== undefined && revisionStanding(group, restored).evidence === 'untried';
+  const restoresUntried =
+    restored !== undefined && trackRecordOfRevision(group, restored).evidence === 'untried';
   const restoresConfig = revisionOriginOf(history[0]) === 'rollback' && !restoresUntried;
   return history.some(
     (entry) =>

@@ -4,15 +4,20 @@ import type { GroupRecord } from '../group/group-record.js';
 import { closedWindowBlocker } from '../group/holding.js';
 import type { Observation } from '../group/observation.js';
 import type { ClassifiedMember } from '../member/classify.js';
-import { holdsPlaceInGroup } from '../member/standing.js';
+import { countsTowardsGroupSize } from '../member/standing.js';
 import { launchCheckKey } from '../revision/checked-revision.js';
-import { isFixOnTrial, isRolloutRunning, type Rollout, type RolloutPhase } from '../rollout.js';
+import {
+  isOutageFixWithinHealthTimeout,
+  isRolloutRunning,
+  type Rollout,
+  type RolloutPhase,
+} from '../rollout.js';
 import { resolveAmount } from '../spec/amount.js';
 import { declaredSize, type GroupSpec, type Revision } from '../spec/group-spec.js';
 import { extendDeadlineByImposedWaits } from './rollout-clock.js';
 import type { RolloutFacts } from './rollout-facts.js';
-import { withNewRolloutFailures, withRefusedLaunchCheck } from './rollout-failures.js';
-import { failRollout, rolloutTroubleOf } from './rollout-trouble.js';
+import { recordFailedLaunchDryRun, recordNewRolloutFailures } from './rollout-failures.js';
+import { failRollout, whyRolloutMustHoldOrFail } from './rollout-trouble.js';
 
 /** The updated rollout, and how many up-to-date instances it allows. */
 export interface AdvancedRollout {
@@ -76,7 +81,7 @@ const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout =
   const awaitsSnapshot = group.status.waits?.some(({ reason }) => reason === 'snapshot') === true;
   const isImposed = isFrozen || closed !== undefined || awaitsSnapshot;
   const timed = extendDeadlineByImposedWaits(before, isImposed, instantOf(now));
-  const failing = withNewRolloutFailures(
+  const failing = recordNewRolloutFailures(
     timed,
     membersJudgedNow(timed, input),
     group,
@@ -84,7 +89,7 @@ const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout =
     input.revision,
   );
   const counted = withProgress(isFrozen || closed ? failing : withLaunchCheck(failing, input), input);
-  const trouble = rolloutTroubleOf(counted, spec, observed, now);
+  const trouble = whyRolloutMustHoldOrFail(counted, spec, observed, now);
   const holds = trouble?.kind === 'hold' || (trouble !== undefined && toleratesAlarm(counted, input));
   if (trouble !== undefined && !holds) {
     const history = { ...group, downRevision: input.untried ? undefined : group.status.downRevision };
@@ -105,7 +110,7 @@ const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout =
  * consent, like the members that it has waited for.
  */
 const membersJudgedNow = (rollout: Rollout, input: AdvanceRolloutInput): readonly ClassifiedMember[] =>
-  isFixOnTrial(rollout, input.spec, input.now)
+  isOutageFixWithinHealthTimeout(rollout, input.spec, input.now)
     ? input.members.filter(({ member }) => member.everHealthy || member.launchedAt >= rollout.resumedAt)
     : input.members;
 
@@ -117,7 +122,7 @@ const withLaunchCheck = (
   revision !== undefined &&
   group.launchCheck?.key === launchCheckKey(revision) &&
   !rollout.opportunistic
-    ? withRefusedLaunchCheck(rollout, group.launchCheck, members, revision, instantOf(now))
+    ? recordFailedLaunchDryRun(rollout, group.launchCheck, members, revision, instantOf(now))
     : rollout;
 
 /**
@@ -126,8 +131,12 @@ const withLaunchCheck = (
  */
 const toleratesAlarm = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const { spec, observed, now } = input;
-  if (spec.updating.onFailure !== 'continue' && !isFixOnTrial(rollout, input.spec, input.now)) return false;
-  const withoutAlarms = rolloutTroubleOf(
+  if (
+    spec.updating.onFailure !== 'continue' &&
+    !isOutageFixWithinHealthTimeout(rollout, input.spec, input.now)
+  )
+    return false;
+  const withoutAlarms = whyRolloutMustHoldOrFail(
     rollout,
     { updating: { ...spec.updating, alarms: [] } },
     observed,
@@ -202,7 +211,7 @@ const passOpportunistic = (rollout: Rollout, input: AdvanceRolloutInput): Rollou
  */
 const withoutAdopted = (input: AdvanceRolloutInput): AdvanceRolloutInput => {
   const { members, facts, size } = input;
-  const adopted = members.filter((entry) => entry.adoptedAsIs && holdsPlaceInGroup(entry));
+  const adopted = members.filter((entry) => entry.adoptedAsIs && countsTowardsGroupSize(entry));
   if (adopted.length === 0) return input;
   return {
     ...input,
@@ -220,7 +229,7 @@ const hasLostCanary = (rollout: Rollout, input: AdvanceRolloutInput): boolean =>
   const left = input.members.filter(
     (entry) =>
       !entry.outdated &&
-      (entry.finished || (holdsPlaceInGroup(entry) && entry.member.everHealthy && !entry.proving)),
+      (entry.finished || (countsTowardsGroupSize(entry) && entry.member.everHealthy && !entry.proving)),
   );
   return (
     Math.max(left.length, input.facts.proved) < Math.min(rollout.canaries ?? 1, canarySize(rollout, input))

@@ -35,7 +35,7 @@ export const bootSucceededInTime = (
  * Whether the next rollout takes over the wait for boot scripts. Its outdated members may all have the broken script, so it must
  * not check them.
  */
-export const nextRolloutWatchesBoot = ({ rollout, steady }: Watching): boolean =>
+export const nextRolloutAwaitsBootScripts = ({ rollout, steady }: Watching): boolean =>
   rollout?.watchesBoot === true &&
   steady !== undefined &&
   rollout.status !== 'succeeded' &&

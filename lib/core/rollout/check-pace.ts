@@ -5,7 +5,7 @@ import type { UpdatePolicy } from '../spec/group-spec.js';
 import { CHECK_INTERVAL_MS, hasEnoughHealthyChecks } from './prove.js';
 
 /** A new instance that is not proved yet. */
-export interface UnprovedInstance {
+export interface UnverifiedInstance {
   readonly launchedAt: Instant;
   readonly checks?: RolloutHealthChecks;
 }
@@ -21,7 +21,7 @@ const CLOSE = 0.05;
  * slow boot costs no more of them than a fast one.
  */
 export const secondsUntilNextCheck = (
-  batch: readonly UnprovedInstance[],
+  batch: readonly UnverifiedInstance[],
   updating: UpdatePolicy,
   boot: ExpectedBootTime | undefined,
   now: Instant,
@@ -69,7 +69,7 @@ export const expectedBootTime = (
  * checked at once. Another check comes at `HealthTimeout`.
  */
 const bootWait = (
-  { launchedAt, checks }: UnprovedInstance,
+  { launchedAt, checks }: UnverifiedInstance,
   { healthTimeoutSeconds }: UpdatePolicy,
   boot: ExpectedBootTime | undefined,
   now: Instant,
@@ -101,7 +101,7 @@ const nextAge = (checkedAge: number, boot: ExpectedBootTime | undefined): number
 };
 
 /** The wait for an instance that is healthy, but not yet for long enough or for enough checks. A long wait for its target backs off. */
-const proofWait = ({ checks }: UnprovedInstance, updating: UpdatePolicy, now: Instant): number => {
+const proofWait = ({ checks }: UnverifiedInstance, updating: UpdatePolicy, now: Instant): number => {
   if (checks === undefined || hasEnoughHealthyChecks(checks, updating)) return 0;
   const counted = checks.at + CHECK_INTERVAL_MS - now;
   const healthyMs = now - (checks.healthySince ?? now);

@@ -2,7 +2,7 @@ import { type ClockOrInstant, instantOf } from '../base/plan-clock.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { Observation } from '../group/observation.js';
 import { type ClassifiedMember, classifyMembers } from '../member/classify.js';
-import { holdsPlaceInGroup } from '../member/standing.js';
+import { countsTowardsGroupSize } from '../member/standing.js';
 import { fallbackRevisionOf, isRevisionUntried } from '../revision/untried.js';
 import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../rollout.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
@@ -86,5 +86,5 @@ export const needsTrialRollout = (
   fallback !== undefined &&
   !isRolloutRunning(advanced?.rollout) &&
   !isRolloutSuspended(advanced?.rollout) &&
-  !members.some((entry) => entry.adoptedAsIs && holdsPlaceInGroup(entry)) &&
+  !members.some((entry) => entry.adoptedAsIs && countsTowardsGroupSize(entry)) &&
   (quorum === undefined || facts.outdated > 0);

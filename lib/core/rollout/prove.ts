@@ -1,5 +1,5 @@
 import type { InstanceId, Instant } from '../base/ids.js';
-import { initializingAfterReport } from '../member/initializing.js';
+import { nextInitializingState } from '../member/initializing.js';
 import {
   type HealthReport,
   type InstanceRecord,
@@ -20,7 +20,7 @@ export const CHECK_INTERVAL_MS = 10_000;
  * nothing about the instance: it neither ends a healthy streak nor counts as a failure. The streak begins while a leader's load
  * balancer registers the member, so that the two waits do not add up.
  */
-export const checksAfterReport = (
+export const nextRolloutHealthChecks = (
   before: RolloutHealthChecks | undefined,
   report: HealthReport,
   now: Instant,
@@ -28,7 +28,7 @@ export const checksAfterReport = (
   const { health, reason, unreached, ownCheck, failedCall, targetAnswer } = report;
   const awaitsTarget = health === 'unknown' && report.awaitsTarget;
   const unanswered = report.unanswered && !awaitsTarget;
-  const initializing = initializingAfterReport(before?.initializing, report, now);
+  const initializing = nextInitializingState(before?.initializing, report, now);
   const isStreak = before !== undefined && before.healthy > 0 && now - before.at <= HEALTH_VALID_MS;
   const streak = isStreak ? before : undefined;
   const { notHealthyAt } = before ?? {};
@@ -78,7 +78,7 @@ export const hasEnoughHealthyChecks = (
   checks.healthy >= count &&
   checks.at - checks.healthySince >= durationSeconds * 1000;
 
-export interface ProvedMembers {
+export interface MemberVerificationResult {
   readonly records: readonly InstanceRecord[];
   /** The records that became healthy members, to be written. */
   readonly changed: readonly InstanceRecord[];
@@ -88,12 +88,12 @@ export interface ProvedMembers {
 }
 
 /** Marks new instances healthy once their checks have proved them. */
-export const markProvedMembers = (
+export const markVerifiedMembersHealthy = (
   records: readonly InstanceRecord[],
   rollout: Rollout,
   updating: UpdatePolicy,
   now: Instant,
-): ProvedMembers => {
+): MemberVerificationResult => {
   const changed: InstanceRecord[] = [];
   const times = new Map<InstanceId, number>();
   let boot = rollout.boot;

@@ -1,7 +1,7 @@
 import type { GroupRecord } from '../group/group-record.js';
 import type { ClassifiedMember } from '../member/classify.js';
 import { isEarlyStandIn } from '../member/stand-in.js';
-import { hasDoneJob, holdsPlaceInGroup } from '../member/standing.js';
+import { countsTowardsGroupSize, hasDoneJob } from '../member/standing.js';
 import { type LaunchOrder, launchesOutdatedInstances } from '../order.js';
 import { isRolloutRunning, type Rollout } from '../rollout.js';
 import { type Allocation, declaredSize, type GroupSpec } from '../spec/group-spec.js';
@@ -22,7 +22,7 @@ export const rolloutFacts = (
   members: readonly ClassifiedMember[],
   { orders, configHash }: Pick<GroupRecord, 'orders' | 'configHash'>,
 ): RolloutFacts => {
-  const staying = members.filter(holdsPlaceInGroup);
+  const staying = members.filter(countsTowardsGroupSize);
   const launches = orders.filter((order): order is LaunchOrder => order.kind === 'launch');
   const ordered = (isOld: boolean): number =>
     launches
@@ -38,7 +38,7 @@ export const rolloutFacts = (
     proved:
       current.filter(({ bucket }) => bucket === 'healthy').length +
       provedByJobs(members) -
-      countHiddenFailures(current),
+      countFailuresCoveredByStandIns(current),
   };
 };
 
@@ -46,7 +46,7 @@ export const rolloutFacts = (
  * Counts the up-to-date members that fail while a stand-in among these members serves for them. A rollout treats them as unavailable.
  * Otherwise a revision whose instances fail late would spread, or succeed, before the first failure counts.
  */
-export const countHiddenFailures = (members: readonly ClassifiedMember[]): number => {
+export const countFailuresCoveredByStandIns = (members: readonly ClassifiedMember[]): number => {
   const serving = members.filter(
     ({ bucket, member }) => isEarlyStandIn(member) && bucket === 'healthy',
   ).length;
@@ -79,7 +79,7 @@ export const effectiveAllocation = (
   const basis = beforeGrowth(spec, group, rollout);
   if (basis === undefined) return allocation;
   const launches = group.orders.filter((order): order is LaunchOrder => order.kind === 'launch');
-  const staying = members.filter(holdsPlaceInGroup);
+  const staying = members.filter(countsTowardsGroupSize);
   if (allocation.kind === 'size') {
     const ordered = launches.reduce((sum, order) => sum + order.count, 0);
     // Stand-ins exceed the rollout's total and do not count as growth.

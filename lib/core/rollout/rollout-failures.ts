@@ -13,7 +13,7 @@ import type { Revision } from '../spec/group-spec.js';
 const MAX_REMEMBERED_FAILURES = 100;
 
 /** Counts new failures: failed instances, each once, and a launch that EC2 refused. */
-export const withNewRolloutFailures = (
+export const recordNewRolloutFailures = (
   rollout: Rollout,
   members: readonly ClassifiedMember[],
   { backoff }: Pick<GroupRecord, 'backoff'>,
@@ -30,7 +30,7 @@ export const withNewRolloutFailures = (
   const counted =
     last === undefined
       ? rollout
-      : { ...withFailedInstances(rollout, ids), lastFailure: causeOf(last, revision) };
+      : { ...recordFailedInstances(rollout, ids), lastFailure: causeOf(last, revision) };
   const { refusedAt } = backoff;
   const isRefused =
     refusedAt !== undefined &&
@@ -43,7 +43,7 @@ export const withNewRolloutFailures = (
  * Counts a confirmed refusal of the launch check that keeps an outdated member, once until the rollout is resumed. Only a pass that has
  * just repeated the check may call this, so that a refusal which has ended fails nothing.
  */
-export const withRefusedLaunchCheck = (
+export const recordFailedLaunchDryRun = (
   rollout: Rollout,
   check: LaunchCheck | undefined,
   members: readonly ClassifiedMember[],
@@ -79,12 +79,12 @@ const causeOf = (
 };
 
 /** Counts failed drains. The same instance counts again if it fails after a resume. */
-export const withFailedDrains = (
+export const recordFailedDrains = (
   rollout: Rollout,
   ids: readonly InstanceId[],
   last: RolloutFailureCause,
 ): Rollout => ({
-  ...withFailedInstances(rollout, ids),
+  ...recordFailedInstances(rollout, ids),
   failures: rollout.failures + ids.length,
   lastFailure: { ...last, drain: true },
 });
@@ -93,7 +93,7 @@ export const withFailedDrains = (
 export const MAX_UNDRAINED_MEMBERS = 200;
 
 /** Records the members that stay after a failed drain, and forgets those that are no longer `present`. */
-export const withUndrainedMembers = (
+export const recordUndrainedMembers = (
   rollout: Rollout,
   ids: readonly InstanceId[],
   present: ReadonlySet<InstanceId>,
@@ -105,7 +105,7 @@ export const withUndrainedMembers = (
 });
 
 /** Counts failed instances, each only once. */
-export const withFailedInstances = (rollout: Rollout, ids: readonly InstanceId[]): Rollout => {
+export const recordFailedInstances = (rollout: Rollout, ids: readonly InstanceId[]): Rollout => {
   const fresh = ids.filter((id) => !rollout.failed.includes(id));
   return {
     ...rollout,

@@ -9,7 +9,7 @@ import type { RolloutObstacle } from '../state/rollout-progress.js';
 import { isRolloutPastDeadline } from './rollout-clock.js';
 
 /** Why a rollout cannot go on as it is: `hold` for now, or `fail`. */
-export interface RolloutTrouble {
+export interface RolloutHoldOrFailure {
   readonly kind: 'hold' | 'fail';
   readonly why: string;
   /** The failure that exceeded `MaxFailures`. */
@@ -20,12 +20,12 @@ export interface RolloutTrouble {
  * Why a rollout must hold or fail now. A rollback ignores alarms, since it leaves the config that raised them. An alarm that is
  * missing, unreadable or without data holds the rollout, since it is not known to be OK.
  */
-export const rolloutTroubleOf = (
+export const whyRolloutMustHoldOrFail = (
   rollout: Rollout,
   { updating }: Pick<GroupSpec, 'updating'>,
   observed: Pick<Observation, 'alarms'>,
   now: ClockOrInstant,
-): RolloutTrouble | undefined => {
+): RolloutHoldOrFailure | undefined => {
   const { deadlineSeconds, maxFailures } = updating;
   if (rollout.failures > maxFailures && (updating.onFailure !== 'continue' || rollout.isRollback)) {
     const failures = `${rollout.failures} failure${rollout.failures === 1 ? '' : 's'}`;
@@ -45,7 +45,7 @@ export const rolloutAlarmObstacle = (
   { status, isRollback, opportunistic }: Rollout,
   names: readonly string[],
   states: Observation['alarms'] = 'unreadable',
-): (RolloutObstacle & Pick<RolloutTrouble, 'why'>) | undefined => {
+): (RolloutObstacle & Pick<RolloutHoldOrFailure, 'why'>) | undefined => {
   if (status === 'rolling-back' || isRollback || opportunistic) return undefined;
   if (names.length === 0) return undefined;
   if (states === 'unreadable')
@@ -91,7 +91,7 @@ export const failRollout = (
   { updating }: Pick<GroupSpec, 'updating'>,
   group: History,
   fallback: Revision | undefined,
-  { why, cause = { why } }: RolloutTrouble,
+  { why, cause = { why } }: RolloutHoldOrFailure,
   now: Instant,
 ): RolloutFailureOutcome => {
   // After an automatic rollback, `failure` stays that of the revision which was rolled back.

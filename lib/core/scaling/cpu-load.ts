@@ -12,7 +12,7 @@ export const MAX_CPU_SAMPLE_SIZE = 20;
 const WARM_UP_MS = 300_000;
 
 /** Fills in, for each CPU source, the members to sample now. */
-export const withCpuSample = <S extends LoadSource>(
+export const fillInCpuSamples = <S extends LoadSource>(
   track: readonly S[],
   members: readonly InstanceRecord[],
   now: Instant,

@@ -2,7 +2,7 @@ import { BASIC_MONITORING_MINUTES } from './learned.js';
 import type { MetricPoints } from './read-points.js';
 
 /** Whether members report every five minutes, as with basic monitoring; `undefined` until one has two points. */
-export const isSparseCpu = (each: readonly MetricPoints[]): boolean | undefined => {
+export const reportsCpuEveryFiveMinutes = (each: readonly MetricPoints[]): boolean | undefined => {
   const reporting = each.filter((points) => points.filter((value) => value !== undefined).length > 1);
   return reporting.length === 0 ? undefined : !reporting.some(hasNeighbors);
 };
@@ -22,7 +22,10 @@ export const groupCpuPoints = (
   const serving = Array.from({ length }, (_, index) => servingAt(index));
   const [sums, counts] = [new Float64Array(length), new Float64Array(length)];
   for (const points of each) {
-    const span = (isSparseCpu([points]) ?? isSparseCpu(each)) ? BASIC_MONITORING_MINUTES : 1;
+    const span =
+      (reportsCpuEveryFiveMinutes([points]) ?? reportsCpuEveryFiveMinutes(each))
+        ? BASIC_MONITORING_MINUTES
+        : 1;
     points.forEach((value, from) => {
       if (value === undefined) return;
       const covered = serving.slice(from, from + span);

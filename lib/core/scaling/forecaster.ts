@@ -77,7 +77,7 @@ export interface ForecastGoal {
   readonly ahead: number;
 }
 
-export interface TrainingInput {
+export interface ForecasterTrainingInput {
   /** The minute of the first load, counted from 1970. */
   readonly from: number;
   /** The load of each minute, in instances. */
@@ -112,7 +112,7 @@ export interface ForecastTally {
 export const trainForecaster = (
   packed: string | undefined,
   goal: ForecastGoal,
-  { from, loads, settled, isDown, hints, tally }: TrainingInput,
+  { from, loads, settled, isDown, hints, tally }: ForecasterTrainingInput,
 ): { readonly packed: string; readonly forecast: LoadForecast } => {
   let state = unpackForecasterState(packed, goal.ahead);
   let stored: string | undefined;

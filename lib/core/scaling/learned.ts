@@ -9,7 +9,7 @@ import {
   trainForecaster,
 } from './forecaster.js';
 import { isForecastableSource, type LoadForecast, type RecentLoad, type TrackedLoad } from './load-source.js';
-import { continueOutlook, type PatternOutlook, plannedForecast } from './pattern/outlook.js';
+import { advancePatternSummary, type LoadPatternSummary, plannedForecast } from './pattern/outlook.js';
 import { LATE_POINTS, type MetricPoints } from './read-points.js';
 import {
   appendInServiceCount,
@@ -28,7 +28,7 @@ export interface LearnedLoadState {
   /** One forecast model for each source that is not a queue, in the order of `Track`. */
   readonly models: readonly Model[];
   /** One outlook for each model whose source has been read. Without them, `models` alone sizes the group. */
-  readonly outlooks?: readonly PatternOutlook[];
+  readonly outlooks?: readonly LoadPatternSummary[];
   /** The measured time from launch to service. */
   readonly bootSeconds?: number;
   readonly serving: InServiceLog;
@@ -85,7 +85,7 @@ const aheadOf = (
  * Fits the stored state to the current sources and boot time. A model that does not fit begins again with three days of history. A
  * CPU model survives a change of the boot time, since the members that its history came from may be gone.
  */
-export const resumeLearning = (
+export const fitLearnedStateToSettings = (
   stored: LearnedLoadState | undefined,
   settings: ForecastSettings,
   bootSeconds: number | undefined,
@@ -138,7 +138,7 @@ export const lastFinalMinute = (source: TrackedLoad, now: Instant): number =>
   epochMinuteOf(now) - 1 - ('cpu' in source ? CPU_LATE : LATE_POINTS);
 
 /** Records the number of instances that are in service from now on. */
-export const withInServiceCount = (
+export const recordInServiceCount = (
   learned: LearnedLoadState,
   count: number,
   now: Instant,
@@ -165,7 +165,7 @@ export const learnFromLoadReadings = (
   const totals = readings.map(({ total }) => total);
   const needs: Need[] = [];
   const models: Model[] = [];
-  const outlooks: PatternOutlook[] = [];
+  const outlooks: LoadPatternSummary[] = [];
   let top: LoadForecast | undefined;
   for (const [index, source] of settings.track.entries()) {
     const model = learned.models[models.length];
@@ -242,7 +242,7 @@ interface Teaching {
   readonly settings: ForecastSettings;
   readonly source: TrackedLoad;
   readonly reading: LoadReading;
-  readonly outlook: PatternOutlook | undefined;
+  readonly outlook: LoadPatternSummary | undefined;
   readonly now: Instant;
 }
 
@@ -268,7 +268,11 @@ const trainModel = (
   while (loads.length > through + 1 - from && loads.at(-1) === undefined) loads.pop();
   const isDown = (minute: number): boolean => inServiceCountAt(learned.serving, minute) === 0;
   const input = { from, loads, settled: through + 1 - from, isDown };
-  const followed = continueOutlook(outlook ?? { key: model.key, through: from - 1, unsaved: [] }, input, end);
+  const followed = advancePatternSummary(
+    outlook ?? { key: model.key, through: from - 1, unsaved: [] },
+    input,
+    end,
+  );
   // The plain forecaster always learns the final minutes, so that it can take over at any time.
   const lesson = followed.forecast
     ? { from, loads: loads.slice(0, input.settled), settled: input.settled, isDown }

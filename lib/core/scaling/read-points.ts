@@ -28,13 +28,13 @@ export const recentLoadOf = (points: MetricPoints): RecentLoad => {
 /** The longest period of a metric that is followed, in minutes. */
 const MAX_METRIC_PERIOD_MINUTES = 5;
 /** `withRepeatedPoints` needs this many earlier minutes to recognize a period. */
-export const PERIOD_CONTEXT_MINUTES = 2 * (MAX_METRIC_PERIOD_MINUTES + 1) + 1;
+export const MINUTES_TO_DETECT_METRIC_PERIOD = 2 * (MAX_METRIC_PERIOD_MINUTES + 1) + 1;
 
 /**
  * Repeats each point of a metric that reports every two to five minutes, until the next is due. Such a point has no neighbor. One
  * that comes a minute late still counts, but a gap in a metric of one minute stays a gap.
  */
-export const withRepeatedPoints = (points: MetricPoints): MetricPoints => {
+export const fillGapsOfSparseMetric = (points: MetricPoints): MetricPoints => {
   const known: number[] = [];
   for (let index = 0; index < points.length; index += 1) if (points[index] !== undefined) known.push(index);
   if (known.length < 2 || (known.at(-1) ?? 0) - (known[0] ?? 0) < known.length) return points;
@@ -53,7 +53,7 @@ export const withRepeatedPoints = (points: MetricPoints): MetricPoints => {
 };
 
 /** Treats missing minutes as zero where `signs` show that the source existed, except for points that may still arrive. */
-export const withMissingAsZero = (points: MetricPoints, signs: MetricPoints): MetricPoints => {
+export const fillMissingPointsWithZero = (points: MetricPoints, signs: MetricPoints): MetricPoints => {
   const settled = Math.max(newestOf(points), points.length - LATE_POINTS);
   return points.map((value, index) => (index < settled && signs[index] !== undefined ? (value ?? 0) : value));
 };

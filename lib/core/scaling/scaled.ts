@@ -61,7 +61,7 @@ export interface RaisedAlarm {
 export const OSCILLATION_AFTER_MULTIPLE = 96;
 
 /** Resets the scale-in timers and keeps the size. */
-export const withoutScaleInTimers = ({
+export const resetScaleInTimers = ({
   below: _,
   less: __,
   shrinks: ___,
@@ -71,7 +71,7 @@ export const withoutScaleInTimers = ({
 }: ScalingState): ScalingState => ({
   ...kept,
   ...(alarms === undefined ? {} : { alarms: alarms.map(({ overAt: _over, ...alarm }) => alarm) }),
-  ...(lifted === undefined ? {} : { lifted: { ...lifted, load: withoutScaleInTimers(lifted.load) } }),
+  ...(lifted === undefined ? {} : { lifted: { ...lifted, load: resetScaleInTimers(lifted.load) } }),
 });
 
 export const scaleInDueTimes = ({ below, less }: ScalingState, afterSeconds: number) => [

@@ -14,7 +14,7 @@ export interface DataLoss {
 }
 
 /** Returns the `Abandon` entry for a volume. The mount is unknown for a volume that only its attachment shows. */
-export const abandonVolumeEntry = ({
+export const consentTextForVolumeLoss = ({
   name,
   mount,
 }: {
@@ -22,20 +22,20 @@ export const abandonVolumeEntry = ({
   readonly mount?: string;
 }): string => (mount === undefined ? `volume ${name}` : `volume ${name} at ${mount}`);
 
-export const abandonPetEntry = (logicalId: string): string => `pet ${logicalId}`;
+export const consentTextForPetLoss = (logicalId: string): string => `pet ${logicalId}`;
 
 const FILES_UNDER = 'files under ';
 
-export const abandonFilesEntry = (mount: string): string => `${FILES_UNDER}${mount}`;
+export const consentTextForFilesLoss = (mount: string): string => `${FILES_UNDER}${mount}`;
 
-export const abandonBackupsEntry = ({ keep, baseSeconds, everySeconds }: BackupSpec): string =>
+export const consentTextForBackupsLoss = ({ keep, baseSeconds, everySeconds }: BackupSpec): string =>
   keep === undefined ? 'all backups' : `${keep} backups every ${(baseSeconds ?? everySeconds) / 60}m`;
 
-export const abandonSnapshotsEntry = ({ keep, everySeconds }: SnapshotPolicy): string =>
+export const consentTextForSnapshotsLoss = ({ keep, everySeconds }: SnapshotPolicy): string =>
   `${keep} snapshots every ${everySeconds / 60}m`;
 
 /** Returns the `Abandon` entry for a cluster's kind of quorum. A majority quorum has none, because every member has all of its data. */
-export const abandonQuorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
+export const consentTextForQuorumChange = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
   if (quorum?.leader) return 'quorum leader';
   return quorum?.sharded ? 'quorum shards' : undefined;
 };
@@ -62,13 +62,13 @@ export const prematureAbandonEntries = (
   const { abandon = [], allocation, backup, snapshots } = revision.spec;
   const declared = new Set([
     ...(revision.volumes ?? []).flatMap((it) => [
-      abandonVolumeEntry(it),
-      abandonVolumeEntry({ name: it.name }),
+      consentTextForVolumeLoss(it),
+      consentTextForVolumeLoss({ name: it.name }),
     ]),
-    ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(abandonPetEntry) : []),
-    backup && abandonBackupsEntry(backup),
-    snapshots && abandonSnapshotsEntry(snapshots),
-    abandonQuorumEntry(revision),
+    ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(consentTextForPetLoss) : []),
+    backup && consentTextForBackupsLoss(backup),
+    snapshots && consentTextForSnapshotsLoss(snapshots),
+    consentTextForQuorumChange(revision),
   ]);
   const showsFiles = (path: string) => (volumeContainingPath(revision, path)?.mount ?? path) !== path;
   return abandon.filter(

@@ -1,5 +1,5 @@
 import type { Json } from '../base/json.js';
-import { withThousandsSeparators } from '../text/in-figures.js';
+import { formatThousands } from '../text/in-figures.js';
 
 /** The most groups in one document or commit. */
 export const MAX_GROUPS = 1_000;
@@ -22,8 +22,8 @@ export const commitLimitChecker = (): ((
     if (count <= MAX_GROUPS && bytes <= MAX_GROUPS_BYTES) return undefined;
     const limit =
       count > MAX_GROUPS
-        ? `${withThousandsSeparators(MAX_GROUPS)} groups`
-        : `${withThousandsSeparators(MAX_GROUPS_BYTES)} bytes of groups`;
+        ? `${formatThousands(MAX_GROUPS)} groups`
+        : `${formatThousands(MAX_GROUPS_BYTES)} bytes of groups`;
     return `the files declare more than the ${limit} that a commit can have: commit them in parts`;
   };
 };

@@ -23,7 +23,7 @@ export const declaredEncryption = (properties: Json): EncryptionStep | undefined
   parseEncryptionStep(isJsonObject(properties) ? properties.Encryption : undefined);
 
 /** Returns the Properties with this encryption step, as they are stored. A plaintext cluster has no `Encryption` key. */
-export const withEncryption = (properties: Json, step: EncryptionStep): Json => {
+export const setEncryptionStep = (properties: Json, step: EncryptionStep): Json => {
   if (!isJsonObject(properties)) return properties;
   const { Encryption: said, ...others } = properties;
   if (step !== 'none') return said === step ? properties : { ...others, Encryption: step };

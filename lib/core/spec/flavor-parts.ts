@@ -27,7 +27,7 @@ export const healthCheckingFlavor = (flavor: PluginSpec): PluginSpec => {
 };
 
 /** Reads PostgreSQL's `Version: "17"` as `17`, so that both spellings have the same config hash. */
-export const withNumericVersion = (part: JsonObject): JsonObject => {
+export const normalizePostgresVersion = (part: JsonObject): JsonObject => {
   const { Plugin, Properties } = part;
   if (Plugin !== 'postgres' || !isJsonObject(Properties)) return part;
   const { Version } = Properties;

@@ -186,5 +186,5 @@ export const PLUGIN_ALIASES = ['reads', 'acts'] as const;
  * Whether a function was invoked through a `reads` alias, by `context.invokedFunctionArn`. The plugin must then refuse `Provision`,
  * `Destroy` and documents that act. On AWS the alias has a prefix, so that control planes can share a function.
  */
-export const isReadsAlias = (invokedFunctionArn: string): boolean =>
+export const isInvokedThroughReadOnlyAlias = (invokedFunctionArn: string): boolean =>
   /(?:^|-)reads$/.test(invokedFunctionArn.split(':')[7] ?? '');

@@ -4,7 +4,7 @@ import type { LaunchPool, Revision } from './group-spec.js';
  * Adapts an earlier revision for a launch now. Network interfaces belong to logical IDs, not to a config, so the currently
  * declared ones apply, with their subnets.
  */
-export const withDeclaredInterfaces = (
+export const applyCurrentNetworkInterfaces = (
   { interfaces: _, ...former }: Revision,
   { interfaces, pools }: Pick<Revision, 'interfaces' | 'pools'>,
 ): Revision => {

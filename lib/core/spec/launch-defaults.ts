@@ -1,10 +1,10 @@
 import { isJsonObject, type Json } from '../base/json.js';
 import { getAtPath } from '../base/json-path.js';
-import type { PinnedValues } from './group-spec.js';
+import type { ValuesResolvedAtCommit } from './group-spec.js';
 import { imageForInstanceType } from './instance-types.js';
 
 /** The pins that apply where an instance's properties state no value. */
-export type PinnedLaunchDefaults = Pick<PinnedValues, 'hopLimit' | 'rootDevices'>;
+export type PinnedLaunchDefaults = Pick<ValuesResolvedAtCommit, 'hopLimit' | 'rootDevices'>;
 
 /** The usual names of a root device. Which one is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
 export const ROOT_DEVICE_NAMES: readonly string[] = ['/dev/xvda', '/dev/sda1'];
@@ -44,7 +44,7 @@ export const rootDeviceToEncrypt = (
 };
 
 /** The IDs of the images that an instance's properties name, for all pinned types. */
-export const launchedImageIds = (properties: Json, pins: PinnedValues): readonly string[] => {
+export const launchedImageIds = (properties: Json, pins: ValuesResolvedAtCommit): readonly string[] => {
   const named = (pins.types?.map(({ name }) => name) ?? [undefined]).flatMap(
     (type) => imageForInstanceType(properties, pins, type) ?? inRequest(properties, 'ImageId') ?? [],
   );

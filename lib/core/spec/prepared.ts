@@ -2,27 +2,27 @@ import { contentHash } from '../base/content-hash.js';
 import type { LogicalId } from '../base/ids.js';
 import type { PluginSpec, PreparedFlavorOutput, PreparedFlavorOutputs } from './group-spec.js';
 
-export interface PrepareTarget {
+export interface FlavorToPrepare {
   readonly flavor: PluginSpec;
   /** The pet's logical ID; absent for cattle, which are prepared once for all. */
   readonly slot?: LogicalId | undefined;
 }
 
-const keyOf = ({ flavor: { plugin, properties }, slot }: PrepareTarget): string =>
+const keyOf = ({ flavor: { plugin, properties }, slot }: FlavorToPrepare): string =>
   contentHash([plugin, properties, slot ?? null]).slice(0, 32);
 
 /** The boot script and tags prepared for a flavor and logical ID; `undefined` when there are none. */
 export const preparedOutputFor = (
   pins: PreparedFlavorOutputs | undefined,
-  place: PrepareTarget,
+  place: FlavorToPrepare,
 ): { readonly init: string; readonly tags: Readonly<Record<string, string>> } | undefined => {
   const pin = pins?.by[keyOf(place)];
   return pin && { init: pins?.inits[pin.init] ?? '', tags: pin.tags };
 };
 
 /** Builds the stored outputs of flavor plugins for exactly these flavors and logical IDs. */
-export const pinPreparedOutputs = (
-  all: readonly (PrepareTarget & { readonly prepared: PreparedFlavorOutput })[],
+export const buildPreparedFlavorOutputs = (
+  all: readonly (FlavorToPrepare & { readonly prepared: PreparedFlavorOutput })[],
 ): PreparedFlavorOutputs => {
   const inits: Record<string, string> = {};
   const by: Record<string, PreparedFlavorOutput> = {};

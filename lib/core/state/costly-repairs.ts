@@ -64,7 +64,7 @@ const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): read
  * Announces a repair that will lose data. No repair is announced during a freeze without an end, or while the cluster has no member
  * list.
  */
-export const repairPendingProblem = (facts: Facts, now: Instant): Problem | undefined => {
+export const pendingRepairProblem = (facts: Facts, now: Instant): Problem | undefined => {
   const { group, revision, cluster } = facts;
   const thawsAt = Math.max(
     ...[group.freeze, group.fleetFreeze].map((it) => (it ? (it.until ?? Number.POSITIVE_INFINITY) : 0)),
@@ -91,7 +91,7 @@ export const repairPendingProblem = (facts: Facts, now: Instant): Problem | unde
 };
 
 /** The status to store with these new terminations, so that no crash loses the notice. */
-export const withRepairedPets = (
+export const recordRepairedPets = (
   facts: Facts,
   ended: ReadonlySet<InstanceId>,
   now: Instant,
@@ -110,7 +110,7 @@ export const withRepairedPets = (
 };
 
 /** Dates the terminations that have happened. Cancelled and old ones are dropped. */
-export const repairedPetsAfter = (
+export const nextRepairedPets = (
   { group, records }: Facts,
   now: Instant,
 ): Pick<StatusReport, 'repairedPets'> => {

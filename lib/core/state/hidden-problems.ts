@@ -4,19 +4,19 @@
  */
 
 import type { GroupId, Instant } from '../base/ids.js';
-import { DIVERGED_AFTER_MS, divergenceAlarmSince } from '../group/group-status.js';
+import { DIVERGED_AFTER_MS, divergenceAlarmStartTime } from '../group/group-status.js';
 import { findingByName } from '../problem/lasting-problems.js';
 import { alarmOfProblem, type Problem, type ProblemAlarm } from '../problem/problem.js';
-import { type GroupStateFacts, groupNoticesOf, groupState } from './group-state.js';
+import { type GroupStateInput, groupNoticesOf, groupState } from './group-state.js';
 
 /** A watched group, and the result of `groupAlarmsOf` for it. */
 export interface AlarmingGroup {
   readonly id: GroupId;
-  readonly facts: GroupStateFacts;
+  readonly facts: GroupStateInput;
   readonly alarms: readonly ProblemAlarm[];
 }
 
-export interface ProblemBehindRaisedAlarm {
+export interface ProblemMaskedByActiveAlarm {
   readonly group: GroupId;
   readonly problem: Problem;
   readonly alarm: ProblemAlarm;
@@ -31,9 +31,9 @@ const CERTIFICATE_NOTICE_MS = 14 * 86_400_000;
 
 /** Since when a group that raises an alarm has done so. `SweepMissing` is about no single group. */
 const RAISED_SINCE: Readonly<
-  Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: GroupStateFacts) => Instant | undefined>
+  Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: GroupStateInput) => Instant | undefined>
 > = {
-  GroupsDivergent: ({ status }) => divergenceAlarmSince(status),
+  GroupsDivergent: ({ status }) => divergenceAlarmStartTime(status),
   BreakersOpen: ({ breaker }) => breaker.openSince,
   RolloutsStuck: ({ status }) => status.rollout?.alarmingSince,
   QuorumsLost: ({ status }) => status.noQuorumSince ?? findingByName(status, 'cluster down')?.cause?.since,
@@ -42,15 +42,15 @@ const RAISED_SINCE: Readonly<
 };
 
 /** The problems whose alarm another group has raised earlier. A divergence is left out, because it has the event `group.diverged`. */
-export const problemsBehindRaisedAlarms = (
+export const problemsMaskedByActiveAlarms = (
   groups: readonly AlarmingGroup[],
   now: Instant,
-): readonly ProblemBehindRaisedAlarm[] =>
+): readonly ProblemMaskedByActiveAlarm[] =>
   (Object.keys(RAISED_SINCE) as readonly (keyof typeof RAISED_SINCE)[]).flatMap((alarm) => {
     const isDivergence = alarm === 'GroupsDivergent';
     const [first, ...others] = groups
       .filter(({ facts, alarms }) =>
-        isDivergence ? divergenceAlarmSince(facts.status) !== undefined : alarms.includes(alarm),
+        isDivergence ? divergenceAlarmStartTime(facts.status) !== undefined : alarms.includes(alarm),
       )
       // A problem that is stored without a time counts as the first.
       .map((group) => ({ ...group, since: RAISED_SINCE[alarm](group.facts) ?? 0 }))

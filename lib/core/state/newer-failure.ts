@@ -6,7 +6,10 @@ import { causeOfProblem, type Problem } from '../problem/problem.js';
  * Returns `launches failing` for the pet's next successor, if that one has turned itself off. Its failure is counted only after its grace,
  * and until then the steps would be those of the earlier failure, whose cause may be fixed.
  */
-export const withNewerFailure = (problem: Problem, records: readonly InstanceRecord[]): Problem => {
+export const updateProblemToLatestFailure = (
+  problem: Problem,
+  records: readonly InstanceRecord[],
+): Problem => {
   const { kind, retryAt } = causeOfProblem(problem);
   if (problem.name !== 'launches failing' || (kind !== 'volume-stuck' && kind !== 'never-healthy'))
     return problem;

@@ -2,7 +2,7 @@ import type { Instant } from '../base/ids.js';
 import { FUNCTION_SETTINGS } from '../deployment.js';
 
 /** A version of an uploaded file that was refused, has failed, or is still being processed. */
-export interface OpenUpload {
+export interface UnfinishedUpload {
   readonly key: string;
   readonly version: string;
   /** When the first attempt began. */
@@ -18,7 +18,7 @@ export interface OpenUpload {
 const UNFINISHED_MS = FUNCTION_SETTINGS['config-uploaded'].timeoutSeconds * 1000;
 
 /** Returns the error that `status` shows, or `undefined` while the first attempt may still run. */
-export const uploadError = ({ error, since }: OpenUpload, now: Instant): OpenUpload['error'] =>
+export const uploadError = ({ error, since }: UnfinishedUpload, now: Instant): UnfinishedUpload['error'] =>
   error ??
   (now - since < UNFINISHED_MS
     ? undefined

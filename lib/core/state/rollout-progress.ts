@@ -4,8 +4,8 @@ import type { Instant } from '../base/ids.js';
 import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import { type DeclaredConfig, isOutdated } from '../member/outdated.js';
 import type { LedgerOrder } from '../order.js';
-import type { CommonCauseFacts } from '../problem/cause.js';
-import type { StuckObstacle } from '../problem/cause-facts/stuck-facts.js';
+import type { CommonCauseDetails } from '../problem/cause.js';
+import type { StuckRolloutObstacle } from '../problem/cause-facts/stuck-facts.js';
 import type { Rollout } from '../rollout.js';
 import type { GroupSpec } from '../spec/group-spec.js';
 
@@ -13,7 +13,8 @@ import type { GroupSpec } from '../spec/group-spec.js';
 const STUCK_TIMEOUT_MULTIPLE = 2;
 
 /** The obstacle of a rollout, for the advice. `why` is set if the rollout's own wait may not name it. */
-export type RolloutObstacle = StuckObstacle & Pick<CommonCauseFacts, 'calls'> & { readonly why?: string };
+export type RolloutObstacle = StuckRolloutObstacle &
+  Pick<CommonCauseDetails, 'calls'> & { readonly why?: string };
 
 /** The furthest point that a running rollout has reached. Its own counts fall and rise again with each retry. */
 export interface RolloutProgress {

@@ -5,7 +5,11 @@ import type { Cause } from '../problem/cause.js';
 import type { Problem } from '../problem/problem.js';
 import { causeOfProblem } from '../problem/problem.js';
 import { isRevisionWithdrawn } from '../revision/revision-standing.js';
-import { currentRollback, rollbackTarget, withdrawnFallbackNumber } from '../revision/rollback-target.js';
+import {
+  currentRollback,
+  rollbackTarget,
+  withdrawnRevisionStillLaunched,
+} from '../revision/rollback-target.js';
 import {
   isPausedForCapacity,
   isRolloutRunning,
@@ -56,7 +60,7 @@ export const rolloutStatusFields = (
  * of it.
  */
 const withFallback = (group: GroupRecord, why: string): string => {
-  const number = currentRollback(group) ? undefined : withdrawnFallbackNumber(group);
+  const number = currentRollback(group) ? undefined : withdrawnRevisionStillLaunched(group);
   return number === undefined
     ? why
     : `${why}; revision ${number} was withdrawn by a rollback, but still fills empty places`;

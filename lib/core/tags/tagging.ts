@@ -110,7 +110,7 @@ const withSets = (tagging: TaggingState, change: (set: TagSet, index: number) =>
 });
 
 /** Records that an order is about to use this tag set. Its keys will have to be removed unless it is the declared one. */
-export const taggingBeforeLaunch = (tagging: TaggingState, set: TagSet): TaggingState => {
+export const recordTagSetInUse = (tagging: TaggingState, set: TagSet): TaggingState => {
   if (set.source === undefined) return tagging;
   const known = tagging.sets.find(({ id }) => id === set.id);
   if (known !== undefined && !known.removed) return tagging;
@@ -121,7 +121,7 @@ export const taggingBeforeLaunch = (tagging: TaggingState, set: TagSet): Tagging
 };
 
 /** Records that EC2 has created an instance, or only a volume, with this tag set. */
-export const taggingAfterLaunch = (
+export const recordTagSetAccepted = (
   tagging: TaggingState,
   id: string,
   created: 'instance' | 'volume',
@@ -139,7 +139,7 @@ export const taggingAfterLaunch = (
  * Records that EC2 has refused a launch with the set `id`, without naming a reason that rules the tags out. The tags are `blamed`
  * while another of the `usable` sets can be tried. When all are refused, the refusal has another cause.
  */
-export const taggingAfterLaunchRefusal = (
+export const recordTagSetRefused = (
   tagging: TaggingState,
   usable: readonly TagSet[],
   { id, why, now }: { readonly id: string; readonly why: string; readonly now: Instant },
@@ -169,7 +169,7 @@ const FIRST_RETRY_MS = 60_000;
 const MAX_TAG_RETRY_MS = 600_000;
 
 /** The tagging after an update in place; absent when nothing is left to remember. */
-export const taggingAfterUpdate = (
+export const recordTagUpdateResult = (
   before: TaggingState,
   update: TagUpdateResult,
   now: Instant,

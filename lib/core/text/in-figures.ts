@@ -1,2 +1,2 @@
 /** Formats a number with thousands separators, such as 1,000. */
-export const withThousandsSeparators = (number: number): string => number.toLocaleString('en-US');
+export const formatThousands = (number: number): string => number.toLocaleString('en-US');

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
-import { withThousandsSeparators } from './in-figures.js';
+import { formatThousands } from './in-figures.js';
 import { type DocumentPath, truncateText } from './issue-path.js';
 import { nearestSpelling } from './nearest.js';
 
@@ -60,7 +60,7 @@ export const schemaMistakes = (
 const given = ({ code, message }: SchemaFinding, wrong: Json): string => {
   const counted = (code === 'too_big' || code === 'too_small') && !/^[a-z]/.test(message);
   const length = Array.isArray(wrong) || typeof wrong === 'string' ? wrong.length : undefined;
-  return counted && length !== undefined ? withThousandsSeparators(length) : quotedValue(wrong);
+  return counted && length !== undefined ? formatThousands(length) : quotedValue(wrong);
 };
 
 /** Returns the mistake of an unknown key, such as `unknown key "Alocation"; did you mean "Allocation"?` */
@@ -79,7 +79,7 @@ export const unknownKeyMistake = (
 };
 
 /** Drops the mistakes that only follow from a misspelled key: that the intended key is missing. */
-export const withoutFollowOnMistakes = (
+export const dropFollowOnMistakes = (
   mistakes: readonly DocumentMistake[],
   value: Json,
 ): readonly DocumentMistake[] => {
@@ -154,9 +154,9 @@ const ruleOf = (finding: SchemaFinding): string => {
     case 'invalid_value':
       return `must be ${alternatives(finding.values ?? [])}`;
     case 'too_small':
-      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'more than' : 'at least'} ${withThousandsSeparators(Number(finding.minimum))}`)}`;
+      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'more than' : 'at least'} ${formatThousands(Number(finding.minimum))}`)}`;
     case 'too_big':
-      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'less than' : 'at most'} ${withThousandsSeparators(Number(finding.maximum))}`)}`;
+      return `must ${bound(finding.origin, `${finding.inclusive === false ? 'less than' : 'at most'} ${formatThousands(Number(finding.maximum))}`)}`;
     default:
       return 'must have another form';
   }

@@ -15,5 +15,5 @@ export const deletedOnTerminationText = (instance: InstanceId, { volume }: DiskM
  * Returns the arguments of `aws ec2` that clear a volume's `DeleteOnTermination` (EC2 User Guide, "Preserve data when an instance
  * is terminated").
  */
-export const preserveVolumeArguments = (instance: string, device: string): string =>
+export const cliArgumentsToPreserveVolume = (instance: string, device: string): string =>
   `modify-instance-attribute --instance-id ${instance} --block-device-mappings 'DeviceName=${device},Ebs={DeleteOnTermination=false}'`;

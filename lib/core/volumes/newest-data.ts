@@ -40,19 +40,19 @@ export const newestUndeclaredVolume = (group: Owner, revision: Declared): Volume
     .sort((one, other) => dataRecencyOf(other) - dataRecencyOf(one))[0];
 
 /** The declared volume that holds a folder. */
-export const volumeNameOf = ({ volumes = [] }: Declared, folder: string): string | undefined =>
+export const nameOfVolumeHoldingFolder = ({ volumes = [] }: Declared, folder: string): string | undefined =>
   volumes
     .filter(({ mount }) => `${folder}/`.startsWith(`${mount}/`))
     .sort((one, other) => other.mount.length - one.mount.length)[0]?.name;
 
-export const withoutRecency = ({ newest: _, staleSince: __, ...record }: VolumeRecord): VolumeRecord =>
+export const clearDataRecency = ({ newest: _, staleSince: __, ...record }: VolumeRecord): VolumeRecord =>
   record;
 
 /**
  * Returns the records with exactly these volumes marked as the newest; `undefined` if nothing changes. An empty list changes
  * nothing.
  */
-export const withNewestVolumes = (
+export const markVolumesWithNewestData = (
   records: readonly VolumeRecord[],
   ids: readonly VolumeId[],
   now: Instant,
@@ -61,7 +61,7 @@ export const withNewestVolumes = (
   if (ids.length === 0 || !records.some(changes)) return undefined;
   return records.map((record) =>
     changes(record)
-      ? { ...withoutRecency(record), ...(record.newest ? { staleSince: now } : { newest: true }) }
+      ? { ...clearDataRecency(record), ...(record.newest ? { staleSince: now } : { newest: true }) }
       : record,
   );
 };

@@ -8,7 +8,7 @@ import { LOGICAL_ID_TAG, RESTORED_VOLUME_TAG, VOLUME_TAG } from '../member/tags.
 import type { Revision } from '../spec/group-spec.js';
 import { poolsForLogicalId } from '../spec/pools.js';
 import { EC2_MAX_TAGS, isAwsTagKey } from '../tags/tag-limits.js';
-import { highestRankedVolumes, isPendingVolume, unfinishedRestore } from './pet-restore.js';
+import { findPartialRestore, highestRankedVolumes, isPendingVolume } from './pet-restore.js';
 import { type SnapshotDescription, type SnapshotSet, snapshotSets } from './snapshots.js';
 import {
   type DeclaredVolume,
@@ -74,7 +74,7 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
   );
   const own = volumesOfPet(slot, facts);
   // Where the tags cannot choose, the user's naming of a volume puts it on record.
-  const isUnfinished = unfinishedRestore(
+  const isUnfinished = findPartialRestore(
     { volumes: facts.recorded },
     facts.revision,
     facts.groupVolumes,

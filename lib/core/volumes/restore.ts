@@ -8,7 +8,7 @@ type Place = Pick<VolumeRecord, 'slot' | 'name' | 'blank' | 'restored'>;
 type Owner = Pick<GroupRecord, 'seeded' | 'volumeOrders'> & { readonly volumes?: readonly Place[] };
 
 /** The snapshots from which a cluster with a leader is founded. Other groups create every volume from their snapshots. */
-export const seedSnapshots = ({ quorum, volumes = [] }: Declared): readonly string[] =>
+export const snapshotsToStartClusterFrom = ({ quorum, volumes = [] }: Declared): readonly string[] =>
   quorum?.leader === undefined ? [] : volumes.flatMap(({ snapshot }) => snapshot ?? []);
 
 /** Whether a volume with this name and source is a seed of the revision's cluster. */
@@ -22,7 +22,7 @@ export const isSeedVolume = (
   volumes.some((volume) => volume.name === name && volume.snapshot === snapshot);
 
 /** The one logical ID that founds the cluster from snapshots; `undefined` if no restore is due (docs/internals/protocol/clusters.md#restores-from-snapshots). */
-export const seedLogicalId = (group: Owner, revision: Declared): LogicalId | undefined => {
+export const petThatStartsFromSnapshot = (group: Owner, revision: Declared): LogicalId | undefined => {
   const { allocation } = revision.spec;
   if (group.seeded || revision.quorum?.leader === undefined || allocation.kind === 'size') return undefined;
   const ordered = (group.volumeOrders ?? []).map(
@@ -35,7 +35,7 @@ export const seedLogicalId = (group: Owner, revision: Declared): LogicalId | und
   if (places.some(({ blank, restored }) => !blank && !restored)) return undefined;
   const at = (slot: LogicalId) => places.filter((place) => place.slot === slot);
   const begun = allocation.logicalIds.find((slot) => at(slot).some(({ restored }) => restored));
-  if (begun !== undefined || seedSnapshots(revision).length === 0) return begun;
+  if (begun !== undefined || snapshotsToStartClusterFrom(revision).length === 0) return begun;
   return allocation.logicalIds.find((slot) => at(slot).length === 0);
 };
 
@@ -47,13 +47,13 @@ export const volumeToCreateFor = (
   volume: DeclaredVolume,
 ): DeclaredVolume => {
   const { snapshot, ...empty } = volume;
-  return isSeedVolume(revision, volume.name, snapshot) && seedLogicalId(group, revision) !== slot
+  return isSeedVolume(revision, volume.name, snapshot) && petThatStartsFromSnapshot(group, revision) !== slot
     ? empty
     : volume;
 };
 
 /** The snapshot from which the successor of a forgotten volume is created; `undefined` if it starts empty. */
-export const snapshotAfterForget = (
+export const snapshotForReplacementVolume = (
   group: Owner,
   revision: Declared,
   { slot, name }: Place,
@@ -64,7 +64,7 @@ export const snapshotAfterForget = (
 };
 
 /** The volume that holds a member's data folder, if it is a seed. */
-export const seedVolumeOfFolder = (
+export const restoredVolumeHoldingFolder = (
   folder: string | undefined,
   { volumes = [] }: Declared,
   slot: LogicalId | undefined,

@@ -44,8 +44,10 @@ export const firstSnapshotDueAt = (member: InstanceRecord): Instant =>
  * Whether Holdfast launched the instance less than an hour ago. EC2's launch time is that of the last start, so it says nothing
  * about the disks of an adopted instance.
  */
-export const hasYoungDisks = ({ adoptedUnder, launchedAt }: InstanceRecord, now: Instant): boolean =>
-  adoptedUnder === undefined && now - launchedAt < HOUR_MS;
+export const hasDisksUnderOneHourOld = (
+  { adoptedUnder, launchedAt }: InstanceRecord,
+  now: Instant,
+): boolean => adoptedUnder === undefined && now - launchedAt < HOUR_MS;
 
 /** Which of an instance's disks make a set. */
 export interface SnapshotSetDisks {
@@ -155,7 +157,7 @@ export const nextSnapshotListingAt = ({ at }: TakenSnapshotSet, isAwaited: boole
   Math.min(isAwaited ? MINUTE_MS : 15 * MINUTE_MS, Math.max(isAwaited ? 15_000 : MINUTE_MS, (now - at) / 4));
 
 /** When a member's snapshots count as overdue: the first has not come, or one was missed and the next is late too. */
-export const snapshotsLateAt = (
+export const snapshotsOverdueAt = (
   { everySeconds }: SnapshotPolicy,
   { since, good, pending, failure }: MemberSnapshots,
 ): Instant | undefined => {

@@ -3,16 +3,16 @@ import { type MembersWithCurrentData, nextCurrentMembers } from '../../core/clus
 import { type ClusterMemberAnswer, memberStateText } from './answers.js';
 import {
   clusterLeadershipOf,
+  createNewestDataPredicate,
   findRecoverySurvivor,
-  hasCurrentDataPredicate,
   memberListEntryOf,
   membersWithoutLeader,
 } from './leader.js';
 import {
   type CanAdmitMember,
+  clusterViewFromMemberLists,
+  quorumLossFromStaleDataReason,
   unreadableClusterView,
-  viewFromUsableLists,
-  whyOnlyOldDataRemains,
 } from './view.js';
 
 /** The state of a cluster with `Quorum: leader`. Only a confirmed leader makes its member list readable. */
@@ -34,7 +34,7 @@ export function leaderClusterView(
   switch (leadership.kind) {
     case 'confirmed':
       return {
-        ...viewFromUsableLists(answers, declared, canAdmitReplica),
+        ...clusterViewFromMemberLists(answers, declared, canAdmitReplica),
         current: currentAfter(answers, leadership.leader, stored),
         ...stuckIn(answers),
       };
@@ -54,7 +54,8 @@ export function leaderClusterView(
       const isFounding =
         stored === undefined &&
         !answers.some(({ member, detail }) => member.isEstablished || detail === 'returned');
-      const reason = whyOnlyOldDataRemains(answers) ?? (isFounding ? undefined : whyLost(answers, declared));
+      const reason =
+        quorumLossFromStaleDataReason(answers) ?? (isFounding ? undefined : whyLost(answers, declared));
       return reason === undefined ? unreadableClusterView(answers, isFounding) : lost(reason);
     }
   }
@@ -90,7 +91,7 @@ function currentAfter(
   leader: ClusterMemberAnswer,
   stored: MembersWithCurrentData | undefined,
 ): MembersWithCurrentData {
-  const wasCurrent = hasCurrentDataPredicate(answers, stored);
+  const wasCurrent = createNewestDataPredicate(answers, stored);
   const current = answers.filter(
     (answer) =>
       memberListEntryOf(leader, answer)?.reachable && (answer.stage === 'started' || wasCurrent(answer)),

@@ -14,20 +14,23 @@ export type ClusterLeadership =
   | { readonly kind: 'several'; readonly reason: string; readonly leaders: readonly InstanceId[] };
 
 /** Returns the marker with which a recovery overrules this version of the stored set of current members, and no later version. */
-export const recoveryMark = (stored: MembersWithCurrentData | undefined): string =>
+export const quorumRecoveryMarker = (stored: MembersWithCurrentData | undefined): string =>
   `current-${stored?.version ?? 0}`;
 
 /** Returns the survivor of a recovery that the stored set of current members does not reflect yet. */
 export const findRecoverySurvivor = (
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
-) => answers.find(({ stage, abandons }) => stage === 'started' && abandons.includes(recoveryMark(stored)));
+) =>
+  answers.find(
+    ({ stage, abandons }) => stage === 'started' && abandons.includes(quorumRecoveryMarker(stored)),
+  );
 
 /**
  * Returns a predicate for whether a member has current data. A successor counts as current only if it has returned with its
  * predecessor's data.
  */
-export function hasCurrentDataPredicate(
+export function createNewestDataPredicate(
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
 ): (answer: ClusterMemberAnswer) => boolean {
@@ -68,7 +71,7 @@ export function clusterLeadershipOf(
     const reason = `the lists name ${id} as the leader, but ${memberStateText(leader)}`;
     return { kind: isDenied ? 'lost' : 'unconfirmed', reason };
   }
-  const isCurrent = hasCurrentDataPredicate(answers, stored);
+  const isCurrent = createNewestDataPredicate(answers, stored);
   const namers = answers.filter(({ list }) => list?.kind === 'usable');
   // A silent successor may have returned with the data.
   const silent = running.filter(
@@ -104,7 +107,7 @@ export function membersWithoutLeader(
 ): readonly InstanceId[] {
   const held = answers.filter(({ stage }) => stage === 'held').map(({ address }) => address);
   return answers
-    .filter(hasCurrentDataPredicate(answers, stored))
+    .filter(createNewestDataPredicate(answers, stored))
     .filter((it) => it.list?.kind === 'no quorum' || leadersNamedBy(it).some((at) => held.includes(at)))
     .map(({ member }) => member.id);
 }

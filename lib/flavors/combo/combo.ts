@@ -11,9 +11,9 @@ import { drainStepsOf } from '../../ports/drain-steps.js';
 import type { Flavor, FlavorRegistry, ProbeAnswer } from '../../ports/flavor.js';
 import { recoveryMethodOf } from '../../ports/flavor.js';
 import { flavorPropertyValidator } from '../property-issues.js';
-import { mergePreparedParts, userScriptsOfParts } from './merge.js';
+import { mergeComboScriptsAndTags, userScriptsOfParts } from './merge.js';
 import { type ComboPart, comboPartsOf } from './parts.js';
-import { partConflictIssues } from './rules.js';
+import { conflictsBetweenComboFlavors } from './rules.js';
 import { comboFlavorListOf, comboPartsSchema } from './schema.js';
 
 const shapeIssues = flavorPropertyValidator(comboPartsSchema);
@@ -48,7 +48,7 @@ export const comboFlavor = (known: FlavorRegistry): Flavor => {
         message,
       }));
     });
-    return own.length > 0 ? own : partConflictIssues(parts(list), allocation);
+    return own.length > 0 ? own : conflictsBetweenComboFlavors(parts(list), allocation);
   };
 
   return {
@@ -64,7 +64,7 @@ export const comboFlavor = (known: FlavorRegistry): Flavor => {
       }));
     },
 
-    prepare: (properties, context, slot) => mergePreparedParts(parts(properties), context, slot),
+    prepare: (properties, context, slot) => mergeComboScriptsAndTags(parts(properties), context, slot),
 
     scripts: (properties, context) =>
       userScriptsOfParts(parts(properties), context).map((script) => ({

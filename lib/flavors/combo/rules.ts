@@ -2,7 +2,7 @@ import { groupId } from '../../core/base/ids.js';
 import type { InputIssue } from '../../core/base/issue.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import type { FlavorContext } from '../../ports/flavor.js';
-import { partBootScripts } from './merge.js';
+import { bootScriptsOfComboParts } from './merge.js';
 import type { ComboPart } from './parts.js';
 
 /** A feature that only one part of a combo may have, because a group's record stores it once. */
@@ -21,7 +21,7 @@ const SINGLES: readonly Single[] = [
 ];
 
 /** The conflicts between flavors that are each valid. */
-export const partConflictIssues = (
+export const conflictsBetweenComboFlavors = (
   parts: readonly ComboPart[],
   allocation: Allocation,
 ): readonly InputIssue[] => {
@@ -35,7 +35,7 @@ export const partConflictIssues = (
       const message = `only one flavor of a combo can ${what}: "${first[1].flavor.name}" before it does, and "${flavor.name}" as well; put them into two groups`;
       return [{ path: `[${index}]`, message }];
     }),
-    ...shellIssues(partBootScripts(parts, context, slot)),
+    ...shellIssues(bootScriptsOfComboParts(parts, context, slot)),
   ];
 };
 

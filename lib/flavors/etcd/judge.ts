@@ -4,11 +4,11 @@ import type { FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
 import type { EtcdCheckAnswer, ListedEtcdMember } from './member-status.js';
 import {
   type EtcdAnswersByNode,
-  type EtcdQuorumWitness,
+  type EtcdVoterWithQuorum,
+  etcdVotersWithQuorum,
   isEtcdLeader,
   isEtcdMemberUp,
   parseEtcdAnswers,
-  quorumWitnessesOf,
 } from './witnesses.js';
 
 /**
@@ -22,14 +22,14 @@ export const judgeEtcdMembers = (
   old: readonly string[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {
   const answers = parseEtcdAnswers(answer);
-  const witnesses = quorumWitnessesOf(answers);
+  const witnesses = etcdVotersWithQuorum(answers);
   return new Map(members.map((member) => [member.id, reportOf(member, answers, witnesses, old)]));
 };
 
 const reportOf = (
   member: FlavorMember,
   answers: EtcdAnswersByNode,
-  witnesses: readonly EtcdQuorumWitness[],
+  witnesses: readonly EtcdVoterWithQuorum[],
   old: readonly string[],
 ): HealthReport => {
   const own = answers.get(member.id);
@@ -46,8 +46,8 @@ const reportOf = (
 };
 
 const reader = (
-  { look }: EtcdQuorumWitness,
-  others: readonly EtcdQuorumWitness[],
+  { look }: EtcdVoterWithQuorum,
+  others: readonly EtcdVoterWithQuorum[],
   old: readonly string[],
 ): HealthReport => {
   const voters = look.members.filter(({ votes, address = '' }) => votes && !old.includes(address)).length;

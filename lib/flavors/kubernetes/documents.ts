@@ -10,8 +10,8 @@ export const kubernetesBootScript = compactScript(import.meta.url, './boot.sh');
 export const KUBERNETES_CHECK_DOCUMENT = 'kubernetes-look';
 export const KUBERNETES_DRAIN_DOCUMENT = 'kubernetes-drain';
 export const K8S_PLANNED_DRAIN_DOCUMENT = 'kubernetes-drain-planned';
-export const KUBERNETES_TIDY_DOCUMENT = 'kubernetes-tidy';
-export const KUBERNETES_ROTATE_DOCUMENT = 'kubernetes-rotate';
+export const KUBERNETES_REMOVE_NODES_DOCUMENT = 'kubernetes-tidy';
+export const KUBERNETES_ROTATE_TOKENS_DOCUMENT = 'kubernetes-rotate';
 
 const Path = { description: "Path of the cluster's parameters", pattern: CLUSTER_PATH_PATTERN };
 const Instance = { description: 'Instance id of the node', pattern: INSTANCE_ID_PARAMETER_PATTERN };
@@ -46,7 +46,7 @@ export const KUBERNETES_DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './drain-planned.sh'),
   },
   {
-    name: KUBERNETES_TIDY_DOCUMENT,
+    name: KUBERNETES_REMOVE_NODES_DOCUMENT,
     kind: 'act',
     description: 'Removes Kubernetes nodes whose instances are terminated',
     parameters: {
@@ -57,7 +57,7 @@ export const KUBERNETES_DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     script: documentScript(import.meta.url, './tidy.sh'),
   },
   {
-    name: KUBERNETES_ROTATE_DOCUMENT,
+    name: KUBERNETES_ROTATE_TOKENS_DOCUMENT,
     kind: 'act',
     description: 'Rotates the join tokens of a Kubernetes cluster',
     parameters: { Path },

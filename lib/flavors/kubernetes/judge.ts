@@ -3,7 +3,7 @@ import type { ClusterView, ListedClusterMember } from '../../core/cluster/cluste
 import type { HealthReport } from '../../core/member/instance.js';
 import { lastHoldfastMessage } from '../../core/text/last-line.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
-import { withBootNote } from '../node/boot-note.js';
+import { addBootWaitReasonToReport } from '../node/boot-note.js';
 import { NOT_IN_CLUSTER_EXIT_CODE, QUORUM_LOST_EXIT_CODE } from '../node/boot-script.js';
 import {
   type EtcdMember,
@@ -29,7 +29,7 @@ export const judgeKubernetesNodes = (
   return new Map(
     members.map(({ id }) => [
       id,
-      withBootNote(
+      addBootWaitReasonToReport(
         look === undefined ? silent(id, answer) : reportOf(id, role, look),
         answer.kind === 'output' ? answer.byInstance.get(id) : undefined,
       ),

@@ -2,7 +2,7 @@ import { BOOTHOOK_HEADER } from '../../core/spec/user-data.js';
 import type { VolumeMount } from '../../ports/flavor.js';
 import { compactScript } from '../script/compact-script.js';
 import { buildBareBootScript } from './boot-script.js';
-import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
+import { SAVED_BOOT_SCRIPT_PATH, shellLinesThatSaveScript } from './kept-script.js';
 
 const mountDisks = compactScript(import.meta.url, './disks.sh');
 
@@ -32,7 +32,10 @@ const asBoothook = (mounts: string, script: string): string =>
     mounts.slice(mounts.indexOf('\n') + 1),
     ...(script === ''
       ? []
-      : [...saveScriptLines(script), `ln -s ${SAVED_BOOT_SCRIPT_PATH} ${INSTANCE}/scripts/holdfast`]),
+      : [
+          ...shellLinesThatSaveScript(script),
+          `ln -s ${SAVED_BOOT_SCRIPT_PATH} ${INSTANCE}/scripts/holdfast`,
+        ]),
     '',
   ].join('\n');
 
@@ -40,7 +43,7 @@ const asBoothook = (mounts: string, script: string): string =>
  * A boot script that mounts the disks, and runs `script`, in any language, only if that succeeds. Each word of `Disks`
  * has a volume, its letter, its mount point, and `new` if it may be formatted.
  */
-export const withDiskMounts = (disks: readonly VolumeMount[], script: string): string => {
+export const prependVolumeMountsToScript = (disks: readonly VolumeMount[], script: string): string => {
   const words = disks.map(({ volume, letter, mount, blank }) =>
     [volume, letter, mount, blank ? 'new' : 'kept'].join(':'),
   );
@@ -52,5 +55,5 @@ export const withDiskMounts = (disks: readonly VolumeMount[], script: string): s
   const mountsOrEnds = `${mounts.trimEnd()} || exit 1`;
   if (disks.some(({ beforeServices }) => beforeServices)) return asBoothook(mountsOrEnds, script);
   if (script === '') return mounts;
-  return [mountsOrEnds, ...saveScriptLines(script), `exec ${SAVED_BOOT_SCRIPT_PATH}`, ''].join('\n');
+  return [mountsOrEnds, ...shellLinesThatSaveScript(script), `exec ${SAVED_BOOT_SCRIPT_PATH}`, ''].join('\n');
 };

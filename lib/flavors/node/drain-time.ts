@@ -11,7 +11,7 @@ export const DRAIN_TIME_PARAMETERS = {
 
 const seconds = (ms: number): string => String(Math.max(1, Math.floor(ms / 1000)));
 
-export const drainTimeValues = ({
+export const drainTimeoutParameterValues = ({
   now,
   until,
   timeoutSeconds,

@@ -5,19 +5,19 @@ import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backupAndRestoreMethods } from './backup.js';
 import { clusterCommandBuilder, petAddressesOf } from './cluster.js';
 import { ensembleDocumentName } from './ensemble-documents.js';
-import { joinAddressesOf, leaveJoinedClusterTasks } from './join.js';
+import { buildClusterLeaveTasks, joinAddressesOf } from './join.js';
 
 /**
  * The parts that the flavors of etcd, ZooKeeper and Galera have in common. The members of such an ensemble are pets whose private
  * addresses are their LogicalIDs, and its documents come from `ensembleDocuments`.
  */
-export function ensembleFlavorParts(
+export function sharedQuorumFlavorMethods(
   name: string,
   pathOf: (properties: Json, context: FlavorContext) => string,
   deliverySeconds: number,
 ) {
   const command = clusterCommandBuilder(pathOf, deliverySeconds);
-  const leave = leaveJoinedClusterTasks(command, ensembleDocumentName(name, 'leave'));
+  const leave = buildClusterLeaveTasks(command, ensembleDocumentName(name, 'leave'));
   const common = {
     name,
     probe: (properties, context) => ({

@@ -25,7 +25,7 @@ export const joinSchema = z
 export const joinAddressesOf = (properties: Json): readonly string[] =>
   joinSchema.safeParse(isJsonObject(properties) ? properties.Join : undefined).data ?? [];
 
-export const joinIssues = (properties: Json, allocation: Allocation): readonly InputIssue[] =>
+export const validateJoinProperty = (properties: Json, allocation: Allocation): readonly InputIssue[] =>
   joinAddressesOf(properties).flatMap((address, index) =>
     petAddressesOf(allocation).includes(address)
       ? [
@@ -49,7 +49,7 @@ export const LEAVE_PARAMETERS: NodeDocument['parameters'] = {
 };
 
 /** Builds the tasks with which a member leaves a joined cluster. */
-export const leaveJoinedClusterTasks = (
+export const buildClusterLeaveTasks = (
   command: ReturnType<typeof clusterCommandBuilder>,
   document: string,
 ) => {

@@ -2,7 +2,10 @@
 export const SAVED_BOOT_SCRIPT_PATH = '/var/lib/holdfast/boot';
 
 /** Returns the shell lines that write a script, in any language, to `SAVED_BOOT_SCRIPT_PATH`. Its folder must exist. */
-export const saveScriptLines = (script: string, file = SAVED_BOOT_SCRIPT_PATH): readonly string[] => {
+export const shellLinesThatSaveScript = (
+  script: string,
+  file = SAVED_BOOT_SCRIPT_PATH,
+): readonly string[] => {
   const end = delimiter(script);
   const body = script.endsWith('\n') ? script : `${script}\n`;
   return [`cat >${file} <<'${end}'`, `${body}${end}`, `chmod 700 ${file}`];

@@ -1,5 +1,5 @@
 import { compactScript } from '../script/compact-script.js';
-import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
+import { SAVED_BOOT_SCRIPT_PATH, shellLinesThatSaveScript } from './kept-script.js';
 
 const installer = compactScript(import.meta.url, './ssm-agent.sh');
 
@@ -10,10 +10,10 @@ const installer = compactScript(import.meta.url, './ssm-agent.sh');
 const NEXT_SCRIPT = `${SAVED_BOOT_SCRIPT_PATH}.next`;
 
 /** A boot script that installs the SSM agent unless the image has one, and then runs `script`, in any language. */
-export const withSsmAgent = (script: string): string =>
+export const prependSsmAgentInstaller = (script: string): string =>
   [
     '#!/bin/bash',
     installer().trimEnd(),
-    ...(script === '' ? [] : [...saveScriptLines(script, NEXT_SCRIPT), `exec ${NEXT_SCRIPT}`]),
+    ...(script === '' ? [] : [...shellLinesThatSaveScript(script, NEXT_SCRIPT), `exec ${NEXT_SCRIPT}`]),
     '',
   ].join('\n');

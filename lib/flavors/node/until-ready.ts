@@ -1,4 +1,4 @@
-import { SAVED_BOOT_SCRIPT_PATH, saveScriptLines } from './kept-script.js';
+import { SAVED_BOOT_SCRIPT_PATH, shellLinesThatSaveScript } from './kept-script.js';
 
 /**
  * A boot script for the warm pool. It runs `script` with `HOLDFAST_WARM=1`, so that the script can avoid taking work,
@@ -11,7 +11,7 @@ export const warmPoolBootScript = (script: string): string =>
       ? []
       : [
           'mkdir -p /var/lib/holdfast',
-          ...saveScriptLines(script),
+          ...shellLinesThatSaveScript(script),
           `HOLDFAST_WARM=1 ${SAVED_BOOT_SCRIPT_PATH} || exit 1`,
         ]),
     'sync',

@@ -10,7 +10,7 @@ const isFounding = (answers: readonly ClusterMemberAnswer[]): boolean =>
  * Lists a founder that restores an archive as copying, and the other members as queued, so that their grace periods do not end. The
  * copies end when all members have answered and none restores.
  */
-export function withFounderRestore(
+export function addArchiveRestoreToClusterView(
   view: ClusterView | undefined,
   answers: readonly ClusterMemberAnswer[],
 ): ClusterView | undefined {
@@ -24,7 +24,7 @@ export function withFounderRestore(
 }
 
 /** Adds the founder's failure to the health reports of a new cluster's other members, because they wait for the founder. */
-export function withFounderFailure(
+export function addFirstMemberFailureToReports(
   reports: ReadonlyMap<InstanceId, HealthReport>,
   answers: readonly ClusterMemberAnswer[],
 ): ReadonlyMap<InstanceId, HealthReport> {

@@ -36,7 +36,7 @@ const factsOf = ({ output = '' }: ClusterMemberAnswer) =>
  * Adds the reason why Patroni cannot fail over. A pause applies to the whole cluster. A member that alone cannot reach etcd is an
  * ordinary failure, so etcd is named only while no member reads it.
  */
-export function withFailoverObstacle(
+export function addWhyPatroniCannotFailOver(
   view: ClusterView | undefined,
   answers: readonly ClusterMemberAnswer[],
   etcd: string,
@@ -58,7 +58,7 @@ const valueText = (value: Json): string => {
 };
 
 /** Adds the primary's report on the parameters. A name that awaits a restart is not also reported as ignored. */
-export function withParameterStatus(
+export function addPostgresParameterStatus(
   view: ClusterView | undefined,
   answers: readonly ClusterMemberAnswer[],
   declared: JsonObject,
@@ -83,7 +83,7 @@ export function withParameterStatus(
 }
 
 /** Adds each member's disk usage and replication state to its report. All member lists come from etcd, so any of them will do. */
-export function withPostgresGauges(
+export function addDiskAndReplicationMetrics(
   reports: ReadonlyMap<InstanceId, HealthReport>,
   answers: readonly ClusterMemberAnswer[],
 ): ReadonlyMap<InstanceId, HealthReport> {

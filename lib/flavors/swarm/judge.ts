@@ -2,7 +2,7 @@ import { type InstanceId, instanceId } from '../../core/base/ids.js';
 import type { ClusterView, ListedClusterMember } from '../../core/cluster/cluster.js';
 import type { HealthReport } from '../../core/member/instance.js';
 import type { FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
-import { withBootNote } from '../node/boot-note.js';
+import { addBootWaitReasonToReport } from '../node/boot-note.js';
 import {
   isReachableManager,
   isSwarmVoter,
@@ -55,7 +55,7 @@ const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): H
       : /^holdfast: ((?:engine is down|cannot join through).{0,200})/m.exec(notes)?.[1];
   return why && !report.reason.includes(why)
     ? { ...report, reason: `${report.reason}; ${why}` }
-    : withBootNote(report, own);
+    : addBootWaitReasonToReport(report, own);
 };
 
 /**

@@ -11,7 +11,7 @@ const SERVER = `[0-9]{1,3}=${ADDRESS_PATTERN.slice(1, -1)}`;
 
 export const ZOOKEEPER_DRAIN_DOCUMENT = ensembleDocumentName('zookeeper', 'drain');
 export const ZOOKEEPER_STOP_DOCUMENT = ensembleDocumentName('zookeeper', 'stop');
-export const ZOOKEEPER_TIDY_DOCUMENT = ensembleDocumentName('zookeeper', 'tidy');
+export const ZOOKEEPER_REMOVE_MEMBERS_DOCUMENT = ensembleDocumentName('zookeeper', 'tidy');
 
 export const ZOOKEEPER_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('zookeeper', Path, {
   look: {

@@ -4,17 +4,17 @@ import type { SharedResources } from '../foundation.js';
 import { ec2RateLimitEnvironment } from '../iam/ec2-calls.js';
 import { nodeCommandStatements, nodeCommandWildcards } from '../iam/node-statements.js';
 import {
-  changeTargetsStatement,
+  allowChangingElbTargets,
   EC2_READS_FOR_REGISTER_TARGETS,
   TARGET_HEALTH_WILDCARD,
   TARGETS_WILDCARD,
   targetHealthStatement,
 } from '../iam/rollout-statements.js';
 import {
+  allowInvokingHookFunctions,
+  allowPublishingEvents,
   DESCRIBE_WILDCARD,
   describeEc2Statement,
-  invokeHooksStatements,
-  publishEventsStatement,
   tableStatement,
 } from '../iam/statements.js';
 import { flavorPluginStatements } from '../plugin-functions.js';
@@ -42,9 +42,9 @@ export class CheckHealth extends Construct {
         ),
         ...nodeCommandStatements(foundation, 'look'),
         targetHealthStatement(),
-        ...(foundation.observeOnly ? [] : [changeTargetsStatement('RegisterTargets')]),
-        publishEventsStatement(),
-        ...invokeHooksStatements(foundation),
+        ...(foundation.observeOnly ? [] : [allowChangingElbTargets('RegisterTargets')]),
+        allowPublishingEvents(),
+        ...allowInvokingHookFunctions(foundation),
         ...flavorPluginStatements(foundation),
       ],
       wildcards: [

@@ -7,7 +7,7 @@ import {
   configTrigger,
   ENVIRONMENT_VARIABLES,
   GROUPS_PREFIX,
-  PROPOSED_PREFIX,
+  PROPOSED_UPLOADS_PREFIX,
   RESULTS_PREFIX,
   TABLE_KEYS,
 } from '../../core/deployment.js';
@@ -48,7 +48,7 @@ export class ConfigUploaded extends Construct {
           sid: 'ReadConfig',
           // Signatures are read from the latest version of a separate object.
           actions: ['s3:GetObjectVersion', ...(foundation.signers ? ['s3:GetObject'] : [])],
-          resources: [GROUPS_PREFIX, PROPOSED_PREFIX].map(objects),
+          resources: [GROUPS_PREFIX, PROPOSED_UPLOADS_PREFIX].map(objects),
         }),
         // Without this permission, S3 answers "access denied" instead of "no such key" for a missing file.
         new PolicyStatement({
@@ -76,7 +76,7 @@ export class ConfigUploaded extends Construct {
       wildcards: [
         ...COMMIT_WILDCARDS,
         {
-          resources: [GROUPS_PREFIX, PROPOSED_PREFIX, RESULTS_PREFIX].map(objects),
+          resources: [GROUPS_PREFIX, PROPOSED_UPLOADS_PREFIX, RESULTS_PREFIX].map(objects),
           reason: 'users choose the names of their files',
         },
       ],

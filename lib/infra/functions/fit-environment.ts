@@ -2,7 +2,7 @@ import { Annotations } from 'aws-cdk-lib';
 import type { CfnFunction, Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { ENVIRONMENT_VARIABLES } from '../../core/deployment.js';
 import { beforeSynth } from '../before-synth.js';
-import { type LengthBound, withTokensAtDeployedLength } from '../deployed-value.js';
+import { type LengthBound, replaceTokensWithSizedText } from '../deployed-value.js';
 
 /**
  * Lambda's limit on a function's environment (Lambda Developer Guide, "Lambda quotas"). It measures the variables as JSON, with
@@ -32,7 +32,7 @@ export function fitEnvironmentToQuota(
 ): void {
   const resource = handler.node.defaultChild as CfnFunction;
   const variables = (bound: LengthBound): object =>
-    Object(withTokensAtDeployedLength(resource, resource.environment, bound)).variables ?? {};
+    Object(replaceTokensWithSizedText(resource, resource.environment, bound)).variables ?? {};
   const excess = (bound: LengthBound, verb: string): string[] => {
     const all = variables(bound);
     if (bytesOf(all) <= MAX_ENVIRONMENT_BYTES) return [];

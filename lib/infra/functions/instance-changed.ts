@@ -12,9 +12,9 @@ import {
 import { eventRule } from '../event-rule.js';
 import type { SharedResources } from '../foundation.js';
 import {
+  allowPublishingEvents,
+  allowSendingToReconcileQueue,
   indexQueryStatement,
-  publishEventsStatement,
-  sendWakeStatement,
   tableStatement,
 } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
@@ -42,8 +42,8 @@ export class InstanceChanged extends Construct {
       statements: [
         tableStatement(foundation, 'BatchWriteItem', 'GetItem', 'UpdateItem'),
         indexQueryStatement(foundation, TABLE_KEYS.instanceIndex),
-        sendWakeStatement(foundation),
-        publishEventsStatement(),
+        allowSendingToReconcileQueue(foundation),
+        allowPublishingEvents(),
         deadLetterStatement(this.deadLetters),
       ],
     }).function;

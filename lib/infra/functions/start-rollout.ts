@@ -4,7 +4,7 @@ import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { IStateMachine } from 'aws-cdk-lib/aws-stepfunctions';
 import { Construct } from 'constructs';
-import { ENVIRONMENT_VARIABLES, executionTrigger } from '../../core/deployment.js';
+import { ENVIRONMENT_VARIABLES, rolloutExecutionTrigger } from '../../core/deployment.js';
 import {
   DeadLetters,
   deadLetterDestination,
@@ -13,7 +13,7 @@ import {
 } from '../dead-letters.js';
 import { eventRule } from '../event-rule.js';
 import type { SharedResources } from '../foundation.js';
-import { failuresItemStatement } from '../iam/statements.js';
+import { allowAccessToFailedCallsItem } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /** The maximum age of an event. An older one is useless, because the sweep has by then requested another execution. */
@@ -42,7 +42,7 @@ export class StartRollout extends Construct {
           actions: ['states:StartExecution'],
           resources: [machine.stateMachineArn],
         }),
-        failuresItemStatement(foundation, 'GetItem', 'UpdateItem'),
+        allowAccessToFailedCallsItem(foundation, 'GetItem', 'UpdateItem'),
         deadLetterStatement(this.deadLetters),
       ],
     }).function;
@@ -51,7 +51,7 @@ export class StartRollout extends Construct {
       maxEventAge: WORTH,
       onFailure: deadLetterDestination(this.deadLetters),
     });
-    eventRule(this, executionTrigger(foundation.stackTag), this.function, {
+    eventRule(this, rolloutExecutionTrigger(foundation.stackTag), this.function, {
       deadLetters: this.deadLetters,
       maxEventAge: WORTH,
       retries: 20,

@@ -7,23 +7,23 @@ import { ENVIRONMENT_VARIABLES, SWEEP_PERIOD_SECONDS, TABLE_KEYS } from '../../c
 import { DeadLetters, SHORT_DEAD_LETTER_RETENTION } from '../dead-letters.js';
 import { scheduleRule } from '../event-rule.js';
 import type { SharedResources } from '../foundation.js';
-import { launchCheckVariablesFor } from '../iam/ec2-calls.js';
+import { dryRunLaunchEnvironmentVariables } from '../iam/ec2-calls.js';
 import { nodeCommandStatements, nodeCommandWildcards } from '../iam/node-statements.js';
 import {
   ALARMS_WILDCARD,
-  readAlarmsStatement,
+  allowReadingAlarms,
   TARGET_HEALTH_WILDCARD,
   targetHealthStatement,
 } from '../iam/rollout-statements.js';
 import {
+  allowAccessToFailedCallsItem,
+  allowPublishingEvents,
+  allowReadingScalingMetrics,
+  allowSendingToReconcileQueue,
   DESCRIBE_WILDCARD,
   describeEc2Statement,
-  failuresItemStatement,
   indexQueryStatement,
-  LOADS_WILDCARD,
-  publishEventsStatement,
-  readLoadsStatements,
-  sendWakeStatement,
+  SCALING_METRICS_IAM_WILDCARD,
   tableStatement,
 } from '../iam/statements.js';
 import { flavorPluginStatements } from '../plugin-functions.js';
@@ -48,28 +48,28 @@ export class Sweep extends Construct {
       foundation,
       documents: foundation.documents.of('look'),
       environment: {
-        ...launchCheckVariablesFor(foundation),
+        ...dryRunLaunchEnvironmentVariables(foundation),
         [ENVIRONMENT_VARIABLES.reconcile]: reconcile.functionName,
       },
       statements: [
         tableStatement(foundation, 'GetItem', 'PutItem'),
-        failuresItemStatement(foundation, 'UpdateItem'),
+        allowAccessToFailedCallsItem(foundation, 'UpdateItem'),
         indexQueryStatement(foundation, TABLE_KEYS.listIndex),
-        sendWakeStatement(foundation),
+        allowSendingToReconcileQueue(foundation),
         describeEc2Statement('DescribeInstances', 'DescribeInstanceStatus'),
         ...nodeCommandStatements(foundation, 'look'),
         targetHealthStatement(),
-        readAlarmsStatement(),
-        ...readLoadsStatements(foundation),
+        allowReadingAlarms(),
+        ...allowReadingScalingMetrics(foundation),
         ...flavorPluginStatements(foundation),
-        publishEventsStatement(),
+        allowPublishingEvents(),
       ],
       wildcards: [
         DESCRIBE_WILDCARD,
         ...nodeCommandWildcards(foundation),
         TARGET_HEALTH_WILDCARD,
         ALARMS_WILDCARD,
-        LOADS_WILDCARD,
+        SCALING_METRICS_IAM_WILDCARD,
       ],
     }).function;
     this.function.configureAsyncInvoke({ retryAttempts: 0, maxEventAge: period });

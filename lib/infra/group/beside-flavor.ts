@@ -6,12 +6,12 @@ export const userDataHasCommands = (script: string): boolean => !EMPTY_SCRIPT.te
 const marked = new WeakSet<object>();
 
 /** Marks the props of a group whose `userData` runs beside its flavor. */
-export function markUserDataBesideFlavor<Props extends object>(props: Props): Props {
+export function markUserDataToRunAfterFlavor<Props extends object>(props: Props): Props {
   marked.add(props);
   return props;
 }
 
-export const runsUserDataBesideFlavor = (props: object): boolean => marked.has(props);
+export const runsUserDataAfterFlavor = (props: object): boolean => marked.has(props);
 
 /**
  * The flavor and the user's commands as a combo. The commands come last, so that a failed download cannot keep a member's server

@@ -2,7 +2,7 @@ import { Annotations, type CfnResource } from 'aws-cdk-lib';
 import { CfnRole } from 'aws-cdk-lib/aws-iam';
 import { Dependable, type IDependable } from 'constructs';
 import { NodeRole } from '../node-role.js';
-import { TemplateGraph, withEnclosingNestedStacks } from './template-graph.js';
+import { resourceAndEnclosingStacks, TemplateGraph } from './template-graph.js';
 
 /** The resources that instances need at boot, besides the roles that the group's properties name. */
 export interface BootPrerequisites {
@@ -32,11 +32,11 @@ export function addGroupDependencies(group: CfnResource, needs: BootPrerequisite
     (it.cfnResourceType.endsWith('Policy') && graph.names(it, roleNames)) ||
     (it.cfnResourceType.startsWith('AWS::EC2::SecurityGroup') &&
       graph.names(it, needs.securityGroupIds ?? []));
-  const containers = withEnclosingNestedStacks(group);
+  const containers = resourceAndEnclosingStacks(group);
   const existing = new Set(containers.flatMap((it) => graph.predecessors(it)));
   for (const wanted of graph.resources.filter((it) => !existing.has(it) && isWanted(it))) {
     // Resources of different nested stacks are ordered in the innermost template that contains both.
-    const earlier = withEnclosingNestedStacks(wanted).find(({ stack }) =>
+    const earlier = resourceAndEnclosingStacks(wanted).find(({ stack }) =>
       containers.some((it) => it.stack === stack),
     );
     const later = containers.find(({ stack }) => stack === earlier?.stack);

@@ -9,9 +9,9 @@ interface Rendered {
 }
 
 /** A resource, followed by the nested stacks that contain it. Each is in another template. */
-export const withEnclosingNestedStacks = (resource: CfnResource): readonly CfnResource[] => {
+export const resourceAndEnclosingStacks = (resource: CfnResource): readonly CfnResource[] => {
   const outer = resource.stack.nestedStackResource;
-  return [resource, ...(outer ? withEnclosingNestedStacks(outer) : [])];
+  return [resource, ...(outer ? resourceAndEnclosingStacks(outer) : [])];
 };
 
 /**
@@ -26,7 +26,7 @@ export class TemplateGraph {
   constructor(member: Construct) {
     const own = Stack.of(member);
     const stack =
-      (own.nestedStackResource && withEnclosingNestedStacks(own.nestedStackResource).at(-1)?.stack) ?? own;
+      (own.nestedStackResource && resourceAndEnclosingStacks(own.nestedStackResource).at(-1)?.stack) ?? own;
     this.resources = stack.node.findAll().filter(CfnResource.isCfnResource);
   }
 

@@ -20,7 +20,7 @@ export const ec2RateLimitEnvironment = ({
 };
 
 /** The environment of the functions that schedule and run launch checks. */
-export const launchCheckVariablesFor = ({
+export const dryRunLaunchEnvironmentVariables = ({
   launchChecks,
   observeOnly,
   ec2Share,

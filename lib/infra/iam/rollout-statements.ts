@@ -3,7 +3,7 @@ import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { JustifiedWildcard } from './acknowledge.js';
 
 /** Allows reading all alarms of the account, because a rollout may watch any of them. */
-export const readAlarmsStatement = () =>
+export const allowReadingAlarms = () =>
   new PolicyStatement({ sid: 'ReadAlarms', actions: ['cloudwatch:DescribeAlarms'], resources: ['*'] });
 
 /** The reason comes from the CloudWatch API Reference, DescribeAlarms. */
@@ -27,7 +27,7 @@ export const TARGET_HEALTH_WILDCARD: JustifiedWildcard = {
 const TARGET_GROUPS = `arn:${Aws.PARTITION}:elasticloadbalancing:${Aws.REGION}:${Aws.ACCOUNT_ID}:targetgroup/*/*`;
 
 /** Allows registering or deregistering instances in the target groups that specs name. */
-export const changeTargetsStatement = (...actions: readonly ('RegisterTargets' | 'DeregisterTargets')[]) =>
+export const allowChangingElbTargets = (...actions: readonly ('RegisterTargets' | 'DeregisterTargets')[]) =>
   new PolicyStatement({
     sid: 'Targets',
     actions: actions.map((it) => `elasticloadbalancing:${it}`),

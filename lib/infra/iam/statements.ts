@@ -15,7 +15,7 @@ export const tableStatement = ({ table }: SharedResources, ...actions: string[])
   });
 
 /** Allows these actions only on the item that records failures. */
-export const failuresItemStatement = ({ table }: SharedResources, ...actions: string[]) =>
+export const allowAccessToFailedCallsItem = ({ table }: SharedResources, ...actions: string[]) =>
   new PolicyStatement({
     sid: 'Failures',
     actions: actions.map((it) => `dynamodb:${it}`),
@@ -34,11 +34,11 @@ export const indexQueryStatement = ({ table }: SharedResources, ...indexes: stri
     resources: indexes.map((it) => table.indexArn(it)),
   });
 
-export const sendWakeStatement = ({ wakes }: SharedResources) =>
+export const allowSendingToReconcileQueue = ({ wakes }: SharedResources) =>
   new PolicyStatement({ sid: 'Wake', actions: ['sqs:SendMessage'], resources: [wakes.queueArn] });
 
 /** Allows reading the loads that groups track: metrics, request counts and queue lengths, but no messages. */
-export const readLoadsStatements = ({ scalingQueues }: SharedResources): PolicyStatement[] => [
+export const allowReadingScalingMetrics = ({ scalingQueues }: SharedResources): PolicyStatement[] => [
   new PolicyStatement({
     sid: 'Loads',
     actions: ['cloudwatch:GetMetricData', 'elasticloadbalancing:DescribeTargetGroups'],
@@ -59,7 +59,7 @@ export const queueLengthStatements = (arns: readonly string[]): PolicyStatement[
       ];
 
 /** Allows invoking the hooks' functions. A commit only makes a dry run. */
-export const invokeHooksStatements = ({
+export const allowInvokingHookFunctions = ({
   hookFunctions,
 }: Pick<SharedResources, 'hookFunctions'>): PolicyStatement[] =>
   hookFunctions.length === 0
@@ -73,13 +73,13 @@ export const invokeHooksStatements = ({
       ];
 
 /** Service Authorization Reference, "Actions defined by Amazon CloudWatch" and "… by AWS Elastic Load Balancing V2". */
-export const LOADS_WILDCARD: JustifiedWildcard = {
+export const SCALING_METRICS_IAM_WILDCARD: JustifiedWildcard = {
   resources: ['*'],
   reason: 'metrics and Describe calls of load balancers have no resource-level permissions',
 };
 
 /** Allows invoking reconcile. Other functions delegate provisioning, destroying and dry runs to it, because it alone may change EC2. */
-export const invokeReconcileStatement = (reconcile: IFunction) =>
+export const allowInvokingReconcileFunction = (reconcile: IFunction) =>
   new PolicyStatement({
     sid: 'Reconcile',
     actions: ['lambda:InvokeFunction'],
@@ -87,7 +87,7 @@ export const invokeReconcileStatement = (reconcile: IFunction) =>
   });
 
 /** Allows publishing to the default bus, only with Holdfast's source. */
-export const publishEventsStatement = () =>
+export const allowPublishingEvents = () =>
   new PolicyStatement({
     sid: 'Events',
     actions: ['events:PutEvents'],

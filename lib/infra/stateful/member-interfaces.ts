@@ -1,17 +1,17 @@
 import { Stack } from 'aws-cdk-lib';
 import { CfnNetworkInterface } from 'aws-cdk-lib/aws-ec2';
 import { Construct } from 'constructs';
-import { PENDING_SUBNET, type PlacedMember } from './place-members.js';
+import { type MemberWithSubnet, PLACEHOLDER_SUBNET_ID } from './place-members.js';
 
 interface MemberInterfacesProps {
   readonly groupId: string;
-  readonly members: readonly PlacedMember[];
+  readonly members: readonly MemberWithSubnet[];
   readonly securityGroupIds: string[];
 }
 
 /** One network interface for each member. It reserves the member's address while no instance runs. */
 export class MemberInterfaces extends Construct {
-  readonly members: readonly (PlacedMember & { readonly networkInterfaceId: string })[];
+  readonly members: readonly (MemberWithSubnet & { readonly networkInterfaceId: string })[];
 
   constructor(scope: Construct, id: string, { groupId, members, securityGroupIds }: MemberInterfacesProps) {
     super(scope, id);
@@ -32,14 +32,14 @@ export class MemberInterfaces extends Construct {
 /** Returns a warning, keyed by its ID, if another group of the stack has a member's address in the same subnet. */
 export function duplicateAddressWarnings(
   group: Construct,
-  members: readonly PlacedMember[],
+  members: readonly MemberWithSubnet[],
 ): Readonly<Record<string, string>> {
   const others = Stack.of(group)
     .node.findAll()
     .filter((it) => it instanceof MemberInterfaces);
   const taken = members.flatMap(({ name, address, subnet }) => {
     // Until the CDK has looked up a VPC, the subnets of different VPCs have the same placeholder.
-    if (subnet.subnetId === PENDING_SUBNET) return [];
+    if (subnet.subnetId === PLACEHOLDER_SUBNET_ID) return [];
     const owner = others.find((it) =>
       it.members.some((other) => other.address === address && other.subnet.subnetId === subnet.subnetId),
     );

@@ -4,10 +4,10 @@ import { isAwsReservedIp, isIpInCidr, isIpv4 } from '../../core/base/ip-range.js
 import { isDnsLabel } from '../../flavors/node/dns-names.js';
 
 /** The placeholder for every member's subnet ID until the CDK has looked up the VPC. */
-export const PENDING_SUBNET = 'subnet-pending';
+export const PLACEHOLDER_SUBNET_ID = 'subnet-pending';
 
 /** A member with the subnet that contains its address. */
-export interface PlacedMember {
+export interface MemberWithSubnet {
   readonly name: string;
   readonly address: string;
   readonly subnet: Pick<ISubnet, 'subnetId' | 'availabilityZone'>;
@@ -17,7 +17,7 @@ export interface PlacedMember {
 export function assignMembersToSubnets(
   members: Readonly<Record<string, string>>,
   selected: SelectedSubnets,
-): { readonly placed: readonly PlacedMember[]; readonly mistakes: readonly string[] } {
+): { readonly placed: readonly MemberWithSubnet[]; readonly mistakes: readonly string[] } {
   const entries = Object.entries(members);
   if (entries.length === 0 || Array.isArray(members))
     return {
@@ -39,10 +39,10 @@ export function assignMembersToSubnets(
 }
 
 /** @returns the placed member, or the reason why it has no subnet. */
-function place(name: string, address: string, selected: SelectedSubnets): PlacedMember | string {
+function place(name: string, address: string, selected: SelectedSubnets): MemberWithSubnet | string {
   // The CDK synthesizes again once it has looked up the VPC.
   if (selected.isPendingLookup)
-    return { name, address, subnet: { subnetId: PENDING_SUBNET, availabilityZone: name } };
+    return { name, address, subnet: { subnetId: PLACEHOLDER_SUBNET_ID, availabilityZone: name } };
   const ranges = selected.subnets.map(rangeOf);
   const index = ranges.findIndex((it) => isIpInCidr(address, it ?? ''));
   const [subnet, range] = [selected.subnets[index], ranges[index]];

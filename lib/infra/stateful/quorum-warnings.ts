@@ -1,10 +1,10 @@
-import type { PlacedMember } from './place-members.js';
+import type { MemberWithSubnet } from './place-members.js';
 import type { StatefulGroupProps } from './stateful-group-props.js';
 
 /** Warnings about a cluster that a rollout or the loss of one zone would stop, by their IDs. */
 export function quorumWarnings(
   { software, properties }: StatefulGroupProps,
-  members: readonly PlacedMember[],
+  members: readonly MemberWithSubnet[],
 ): Readonly<Record<string, string>> {
   const { quorum } = software.facts;
   if (quorum === undefined) return {};

@@ -2,12 +2,12 @@ import { Duration, Token } from 'aws-cdk-lib';
 import type { INetworkLoadBalancer } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { ARecord, type IHostedZone, RecordTarget } from 'aws-cdk-lib/aws-route53';
 import { Construct } from 'constructs';
-import type { PlacedMember } from './place-members.js';
+import type { MemberWithSubnet } from './place-members.js';
 
 interface RecordsProps {
   readonly zone: IHostedZone;
   readonly groupId: string;
-  readonly members: readonly PlacedMember[];
+  readonly members: readonly MemberWithSubnet[];
   readonly loadBalancer: INetworkLoadBalancer | undefined;
 }
 

@@ -3,20 +3,20 @@ import type { InputIssue } from '../../core/base/issue.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import { addScalingGroup } from '../autoscaling/add-scaling-group.js';
 import {
+  addGeneratedSubnetToAccount,
+  addImageToAccount,
+  addKeyPairToAccount,
+  addLaunchTemplateVersion,
+  addNetworkInterfaceToAccount,
+  addSecurityGroupToAccount,
+  addZoneToAccount,
   findLaunchTemplate,
-  withGeneratedSubnet,
-  withImage,
-  withKeyPair,
-  withNetworkInterface,
-  withSecurityGroup,
-  withTemplateVersion,
-  withZone,
 } from '../ec2/add-to-world.js';
 import { type CpuArchitecture, INSTANCE_TYPES } from '../ec2/instance-types.js';
 import type { Ec2AccountResources } from '../ec2/world.js';
 import type { LocalCloud } from '../local-cloud.js';
 import { referencedResourcesOf } from './referenced-resources.js';
-import { withReferencedResources } from './seed-resources.js';
+import { addMissingReferencedResources } from './seed-resources.js';
 import { addAccountSnapshot, listAccountSnapshots } from './snapshots.js';
 
 /** A resource of the account other than an instance, as `cloud ls` shows it. */
@@ -50,7 +50,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     list: ({ ec2 }) =>
       ec2.world().images.map(({ id, name, architecture = 'any' }) => thing(id, { name, architecture })),
     add: toWorld((world, id, { name, architecture, platform }) =>
-      withImage(world, {
+      addImageToAccount(world, {
         id,
         ...(name && { name }),
         ...(architecture && { architecture: architecture as CpuArchitecture }),
@@ -67,7 +67,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
           thing(id, { zone, cidr, vpc, ...(owner && { owner }) }),
         ),
     add: toWorld((world, id, { zone, cidr, vpc, owner }) =>
-      withGeneratedSubnet(world, {
+      addGeneratedSubnetToAccount(world, {
         id,
         ...(zone && { zone }),
         ...(cidr && { cidr }),
@@ -79,18 +79,18 @@ const KINDS: Readonly<Record<string, Kind>> = {
   zones: {
     fields: [],
     list: ({ ec2 }) => ec2.world().zones.map(({ name }) => thing(name)),
-    add: toWorld((world, name) => withZone(world, name)),
+    add: toWorld((world, name) => addZoneToAccount(world, name)),
   },
   'key-pairs': {
     fields: [],
     list: ({ ec2 }) => ec2.world().keyPairs.map((name) => thing(name)),
-    add: toWorld((world, name) => withKeyPair(world, name)),
+    add: toWorld((world, name) => addKeyPairToAccount(world, name)),
   },
   'security-groups': {
     fields: ['name', 'vpc'],
     list: ({ ec2 }) => ec2.world().securityGroups.map(({ id, name, vpc }) => thing(id, { name, vpc })),
     add: toWorld((world, id, { name, vpc }) =>
-      withSecurityGroup(world, { id, ...(name && { name }), ...(vpc && { vpc }) }),
+      addSecurityGroupToAccount(world, { id, ...(name && { name }), ...(vpc && { vpc }) }),
     ),
   },
   'network-interfaces': {
@@ -105,7 +105,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
         }),
       ),
     add: toWorld((world, id, { subnet, address, 'public-ip': publicIp, 'security-group': group }) =>
-      withNetworkInterface(world, {
+      addNetworkInterfaceToAccount(world, {
         id,
         ...(group && { securityGroups: [group] }),
         ...(subnet && { subnet }),
@@ -274,8 +274,8 @@ function withTemplate(world: Ec2AccountResources, id: string, fields: JsonObject
   const started = whole === undefined ? world : { ...world, launchTemplates: others };
   const grown = added.reduce<Ec2AccountResources>(
     (now, data) =>
-      withTemplateVersion(
-        withReferencedResources(now, referencedResourcesOf({ RunInstancesInput: data })),
+      addLaunchTemplateVersion(
+        addMissingReferencedResources(now, referencedResourcesOf({ RunInstancesInput: data })),
         which,
         data,
       ),

@@ -4,15 +4,15 @@ import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { isIpInCidr, isIpv4 } from '../../core/base/ip-range.js';
 import type { Json } from '../../core/base/json.js';
 import {
+  addGeneratedSubnetToAccount,
+  addImageToAccount,
+  addKeyPairToAccount,
+  addLaunchTemplateVersion,
+  addNetworkInterfaceToAccount,
+  addSecurityGroupToAccount,
+  addZoneToAccount,
   findLaunchTemplate,
   smallestCidrAround,
-  withGeneratedSubnet,
-  withImage,
-  withKeyPair,
-  withNetworkInterface,
-  withSecurityGroup,
-  withTemplateVersion,
-  withZone,
 } from '../ec2/add-to-world.js';
 import type { Ec2AccountResources, LocalSubnet } from '../ec2/world.js';
 import type { LocalCloud } from '../local-cloud.js';
@@ -38,7 +38,7 @@ export async function seedMissingResources(
     ? { rootDevice: '/dev/sda1' }
     : {};
   cloud.ec2.changeWorld((world) =>
-    withReferencedResources(world, { ...named, images: [...named.images, ...images] }, root),
+    addMissingReferencedResources(world, { ...named, images: [...named.images, ...images] }, root),
   );
   const after = cloud.ec2.world();
   const vpc = vpcOf(after, named.subnets);
@@ -105,7 +105,7 @@ const vpcOf = ({ subnets }: Ec2AccountResources, named: readonly string[]): stri
   subnets.find(({ id }) => named.includes(id))?.vpc;
 
 /** Adds every referenced resource that the account lacks. */
-export function withReferencedResources(
+export function addMissingReferencedResources(
   world: Ec2AccountResources,
   named: ReferencedResources,
   newImage: { readonly rootDevice?: string } = {},
@@ -117,9 +117,9 @@ export function withReferencedResources(
       .filter(isImage)
       .map(
         (id) => (now: Ec2AccountResources) =>
-          has(now.images, id) ? now : withImage(now, { id, ...newImage }),
+          has(now.images, id) ? now : addImageToAccount(now, { id, ...newImage }),
       ),
-    ...named.zones.filter(isZone).map((zone) => (now: Ec2AccountResources) => withZone(now, zone)),
+    ...named.zones.filter(isZone).map((zone) => (now: Ec2AccountResources) => addZoneToAccount(now, zone)),
     (now) => withSubnets(now, named),
     ...named.interfaces
       .filter(({ id }) => id.startsWith('eni-'))
@@ -128,7 +128,7 @@ export function withReferencedResources(
           (now: Ec2AccountResources) =>
             has(now.interfaces ?? [], id) ? now : withOwn(now, id, slot),
       ),
-    ...named.keyPairs.map((name) => (now: Ec2AccountResources) => withKeyPair(now, name)),
+    ...named.keyPairs.map((name) => (now: Ec2AccountResources) => addKeyPairToAccount(now, name)),
     ...named.securityGroups
       .filter((id) => id.startsWith('sg-'))
       .map((id) => (now: Ec2AccountResources) => withGroup(now, { id, ...inVpc })),
@@ -141,7 +141,7 @@ export function withReferencedResources(
 }
 
 const withOwn = (world: Ec2AccountResources, id: string, slot: string): Ec2AccountResources =>
-  withNetworkInterface(world, { id, ...(isIpv4(slot) ? { address: slot } : {}) });
+  addNetworkInterfaceToAccount(world, { id, ...(isIpv4(slot) ? { address: slot } : {}) });
 
 const isImage = (id: string): boolean => /^ami-[0-9a-z]+$/.test(id);
 const isZone = (name: string): boolean => /^[a-z]{2,}(-[a-z]+)+-\d+(-[a-z]+-\d+)?[a-z]$/.test(name);
@@ -156,7 +156,7 @@ const withGroup = (
   const isThere = world.securityGroups.some(
     (known) => known.vpc === vpc && (known.id === group.id || known.name === group.name),
   );
-  return isThere ? world : withSecurityGroup(world, group);
+  return isThere ? world : addSecurityGroupToAccount(world, group);
 };
 
 /** Adds launchable versions up to the referenced one. */
@@ -170,8 +170,8 @@ function withTemplate(
   if (there >= wanted) return world;
   const data = { ImageId: image, InstanceType: 't3.micro' } as const;
   return Array.from({ length: wanted - there }).reduce<Ec2AccountResources>(
-    (now) => withTemplateVersion(now, template, data),
-    withImage(world, { id: image }),
+    (now) => addLaunchTemplateVersion(now, template, data),
+    addImageToAccount(world, { id: image }),
   );
 }
 
@@ -201,7 +201,7 @@ function withSubnets(world: Ec2AccountResources, named: ReferencedResources): Ec
     };
     const isSettled =
       known !== undefined && addresses.length === 0 && (change.zone ?? known.zone) === known.zone;
-    return isSettled ? now : withGeneratedSubnet(now, { id, ...change });
+    return isSettled ? now : addGeneratedSubnetToAccount(now, { id, ...change });
   }, world);
 }
 

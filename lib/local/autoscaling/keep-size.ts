@@ -8,7 +8,7 @@ import {
 } from './scaling-group.js';
 
 /** Brings the group to its desired capacity at once. AWS takes up to a minute. */
-export const withDesiredCapacityMet = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup => {
+export const scaleToDesiredCapacity = (group: ScalingGroup, ec2: LocalEc2): ScalingGroup => {
   const { desired, suspended, members } = group;
   const missing = desired - membersCountingForCapacity(group).length;
   if (missing > 0 && !suspended.includes('Launch')) {

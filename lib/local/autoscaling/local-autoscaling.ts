@@ -28,7 +28,7 @@ import { localArnOf } from '../place.js';
 import type { SdkOperationHandler } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
 import { describeScalingGroup } from './described-group.js';
-import { withDesiredCapacityMet } from './keep-size.js';
+import { scaleToDesiredCapacity } from './keep-size.js';
 import {
   ASG_NAME_TAG,
   membersCountingForCapacity,
@@ -81,7 +81,7 @@ export function localAutoScaling(world: AutoScalingDependencies): LocalAutoScali
     return { ...group, members };
   };
   const put = (group: ScalingGroup): ScalingGroup => {
-    const settled = withDesiredCapacityMet(group, ec2);
+    const settled = scaleToDesiredCapacity(group, ec2);
     groups.set(group.name, settled);
     world.changed?.();
     return settled;

@@ -17,7 +17,10 @@ export const persistingEc2Handler =
   };
 
 /** Wraps EC2's external changes, so that each is persisted too. */
-export function persistingExternalChanges({ others }: LocalEc2, keeper: StateWriter): ExternalEc2Changes {
+export function persistAfterExternalEc2Changes(
+  { others }: LocalEc2,
+  keeper: StateWriter,
+): ExternalEc2Changes {
   const kept =
     <Arguments extends readonly unknown[], Result>(act: (...values: Arguments) => Result) =>
     (...values: Arguments): Result => {

@@ -47,7 +47,7 @@ const WRITES = new Set(['PutItem', 'UpdateItem', 'DeleteItem', 'BatchWriteItem']
 export const isDynamoWriteOperation = (operation: string): boolean => WRITES.has(operation);
 
 /** Extends a request so that its response shows the consumed units. */
-export function withCapacityRequested(operation: string, input: Fields): Fields {
+export function addConsumedCapacityToRequest(operation: string, input: Fields): Fields {
   const measured = { ...input, ReturnConsumedCapacity: input.ReturnConsumedCapacity ?? 'TOTAL' };
   if (input.ReturnValues !== undefined && input.ReturnValues !== 'NONE') return measured;
   if (operation === 'UpdateItem') return { ...measured, ReturnValues: 'ALL_NEW' };

@@ -1,9 +1,9 @@
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import type { SdkCallInterceptor, SdkOperationHandler } from '../route-client.js';
 import {
+  addConsumedCapacityToRequest,
   consumedCapacityUnits,
   isDynamoWriteOperation,
-  withCapacityRequested,
   withoutCapacityFields,
 } from './capacity.js';
 import type { SerialQueue } from './one-at-a-time.js';
@@ -36,7 +36,9 @@ export function interceptDynamo(
       const asked = async () => {
         let output: Fields;
         try {
-          output = (await line(() => answer(operation, withCapacityRequested(operation, input)))) as Fields;
+          output = (await line(() =>
+            answer(operation, addConsumedCapacityToRequest(operation, input)),
+          )) as Fields;
         } catch (error) {
           const refused = error instanceof Error && error.name === 'ConditionalCheckFailedException';
           if (refused && isDynamoWriteOperation(operation)) count(operation, { read: 0, write: 1 });

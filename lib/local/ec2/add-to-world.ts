@@ -25,7 +25,10 @@ const put = <Thing extends { readonly id: string }>(
     ? things.map((known) => (known.id === thing.id ? thing : known))
     : [...things, thing];
 
-export const withImage = (world: Ec2AccountResources, image: Known<LocalImage>): Ec2AccountResources => {
+export const addImageToAccount = (
+  world: Ec2AccountResources,
+  image: Known<LocalImage>,
+): Ec2AccountResources => {
   const before = world.images.find(({ id }) => id === image.id);
   return {
     ...world,
@@ -33,38 +36,42 @@ export const withImage = (world: Ec2AccountResources, image: Known<LocalImage>):
   };
 };
 
-export const withKeyPair = (world: Ec2AccountResources, name: string): Ec2AccountResources =>
+export const addKeyPairToAccount = (world: Ec2AccountResources, name: string): Ec2AccountResources =>
   world.keyPairs.includes(name) ? world : { ...world, keyPairs: [...world.keyPairs, name] };
 
 /** Adds a VPC with its `default` security group. */
-export const withVpc = (world: Ec2AccountResources, id: string, cidr = '10.0.0.0/16'): Ec2AccountResources =>
+export const addVpcToAccount = (
+  world: Ec2AccountResources,
+  id: string,
+  cidr = '10.0.0.0/16',
+): Ec2AccountResources =>
   world.vpcs.some((vpc) => vpc.id === id)
     ? world
-    : withSecurityGroup(
+    : addSecurityGroupToAccount(
         { ...world, vpcs: [...world.vpcs, { id, cidr, isDefault: false }] },
         { id: `sg-${id.replace(/^vpc-/, '')}-default`, name: 'default', vpc: id },
       );
 
 /** Adds a security group. The same ID may exist in several VPCs, because a document does not name its VPC. */
-export const withSecurityGroup = (
+export const addSecurityGroupToAccount = (
   world: Ec2AccountResources,
   group: { readonly id: string; readonly name?: string; readonly vpc?: string },
 ): Ec2AccountResources => {
   const { id, name = id, vpc = defaultVpc(world) } = group;
   const others = world.securityGroups.filter((known) => known.id !== id || known.vpc !== vpc);
-  return { ...withVpc(world, vpc), securityGroups: [...others, { id, name, vpc }] };
+  return { ...addVpcToAccount(world, vpc), securityGroups: [...others, { id, name, vpc }] };
 };
 
 /** Adds a zone with a default subnet, so that a launch may name only the zone. */
-export const withZone = (world: Ec2AccountResources, name: string): Ec2AccountResources => {
+export const addZoneToAccount = (world: Ec2AccountResources, name: string): Ec2AccountResources => {
   if (world.zones.some((zone) => zone.name === name)) return world;
   const zones = [...world.zones, { name, id: `${name.replaceAll('-', '')}-az` }];
   const id = `subnet-${name.replaceAll('-', '')}`;
-  return withGeneratedSubnet({ ...world, zones }, { id, zone: name, defaultForZone: true });
+  return addGeneratedSubnetToAccount({ ...world, zones }, { id, zone: name, defaultForZone: true });
 };
 
 /** Adds a subnet. By default it gets a free range, in the zone with the fewest subnets. */
-export const withGeneratedSubnet = (
+export const addGeneratedSubnetToAccount = (
   world: Ec2AccountResources,
   subnet: Known<LocalSubnet>,
 ): Ec2AccountResources => {
@@ -72,7 +79,7 @@ export const withGeneratedSubnet = (
   const vpc = subnet.vpc ?? before?.vpc ?? defaultVpc(world);
   const cidr = subnet.cidr ?? before?.cidr ?? freeRange(world, vpc);
   const zone = subnet.zone ?? before?.zone ?? emptiestZone(world);
-  const grown = withVpc(withZone(world, zone), vpc, cidr);
+  const grown = addVpcToAccount(addZoneToAccount(world, zone), vpc, cidr);
   const { defaultForZone = before?.defaultForZone ?? false, owner = before?.owner, madeUpFor } = subnet;
   return {
     ...grown,
@@ -89,7 +96,7 @@ export const withGeneratedSubnet = (
 };
 
 /** Adds a network interface, and derives its address or subnet if one is missing. */
-export const withNetworkInterface = (
+export const addNetworkInterfaceToAccount = (
   world: Ec2AccountResources,
   one: Known<LocalNetworkInterface>,
 ): Ec2AccountResources => {
@@ -103,8 +110,8 @@ export const withNetworkInterface = (
   const subnet = one.subnet ?? before?.subnet ?? (number === undefined ? world.subnets[0] : around)?.id;
   if (subnet === undefined) {
     const id = `subnet-${one.id.slice(4)}`;
-    return withNetworkInterface(
-      withGeneratedSubnet(world, { id, cidr: smallestCidrAround([address ?? '']) }),
+    return addNetworkInterfaceToAccount(
+      addGeneratedSubnetToAccount(world, { id, cidr: smallestCidrAround([address ?? '']) }),
       {
         ...one,
         subnet: id,
@@ -171,7 +178,7 @@ export const findLaunchTemplate = (
   world.launchTemplates.find((known) => (id === undefined ? known.name === name : known.id === id));
 
 /** Adds a launch template, or a version of an existing one. The default version is unchanged. */
-export const withTemplateVersion = (
+export const addLaunchTemplateVersion = (
   world: Ec2AccountResources,
   which: LaunchTemplateRef,
   data: RequestLaunchTemplateData,

@@ -1,7 +1,12 @@
 import type { DescribeInstancesRequest, DescribeInstancesResult } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
 import { dryRunSucceededError, invalidCombinationError } from './errors.js';
-import { candidatesFromIndex, INSTANCE_FILTERS, instancesAsOf, instancesByIds } from './filter-instances.js';
+import {
+  INSTANCE_FILTERS,
+  instancesAsOf,
+  instancesByIds,
+  narrowInstancesByIndex,
+} from './filter-instances.js';
 import { filterPredicate } from './filters.js';
 import type { InstanceAtVersion } from './instance-item.js';
 import { toSdkReservation } from './instance-shape.js';
@@ -30,7 +35,7 @@ export const describeInstances =
       };
     }
     const { things, next } = pageOfResults(
-      instancesAsOf(candidatesFromIndex(context, input.Filters, positionInPageToken(input)), time),
+      instancesAsOf(narrowInstancesByIndex(context, input.Filters, positionInPageToken(input)), time),
       ({ facts }) => facts.sequence,
       matches,
       input,

@@ -4,7 +4,7 @@ import type { Ec2Context } from './context.js';
 import { ec2NotFoundError, refusal } from './errors.js';
 import { exactFilterValues, type SupportedFilters } from './filters.js';
 import { type InstanceAtVersion, instanceVersionAsOf, type StoredInstance } from './instance-item.js';
-import { indexAfterSequence } from './launch-order.js';
+import { indexOfFirstLaunchedAfter } from './launch-order.js';
 
 /** The DescribeInstances filters for the attributes that the emulator models. */
 export const INSTANCE_FILTERS: SupportedFilters<InstanceAtVersion> = {
@@ -40,7 +40,7 @@ export function* instancesAsOf(items: Iterable<StoredInstance>, time: Instant): 
  * Narrows the instances with an index, if a filter has exact IDs, tokens or tags. The result is in launch order.
  * @param after omits instances up to and including this sequence number.
  */
-export function candidatesFromIndex(
+export function narrowInstancesByIndex(
   { state }: Ec2Context,
   filters: readonly Filter[] | undefined,
   after: number,
@@ -55,7 +55,7 @@ export function candidatesFromIndex(
     if (values) lists.push(union(values.map((value) => state.everTagged(name.slice(4), value))));
   }
   const shortest = lists.sort((a, b) => a.length - b.length)[0];
-  return shortest ? from(shortest, indexAfterSequence(shortest, after)) : state.all();
+  return shortest ? from(shortest, indexOfFirstLaunchedAfter(shortest, after)) : state.all();
 }
 
 function* from<T>(list: readonly T[], start: number): Iterable<T> {

@@ -7,7 +7,7 @@ import {
   type InstanceVersion,
   type StoredInstance,
 } from './instance-item.js';
-import { launchOrderIndex } from './launch-order.js';
+import { createInstanceIndexByLaunch } from './launch-order.js';
 
 /** All instances that EC2 describes, with indexes that keep large fleets quick. */
 export interface InstanceTable {
@@ -34,8 +34,8 @@ export type Ec2State = InstanceTable & { readonly addresses: AddressAllocator };
  */
 export function newEc2State(isKept: (subnet: string, address: string) => boolean = () => false): Ec2State {
   const items = new Map<string, StoredInstance>();
-  const tagged = launchOrderIndex();
-  const byToken = launchOrderIndex();
+  const tagged = createInstanceIndexByLaunch();
+  const byToken = createInstanceIndexByLaunch();
   const indexedUnder = new Map<StoredInstance, Set<string>>();
   const addresses = newAddressAllocator();
 

@@ -122,7 +122,7 @@ export interface ActiveFault {
 }
 
 /** Faults whose rules can be added and removed. The oldest matching rule of a kind applies. */
-export interface ScriptedFaults extends FaultInjector {
+export interface RuleBasedFaultInjector extends FaultInjector {
   add(rule: FaultRule): number;
   /** @returns whether the rule existed. */
   remove(id: number): boolean;
@@ -154,10 +154,10 @@ const READ = /^(Describe|Get|List)/;
 const EVENT_SPREAD_MS = 1_000;
 const EVENT_LATE_MS = 60_000;
 
-export function scriptedFaults(
+export function createRuleBasedFaultInjector(
   clock: Pick<LocalClock, 'now' | 'at'>,
   random: Pick<RandomSource, 'fraction'>,
-): ScriptedFaults {
+): RuleBasedFaultInjector {
   let entries: Entry[] = [];
   let lastId = 0;
 

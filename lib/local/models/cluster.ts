@@ -5,21 +5,21 @@ import {
   isEnsembleLeader,
   type SimulatedEnsemble,
 } from './ensembles.js';
-import { stopDocumentHandler } from './kept-members.js';
+import { simulateMemberStopCommand } from './kept-members.js';
 import { type ElectionTimes, majorityOfVoters } from './leadership.js';
 import {
+  appendDataPositionToOutput,
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_REFUSED,
   EXIT_STATE_UNKNOWN,
   failureResult,
   retryBootStep,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
-  withDataPositionNote,
 } from './machine.js';
 import { type ReplicationControls, replicaSetModel } from './replica-sets.js';
 
@@ -123,7 +123,7 @@ export const clusterModel = (
     const time = new Date(site.clock.now()).toISOString().replace(/[-:]|\.\d{3}/g, '');
     oldData[volume] = [...(oldData[volume] ?? []), `${dataDir}/.holdfast-old-${time}`].slice(-10);
   };
-  const withOldData: DocumentHandler = async (machine, values) => {
+  const withOldData: SimulatedSsmDocumentHandler = async (machine, values) => {
     const [result, paths] = [await look(machine, values), oldData[nodes[machine.id]?.volume ?? '']];
     if (paths === undefined) return result;
     return {
@@ -295,14 +295,14 @@ export const clusterModel = (
     return home && isListed && world.isServing(id) && ensembleHasLeader(home) ? home : undefined;
   };
 
-  const look: DocumentHandler = ({ id, address }, { Established = '' }) => {
+  const look: SimulatedSsmDocumentHandler = ({ id, address }, { Established = '' }) => {
     const hasVoted = nodes[id]?.origin === 'returned' || Established.split(' ').includes(address);
     const role = hasVoted ? 'voter' : 'learner';
     const node = nodes[id];
-    if (node?.stage === 'started') return withDataPositionNote(stageAndList(id), role);
+    if (node?.stage === 'started') return appendDataPositionToOutput(stageAndList(id), role);
     const waiting = site.isUp(id) ? node : undefined;
     const stderr = waiting?.stage === 'held' && waiting.release === undefined ? 'holdfast: held\n' : '';
-    return withDataPositionNote(
+    return appendDataPositionToOutput(
       { ...stageAndList(id), stderr },
       waiting && hasOldData(waiting) ? 'stale' : 'none',
     );
@@ -399,7 +399,7 @@ export const clusterModel = (
     return recover(machine, node, abandoned);
   };
 
-  const act: DocumentHandler = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
+  const act: SimulatedSsmDocumentHandler = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
     const node = nodes[machine.id];
     if (Action === 'Admit' && node !== undefined) {
       if (Subjects === '') node.isAdmitted = true;
@@ -419,7 +419,7 @@ export const clusterModel = (
     }
     if (Action === 'Leave') return leave(machine, node);
     if (Action === 'Stop')
-      return stopDocumentHandler(world)(machine, { Least: Peers.split(' ').length > 2 ? '1' : '0' });
+      return simulateMemberStopCommand(world)(machine, { Least: Peers.split(' ').length > 2 ? '1' : '0' });
     return Action === 'Remove' ? remove(machine, node, Names, Subjects) : recover(machine, node, Subjects);
   };
 

@@ -1,7 +1,7 @@
 import {
-  type DocumentHandler,
   EXIT_STATE_UNKNOWN,
   failureResult,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
@@ -17,7 +17,7 @@ const START_MS = 600;
 export const containerdModel = (site: SimulationEnvironment): SoftwareModel => {
   let tasks: Record<string, { readonly probe: string }> = {};
 
-  const look: DocumentHandler = ({ id }) => {
+  const look: SimulatedSsmDocumentHandler = ({ id }) => {
     const task = tasks[id];
     if (task === undefined && !site.isUp(id))
       return failureResult(EXIT_STATE_UNKNOWN, 'containerd does not answer');

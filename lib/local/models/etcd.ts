@@ -6,12 +6,12 @@ import {
   isEnsembleLeader,
   type SimulatedEnsemble,
 } from './ensembles.js';
-import { adoptJoinedCluster, leaveDocumentHandler } from './joined.js';
-import { rejoinWithInheritedDisk, stopDocumentHandler } from './kept-members.js';
+import { registerExistingClusterOnBoot, simulateClusterLeaveCommand } from './joined.js';
+import { rejoinWithInheritedDisk, simulateMemberStopCommand } from './kept-members.js';
 import { type ElectionTimes, majorityOfVoters } from './leadership.js';
 import {
+  appendDataPositionToOutput,
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_LOST,
   EXIT_QUORUM_REFUSED,
@@ -19,10 +19,10 @@ import {
   failureResult,
   retryBootStep,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
-  withDataPositionNote,
 } from './machine.js';
 
 /** Times measured on etcd 3.4.23, in milliseconds. */
@@ -81,7 +81,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
   const boot = async (run: BootScriptRun): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', DataDir = '' } = software.settings;
-    await adoptJoinedCluster(site, run, world.at);
+    await registerExistingClusterOnBoot(site, run, world.at);
     await rejoinWithInheritedDisk(world, run, {
       folder: DataDir,
       startMs: TIMES.startMs,
@@ -123,11 +123,11 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     if (!ensembleHasLeader(ensemble) || !world.isServing(member.instance)) return 'unreachable';
     return isEnsembleLeader(ensemble, member.name) ? 'leader' : 'follower';
   };
-  const look: DocumentHandler = async (machine, { Path = '' }) => {
+  const look: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const at = await memberAt(machine, Path, true);
     if ('exitCode' in at) {
       const home = world.homeOf(machine.id);
-      return withDataPositionNote(at, home && memberOn(home, machine.id)?.votes ? 'voter' : 'none');
+      return appendDataPositionToOutput(at, home && memberOn(home, machine.id)?.votes ? 'voter' : 'none');
     }
     const { ensemble, own } = at;
     const why = own.votes ? 'no leader' : 'a learner';
@@ -139,14 +139,14 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
         (it) => `member ${it.name} ${it.address} ${it.votes ? 'voter' : 'learner'} ${stateOf(ensemble, it)}`,
       ),
     ]);
-    if (!own.votes) return withDataPositionNote({ ...listed, stderr }, 'learner');
+    if (!own.votes) return appendDataPositionToOutput({ ...listed, stderr }, 'learner');
     if (ensembleHasLeader(ensemble)) return { ...listed, stderr };
     const lost = {
       ...listed,
       exitCode: EXIT_QUORUM_LOST,
       stderr: `${stderr}holdfast: has no leader, and no voter can read\n`,
     };
-    return withDataPositionNote(lost, 'voter index=1 revision=1');
+    return appendDataPositionToOutput(lost, 'voter index=1 revision=1');
   };
 
   /** Runs `act` only on a voter that can read through a quorum. Other nodes change nothing. */
@@ -155,8 +155,8 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
       act: (
         ensemble: SimulatedEnsemble,
         values: Readonly<Record<string, string>>,
-      ) => ReturnType<DocumentHandler>,
-    ): DocumentHandler =>
+      ) => ReturnType<SimulatedSsmDocumentHandler>,
+    ): SimulatedSsmDocumentHandler =>
     async (machine, values) => {
       const at = await memberAt(machine, values.Path ?? '');
       if ('exitCode' in at || !ensembleHasLeader(at.ensemble) || !at.own.votes)
@@ -200,7 +200,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   });
 
-  const recover: DocumentHandler = async (machine, { Path = '' }) => {
+  const recover: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const at = await memberAt(machine, Path);
     if ('exitCode' in at) return failureResult(EXIT_QUORUM_REFUSED, 'is not a member');
     if (ensembleHasLeader(at.ensemble)) return EMPTY_SUCCESS_RESULT;
@@ -212,7 +212,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   };
 
-  const save: DocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
+  const save: SimulatedSsmDocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
     const at = await memberAt(machine, Path);
     if ('exitCode' in at || !ensembleHasLeader(at.ensemble) || !at.own.votes)
       return failureResult(EXIT_STATE_UNKNOWN, 'cannot read through a quorum');
@@ -222,7 +222,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 
   /** A model holds no data, so every cluster counts as empty. */
-  const renew: DocumentHandler = async (machine, { Path = '' }) => {
+  const renew: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     if ((await parameters.get(`${Path}/cluster`)) === undefined)
       return failureResult(EXIT_QUORUM_REFUSED, 'waits for its cluster to be founded: try again in a minute');
@@ -243,8 +243,8 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     documents: {
       'etcd-look': look,
       'etcd-drain': drain,
-      'etcd-stop': stopDocumentHandler(world),
-      'etcd-leave': leaveDocumentHandler(world),
+      'etcd-stop': simulateMemberStopCommand(world),
+      'etcd-leave': simulateClusterLeaveCommand(world),
       'etcd-tidy': tidy,
       'etcd-recover': recover,
       'etcd-backup': save,

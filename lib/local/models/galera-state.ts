@@ -2,7 +2,7 @@ import type { Instant } from '../../core/base/ids.js';
 import type { SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** Times measured on MariaDB 10.11 with Galera 26.4, in milliseconds. */
-export const GALERA_TIMES = {
+export const SIMULATED_GALERA_DELAYS_MS = {
   bootstrapMs: 600,
   copyMs: 7_000,
   evictMs: 6_200,
@@ -44,7 +44,7 @@ export const updateGaleraMembership = (site: SimulationEnvironment, galera: Gale
     else member.awaySince ??= now;
   }
   const isOut = ({ awaySince }: GaleraMember) =>
-    awaySince !== undefined && now >= awaySince + GALERA_TIMES.evictMs;
+    awaySince !== undefined && now >= awaySince + SIMULATED_GALERA_DELAYS_MS.evictMs;
   if (hasPrimaryComponent(site, galera) && galera.members.length > 1)
     galera.members = galera.members.filter((member) => !isOut(member));
 };

@@ -1,16 +1,16 @@
 import { type CertificateState, certificateWarningLines, setUpCertificates } from './certificates.js';
 import { volumeContainingFolder } from './disks.js';
 import {
-  GALERA_TIMES,
   type GaleraCluster,
   hasPrimaryComponent,
+  SIMULATED_GALERA_DELAYS_MS,
   trueGaleraState,
   updateGaleraMembership,
 } from './galera-state.js';
-import { adoptJoinedCluster } from './joined.js';
+import { registerExistingClusterOnBoot } from './joined.js';
 import {
+  appendDataPositionToOutput,
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_LOST,
   EXIT_QUORUM_REFUSED,
@@ -18,10 +18,10 @@ import {
   failureResult,
   retryBootStep,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
-  withDataPositionNote,
 } from './machine.js';
 
 const JOIN_LIMIT_MS = 900_000;
@@ -59,7 +59,7 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
       (await parameters.create(`${path}/first`, machine.id)) ||
       (await parameters.get(`${path}/first`)) === machine.id;
     if (!isFirst) throw new Error('another one founds the cluster');
-    await site.clock.sleep(GALERA_TIMES.bootstrapMs);
+    await site.clock.sleep(SIMULATED_GALERA_DELAYS_MS.bootstrapMs);
     const id = data[machine.id] ?? site.random.id();
     if (byId(id) === undefined)
       all.push({ id, path, members: [{ instance: machine.id, address: machine.address }] });
@@ -74,7 +74,7 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     if (!hasPrimaryComponent(site, galera) || donor === undefined || galera.copy !== undefined)
       throw new Error('no member to copy from');
     galera.copy = { donor: donor.instance, joiner: machine.id };
-    await site.clock.sleep(GALERA_TIMES.copyMs + site.joinDelayMs());
+    await site.clock.sleep(SIMULATED_GALERA_DELAYS_MS.copyMs + site.joinDelayMs());
     delete galera.copy;
     settle();
     if (!hasPrimaryComponent(site, galera) || !isUnderWay() || !site.isReachable(machine.id))
@@ -105,7 +105,7 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 
   const boot = async (run: BootScriptRun): Promise<void> => {
-    await adoptJoinedCluster(site, run, (old) =>
+    await registerExistingClusterOnBoot(site, run, (old) =>
       all.find(({ members }) =>
         members.some((it) => old.includes(it.address) && site.isReachable(it.instance)),
       ),
@@ -143,16 +143,16 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     site.changed();
   };
 
-  const look: DocumentHandler = async (machine, { Path = '' }) => {
+  const look: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !site.isUp(machine.id)) {
       if (waitsFor(machine))
-        return withDataPositionNote(
+        return appendDataPositionToOutput(
           failureResult(EXIT_QUORUM_LOST, 'no member is healthy; it waits for the data of the others'),
           'voter seqno=1',
         );
       const founded = await site.parameters(machine).get(`${Path}/cluster`);
-      const silent = withDataPositionNote(
+      const silent = appendDataPositionToOutput(
         failureResult(EXIT_STATE_UNKNOWN, 'mariadbd is not running'),
         galera ? 'voter' : 'none',
       );
@@ -175,11 +175,11 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
       ...listed,
       stderr: certificateWarningLines(certified[machine.id]?.caEndsAt, site.clock.now()),
     };
-    return primary ? result : withDataPositionNote(result, 'voter seqno=1');
+    return primary ? result : appendDataPositionToOutput(result, 'voter seqno=1');
   };
 
   /** The server leaves gracefully, which lowers the majority that the others need. */
-  const drain: DocumentHandler = (machine, { Majority = '1' }) => {
+  const drain: SimulatedSsmDocumentHandler = (machine, { Majority = '1' }) => {
     const galera = byId(data[machine.id]);
     const serves = galera !== undefined && site.isUp(machine.id) && isMember(galera, machine.id);
     if (serves && hasPrimaryComponent(site, galera)) {
@@ -195,12 +195,12 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   };
 
-  const recover: DocumentHandler = async (machine, { Path = '' }) => {
+  const recover: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const galera = byId(data[machine.id]) ?? waitsFor(machine);
     if (galera === undefined || !site.isUp(machine.id))
       return failureResult(1, 'cannot create a cluster from this member');
     if (!hasPrimaryComponent(site, galera)) {
-      await site.clock.sleep(GALERA_TIMES.bootstrapAgainMs);
+      await site.clock.sleep(SIMULATED_GALERA_DELAYS_MS.bootstrapAgainMs);
       galera.members = [{ instance: machine.id, address: machine.address }];
       data[machine.id] = galera.id;
       site.changed();
@@ -211,11 +211,11 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   };
 
-  const save: DocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
+  const save: SimulatedSsmDocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !hasPrimaryComponent(site, galera) || !isMember(galera, machine.id))
       return failureResult(EXIT_STATE_UNKNOWN, 'is not in sync with its cluster');
-    await site.clock.sleep(GALERA_TIMES.bootstrapAgainMs);
+    await site.clock.sleep(SIMULATED_GALERA_DELAYS_MS.bootstrapAgainMs);
     return {
       ...EMPTY_SUCCESS_RESULT,
       stdout: `stored 761826 s3://${Bucket}${Path}/${Name}.${galera.id}.tar.gz\n`,
@@ -223,11 +223,11 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 
   /** A model holds no data, so every cluster counts as empty. */
-  const load: DocumentHandler = async (machine) => {
+  const load: SimulatedSsmDocumentHandler = async (machine) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !hasPrimaryComponent(site, galera))
       return failureResult(EXIT_QUORUM_REFUSED, 'is not in sync with its cluster');
-    await site.clock.sleep(GALERA_TIMES.bootstrapAgainMs);
+    await site.clock.sleep(SIMULATED_GALERA_DELAYS_MS.bootstrapAgainMs);
     return EMPTY_SUCCESS_RESULT;
   };
 

@@ -16,7 +16,7 @@ import {
   dataDiskOfBootScript,
   diskFaultAfterGrowth,
   diskFaultAtUsage,
-  diskFaultLines,
+  diskFaultStderrLines,
   diskFaultStopsServer,
 } from './disk-faults.js';
 import { type BootDisk, bootDisks, dataFolderOf } from './disks.js';
@@ -47,7 +47,7 @@ export type ModelledInstance = Pick<
 >;
 
 /** The part of a cloud that simulated machines need. The local cloud or another emulator provides it. */
-export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'keep'> {
+export interface CloudForSimulatedMachines extends Pick<LocalCloud, 'clock' | 'random' | 'keep'> {
   readonly ec2: Partial<Pick<LocalCloud['ec2'], 'onSnapshot' | 'onAttached' | 'onCrash'>> & {
     instances(): readonly ModelledInstance[];
     instance(id: string): ModelledInstance | undefined;
@@ -146,7 +146,7 @@ interface PersistedMachine {
  * restarts.
  */
 export const models = (
-  cloud: MachineCloud,
+  cloud: CloudForSimulatedMachines,
   { faults, timing: changed, say }: SimulatedMachineOptions,
 ): SimulatedMachines => {
   const { clock, ec2 } = cloud;
@@ -467,7 +467,7 @@ export const models = (
       try {
         growDisk(id);
         const output = await answer(machine, values);
-        const notes = document.endsWith('-look') ? diskFaultLines(badDiskOf(id)) : '';
+        const notes = document.endsWith('-look') ? diskFaultStderrLines(badDiskOf(id)) : '';
         const result = {
           ...output,
           stderr: notes + output.stderr + (retrying.has(id) ? CANNOT_INSTALL : ''),

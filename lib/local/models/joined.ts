@@ -3,11 +3,11 @@ import { type EnsembleRegistry, ensembleHasLeader } from './ensembles.js';
 import { majorityOfVoters } from './leadership.js';
 import {
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_REFUSED,
   failureResult,
   retryBootStep,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
 } from './machine.js';
 
@@ -20,7 +20,7 @@ interface Running {
 }
 
 /** Adopts the cluster at `Join` as soon as it is healthy. Does nothing for a group that founds its own. */
-export const adoptJoinedCluster = async (
+export const registerExistingClusterOnBoot = async (
   site: SimulationEnvironment,
   run: BootScriptRun,
   find: (addresses: readonly string[]) => Running | undefined,
@@ -45,8 +45,8 @@ export const adoptJoinedCluster = async (
  * Models the document by which an original member leaves a joined cluster, or a new one whose group is destroyed while original
  * ones remain.
  */
-export const leaveDocumentHandler =
-  (world: EnsembleRegistry): DocumentHandler =>
+export const simulateClusterLeaveCommand =
+  (world: EnsembleRegistry): SimulatedSsmDocumentHandler =>
   (machine, { Leaving = '', Old = '' }) => {
     const old = Old.split(' ');
     const ensemble = old.includes(Leaving) ? world.homeOf(machine.id) : world.at(old);

@@ -4,11 +4,11 @@ import { type EnsembleRegistry, ensembleHasLeader, type SimulatedEnsemble } from
 import { majorityOfVoters } from './leadership.js';
 import {
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_REFUSED,
   failureResult,
   retryBootStep,
+  type SimulatedSsmDocumentHandler,
 } from './machine.js';
 
 interface Return {
@@ -53,8 +53,8 @@ export const rejoinWithInheritedDisk = async (
 };
 
 /** Models the document that stops a member, which stays in the member list. */
-export const stopDocumentHandler =
-  (world: EnsembleRegistry): DocumentHandler =>
+export const simulateMemberStopCommand =
+  (world: EnsembleRegistry): SimulatedSsmDocumentHandler =>
   (machine, { Least = '1' }) => {
     const ensemble = world.homeOf(machine.id);
     const disk = world.diskOf(machine.id);

@@ -7,7 +7,6 @@ import {
 } from './ensembles.js';
 import {
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_LOST,
   EXIT_QUORUM_REFUSED,
@@ -15,6 +14,7 @@ import {
   failureResult,
   retryBootStep,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
@@ -134,8 +134,8 @@ export const kubernetesModel = (site: SimulationEnvironment): SoftwareModel => {
         ensemble: SimulatedEnsemble,
         machine: SimulatedMachine,
         values: Readonly<Record<string, string>>,
-      ) => ReturnType<DocumentHandler>,
-    ): DocumentHandler =>
+      ) => ReturnType<SimulatedSsmDocumentHandler>,
+    ): SimulatedSsmDocumentHandler =>
     async (machine, values) => {
       settle();
       const ensemble = world.homeOf(machine.id);

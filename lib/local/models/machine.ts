@@ -52,7 +52,7 @@ export interface BootScriptRun {
 }
 
 /** Simulates one SSM document on a machine whose software runs. */
-export type DocumentHandler = (
+export type SimulatedSsmDocumentHandler = (
   machine: SimulatedMachine,
   values: Readonly<Record<string, string>>,
 ) => NodeCommandResult | Promise<NodeCommandResult>;
@@ -61,7 +61,7 @@ export type DocumentHandler = (
 export interface SoftwareModel {
   /** The flavors whose boot scripts the model runs. Its state is persisted under the first name. */
   readonly flavors: readonly [string, ...string[]];
-  readonly documents: Readonly<Record<string, DocumentHandler>>;
+  readonly documents: Readonly<Record<string, SimulatedSsmDocumentHandler>>;
   /** Runs a boot script, on the clock; again when the machine boots again. */
   boot(boot: BootScriptRun): Promise<void>;
   /** Called whenever a machine goes up or down, or its reachability changes. */
@@ -102,7 +102,7 @@ export const failureResult = (exitCode: number, why: string): NodeCommandResult 
 });
 
 /** Adds the note by which a member without a quorum describes its data. Models hold no data, so all voters have the same position. */
-export const withDataPositionNote = (result: NodeCommandResult, note: string): NodeCommandResult => ({
+export const appendDataPositionToOutput = (result: NodeCommandResult, note: string): NodeCommandResult => ({
   ...result,
   stderr: `holdfast: data ${note}\n${result.stderr}`,
 });

@@ -1,10 +1,10 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { InitRun, PrintedMemberList } from './cluster.js';
 import {
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_STATE_UNKNOWN,
   failureResult,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
 } from './machine.js';
@@ -92,7 +92,7 @@ export const postgresModel = (
     return { ...list, Members, Disks: [DISK], Unapplied: [] };
   };
 
-  const prove: DocumentHandler = async ({ id }, { Bucket = '', Keep = 'all', BaseSeconds }) => {
+  const prove: SimulatedSsmDocumentHandler = async ({ id }, { Bucket = '', Keep = 'all', BaseSeconds }) => {
     if (settingsOf(id)?.Bucket !== Bucket)
       return failureResult(
         EXIT_STATE_UNKNOWN,

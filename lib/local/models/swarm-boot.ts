@@ -1,5 +1,5 @@
 import { type BootScriptRun, retryBootStep, type SoftwareModel } from './machine.js';
-import { SWARM_TIMES, type SwarmModelRole } from './swarm-state.js';
+import { SIMULATED_SWARM_DELAYS_MS, type SwarmModelRole } from './swarm-state.js';
 import type { SwarmRegistry } from './swarm-world.js';
 
 /** The boot script gives up after ten minutes. */
@@ -17,7 +17,7 @@ export const swarmBootModel = (world: SwarmRegistry): SoftwareModel['boot'] => {
     if (!isFirst) throw new Error('another manager founds the swarm');
     let swarm = world.homeOf(machine.id)?.swarm;
     if (swarm === undefined) {
-      await site.clock.sleep(SWARM_TIMES.initMs);
+      await site.clock.sleep(SIMULATED_SWARM_DELAYS_MS.initMs);
       swarm = world.found(machine);
     }
     await parameters.put(`${path}/manager-token`, swarm.tokens.manager);
@@ -43,7 +43,7 @@ export const swarmBootModel = (world: SwarmRegistry): SoftwareModel['boot'] => {
       .map((manager) => world.homeOf(manager)?.swarm)
       .find((it) => it?.id === id);
     if (swarm === undefined) throw new Error('no manager answers');
-    await site.clock.sleep(SWARM_TIMES.joinMs[role] + site.joinDelayMs());
+    await site.clock.sleep(SIMULATED_SWARM_DELAYS_MS.joinMs[role] + site.joinDelayMs());
     world.settle();
     if (swarm.leadership.kind !== 'leads') throw new Error('the swarm does not have a leader');
     if (token !== swarm.tokens[role]) throw new Error('a valid join token is necessary to join this cluster');
@@ -55,7 +55,7 @@ export const swarmBootModel = (world: SwarmRegistry): SoftwareModel['boot'] => {
     const { machine, software } = boot;
     const { Path: path = '', Heartbeat: heartbeat = '' } = software.settings;
     const role: SwarmModelRole = software.flavor === 'swarm/manager' ? 'manager' : 'worker';
-    await site.clock.sleep(SWARM_TIMES.engineMs);
+    await site.clock.sleep(SIMULATED_SWARM_DELAYS_MS.engineMs);
     if (world.isDone(machine.id)) return;
     await retryBootStep(site, boot, JOIN_LIMIT_MS, async () => {
       const id = await site.parameters(machine).get(`${path}/cluster`);

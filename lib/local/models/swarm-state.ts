@@ -3,7 +3,7 @@ import { type ElectionTimes, nextLeadership, type SimulatedLeadership } from './
 import type { MachineLossKind, SimulationEnvironment, TrueClusterState } from './machine.js';
 
 /** Times measured on dockerd 20.10.24 with its default heartbeat of 5 s: medians of a few runs, in milliseconds. */
-export const SWARM_TIMES = {
+export const SIMULATED_SWARM_DELAYS_MS = {
   engineMs: 600,
   initMs: 670,
   joinMs: { manager: 580, worker: 120 },
@@ -49,14 +49,14 @@ export const updateSwarmLeadership = (site: SimulationEnvironment, swarm: Simula
     const there = decides ? site.isUp(node.instance) : site.isReachable(node.instance);
     if (there === node.contact.there) continue;
     node.contact = there
-      ? { there, since: now + SWARM_TIMES.readyAgainMs }
+      ? { there, since: now + SIMULATED_SWARM_DELAYS_MS.readyAgainMs }
       : { there, since: now, loss: site.lossOf(node.instance) };
   }
   swarm.leadership = nextLeadership(
     swarm.leadership,
     swarmManagersOf(swarm).map(({ id, contact }) => ({ name: id, reachable: contact.there })),
     now,
-    SWARM_TIMES.election,
+    SIMULATED_SWARM_DELAYS_MS.election,
   );
 };
 
@@ -73,7 +73,9 @@ export const swarmNodeStatus = (
   now: Instant,
 ): 'ready' | 'down' | 'unknown' => {
   if (contact.there) return now < contact.since ? 'down' : 'ready';
-  const downMs = (SWARM_TIMES.downMs[contact.loss ?? 'gone'] * heartbeatMs) / SWARM_TIMES.heartbeatMs;
+  const downMs =
+    (SIMULATED_SWARM_DELAYS_MS.downMs[contact.loss ?? 'gone'] * heartbeatMs) /
+    SIMULATED_SWARM_DELAYS_MS.heartbeatMs;
   if (leadership.since <= contact.since) return now < contact.since + downMs ? 'ready' : 'down';
   return now < leadership.since + downMs ? 'unknown' : 'down';
 };
@@ -85,7 +87,9 @@ export const swarmManagerStatus = (
 ): 'leader' | 'reachable' | 'unreachable' | '-' => {
   if (role === 'worker') return '-';
   if (leadership.kind === 'leads' && leadership.leader === id) return 'leader';
-  return contact.there || now < contact.since + SWARM_TIMES.unreachableMs ? 'reachable' : 'unreachable';
+  return contact.there || now < contact.since + SIMULATED_SWARM_DELAYS_MS.unreachableMs
+    ? 'reachable'
+    : 'unreachable';
 };
 
 export const trueSwarmState = (swarm: SimulatedSwarm): TrueClusterState => ({

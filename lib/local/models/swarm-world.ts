@@ -2,9 +2,9 @@ import type { SimulatedMachine, SimulationEnvironment } from './machine.js';
 import {
   newDockerId,
   newJoinTokens,
+  SIMULATED_SWARM_DELAYS_MS,
   type SimulatedSwarm,
   type SimulatedSwarmNode,
-  SWARM_TIMES,
   type SwarmModelRole,
   swarmManagersOf,
   updateSwarmLeadership,
@@ -77,7 +77,7 @@ export const swarmRegistry = (site: SimulationEnvironment): SwarmRegistry => {
           },
         ],
         leadership: { kind: 'leads', leader: node, since: now },
-        heartbeatMs: SWARM_TIMES.heartbeatMs,
+        heartbeatMs: SIMULATED_SWARM_DELAYS_MS.heartbeatMs,
       };
       swarms.push(swarm);
       changed();

@@ -1,22 +1,22 @@
 import {
-  type DocumentHandler,
+  appendDataPositionToOutput,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_LOST,
   EXIT_QUORUM_REFUSED,
   EXIT_STATE_UNKNOWN,
   failureResult,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
-  withDataPositionNote,
 } from './machine.js';
 import { swarmBootModel } from './swarm-boot.js';
 import {
   newJoinTokens,
+  SIMULATED_SWARM_DELAYS_MS,
   type SimulatedSwarm,
   type SimulatedSwarmNode,
-  SWARM_TIMES,
   swarmManagerStatus,
   swarmManagersOf,
   swarmNodeStatus,
@@ -39,8 +39,8 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
         swarm: SimulatedSwarm,
         machine: SimulatedMachine,
         values: Values,
-      ) => ReturnType<DocumentHandler>,
-    ): DocumentHandler =>
+      ) => ReturnType<SimulatedSsmDocumentHandler>,
+    ): SimulatedSsmDocumentHandler =>
     async (machine, values) => {
       const { Path = '' } = values;
       const parameters = site.parameters(machine);
@@ -55,7 +55,7 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
       const { swarm } = home;
       if (swarm.id !== id) return failureResult(EXIT_STATE_UNKNOWN, `belongs to another swarm: ${swarm.id}`);
       if (swarm.leadership.kind !== 'leads') {
-        await site.clock.sleep(SWARM_TIMES.leaderlessCallMs);
+        await site.clock.sleep(SIMULATED_SWARM_DELAYS_MS.leaderlessCallMs);
         world.settle();
       }
       if (swarm.leadership.kind === 'electing')
@@ -64,12 +64,12 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
         const managers = swarmManagersOf(swarm);
         const reached = managers.filter(({ contact }) => contact.there).length;
         const why = `the swarm has no leader: ${reached} of ${managers.length} managers can be reached`;
-        return withDataPositionNote(failureResult(EXIT_QUORUM_LOST, why), 'voter');
+        return appendDataPositionToOutput(failureResult(EXIT_QUORUM_LOST, why), 'voter');
       }
       return answer(swarm, machine, values);
     };
 
-  const look: DocumentHandler = async (machine, values) => {
+  const look: SimulatedSsmDocumentHandler = async (machine, values) => {
     const result = await list(machine, values);
     return site.isUp(machine.id)
       ? result
@@ -109,7 +109,7 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
       if (before !== undefined) return failureResult(EXIT_QUORUM_REFUSED, before);
       const { availability } = node;
       node.availability = 'drain';
-      if (node.contact.there) await site.clock.sleep(SWARM_TIMES.drainMs);
+      if (node.contact.there) await site.clock.sleep(SIMULATED_SWARM_DELAYS_MS.drainMs);
       world.settle();
       const after = isManager ? needs(swarm, node) : undefined;
       if (after !== undefined) {
@@ -153,7 +153,7 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 
   /** Creates a swarm with one manager, which keeps the old ID and node list. */
-  const recover: DocumentHandler = async (machine, { Path = '' }) => {
+  const recover: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     const id = await parameters.get(`${Path}/cluster`);
     const home = site.isUp(machine.id) ? world.homeOf(machine.id) : undefined;

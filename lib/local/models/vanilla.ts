@@ -1,6 +1,6 @@
 import {
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
@@ -23,7 +23,7 @@ interface Failing {
 export const vanillaModel = (site: SimulationEnvironment): SoftwareModel => {
   let failing: Record<string, Failing> = {};
 
-  const look: DocumentHandler = ({ id }, { Kind, Port, Text, Interval, Threshold }) => {
+  const look: SimulatedSsmDocumentHandler = ({ id }, { Kind, Port, Text, Interval, Threshold }) => {
     const check = [Kind, Port, Text, Interval, Threshold].join(' ');
     const before = (failing[id]?.check ?? check) === check ? failing[id] : undefined;
     const { failures, at, passedIn }: Failing = before ?? { failures: 0, at: 0 };
@@ -43,7 +43,7 @@ export const vanillaModel = (site: SimulationEnvironment): SoftwareModel => {
     return successResult([`check ${verdict} ${next.failures} no answer to the ${Kind} check`]);
   };
 
-  const firstBoot: DocumentHandler = ({ id }) => {
+  const firstBoot: SimulatedSsmDocumentHandler = ({ id }) => {
     const script = site.hasBootFailed(id) ? 'failed' : site.isInstalled(id) ? 'succeeded' : 'running';
     return successResult([`boot ${script} 0 ${Number(site.bootsOf(id) > 1)}`]);
   };

@@ -6,22 +6,22 @@ import {
   isEnsembleLeader,
   type SimulatedEnsemble,
 } from './ensembles.js';
-import { adoptJoinedCluster, leaveDocumentHandler } from './joined.js';
-import { rejoinWithInheritedDisk, stopDocumentHandler } from './kept-members.js';
+import { registerExistingClusterOnBoot, simulateClusterLeaveCommand } from './joined.js';
+import { rejoinWithInheritedDisk, simulateMemberStopCommand } from './kept-members.js';
 import { type ElectionTimes, majorityOfVoters } from './leadership.js';
 import {
+  appendDataPositionToOutput,
   type BootScriptRun,
-  type DocumentHandler,
   EMPTY_SUCCESS_RESULT,
   EXIT_QUORUM_REFUSED,
   EXIT_STATE_UNKNOWN,
   failureResult,
   retryBootStep,
   type SimulatedMachine,
+  type SimulatedSsmDocumentHandler,
   type SimulationEnvironment,
   type SoftwareModel,
   successResult,
-  withDataPositionNote,
 } from './machine.js';
 
 /**
@@ -117,7 +117,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
   const boot = async (run: BootScriptRun): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', Addresses = '', DataDir = '' } = software.settings;
-    await adoptJoinedCluster(site, run, (old) => {
+    await registerExistingClusterOnBoot(site, run, (old) => {
       const running = world.at(old);
       return running && { id: running.id, ids: running.members };
     });
@@ -162,10 +162,10 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
   const seenAs = (ensemble: SimulatedEnsemble, { instance, name, votes }: EnsembleMember) =>
     site.isReachable(instance) && !world.diskOf(instance)?.stopped ? modeOf(ensemble, name, votes) : 'none';
 
-  const look: DocumentHandler = (machine, { Path }) => {
+  const look: SimulatedSsmDocumentHandler = (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (server === undefined)
-      return withDataPositionNote(
+      return appendDataPositionToOutput(
         failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble yet'),
         'none',
       );
@@ -182,7 +182,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
         : []),
     ]);
     const result = { ...listed, stderr: certificateWarningLines(disk.caEndsAt, site.clock.now()) };
-    return serves ? result : withDataPositionNote(result, disk.done ? 'voter' : 'learner');
+    return serves ? result : appendDataPositionToOutput(result, disk.done ? 'voter' : 'learner');
   };
 
   const serving = ({ members }: SimulatedEnsemble, without: EnsembleMember): readonly [number, number] => {
@@ -190,7 +190,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     return [voters.filter(({ instance }) => site.isReachable(instance)).length, voters.length];
   };
 
-  const drain: DocumentHandler = async (machine, { Path, Address, Members = '0' }) => {
+  const drain: SimulatedSsmDocumentHandler = async (machine, { Path, Address, Members = '0' }) => {
     const server = serverOn(machine, Path);
     if (server === undefined)
       return failureResult(EXIT_QUORUM_REFUSED, 'not set up as a member of this ensemble');
@@ -210,7 +210,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     return attempt(() => world.remove(ensemble, leaving));
   };
 
-  const tidy: DocumentHandler = async (machine, { Path, Servers = '' }) => {
+  const tidy: SimulatedSsmDocumentHandler = async (machine, { Path, Servers = '' }) => {
     const server = serverOn(machine, Path);
     if (server === undefined)
       return failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble');
@@ -225,7 +225,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   };
 
-  const recover: DocumentHandler = async (machine, { Path = '' }) => {
+  const recover: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const server = serverOn(machine, Path);
     if (server === undefined)
       return failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble');
@@ -241,7 +241,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     return EMPTY_SUCCESS_RESULT;
   };
 
-  const save: DocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
+  const save: SimulatedSsmDocumentHandler = async (machine, { Path = '', Bucket = '', Name = '' }) => {
     const server = serverOn(machine, Path);
     if (!server?.serves) return failureResult(EXIT_STATE_UNKNOWN, 'is not a healthy voting member');
     await site.clock.sleep(TIMES.startMs);
@@ -252,7 +252,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
   };
 
   /** A model holds no data, so every ensemble counts as empty. */
-  const renew: DocumentHandler = async (machine, { Path }) => {
+  const renew: SimulatedSsmDocumentHandler = async (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (!server?.serves) return failureResult(EXIT_QUORUM_REFUSED, 'is not serving requests');
     await site.clock.sleep(TIMES.startMs);
@@ -265,8 +265,8 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     documents: {
       'zookeeper-look': look,
       'zookeeper-drain': drain,
-      'zookeeper-stop': stopDocumentHandler(world),
-      'zookeeper-leave': leaveDocumentHandler(world),
+      'zookeeper-stop': simulateMemberStopCommand(world),
+      'zookeeper-leave': simulateClusterLeaveCommand(world),
       'zookeeper-tidy': tidy,
       'zookeeper-recover': recover,
       'zookeeper-backup': save,

@@ -41,7 +41,7 @@ export interface InstanceMetadata {
 }
 
 /** Replaces the instance's keys if they are due, and drops those that have expired. */
-export const withRotatedCredentials = (instance: InstanceMetadata, now: number): InstanceMetadata => {
+export const rotateCredentialsIfDue = (instance: InstanceMetadata, now: number): InstanceMetadata => {
   const all = [instance.keys, ...(instance.earlierKeys ?? [])];
   const keys = now - instance.keys.issuedAt < KEYS_CHANGE_MS ? instance.keys : newRoleCredentials(now);
   const earlierKeys = all.filter((it) => it !== keys && now - it.issuedAt < KEYS_LAST_MS);

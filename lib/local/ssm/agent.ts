@@ -75,7 +75,7 @@ export const agentFailureResult = (report: AgentFailureMode): NodeCommandResult 
 });
 
 /** Appends the line that the agent adds to the stderr of a script that ran and failed. */
-export const withAgentFailureLine = (result: NodeCommandResult): NodeCommandResult =>
+export const appendAgentFailureToStderr = (result: NodeCommandResult): NodeCommandResult =>
   result.exitCode === 0 || result.timedOut || result.agentMessage !== undefined
     ? result
     : { ...result, stderr: `${result.stderr}failed to run commands: exit status ${result.exitCode}` };

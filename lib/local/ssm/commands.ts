@@ -14,11 +14,11 @@ import type { RandomSource } from '../../ports/random.js';
 import { type ChangeLogOpener, persistentMap } from '../disk/kept-map.js';
 import type { LocalClock } from '../time/clock.js';
 import {
+  appendAgentFailureToStderr,
   combinedAgentOutput,
   type NodeCommandResult,
   truncateAgentOutput,
   whyAgentRefusesDocument,
-  withAgentFailureLine,
 } from './agent.js';
 import type { LocalSsmDocuments } from './documents.js';
 
@@ -171,11 +171,11 @@ export function localRunCommand(world: {
             },
           });
         if (result.timedOut) end('TimedOut', { ...result, exitCode: -1 }, 'Execution Timed Out');
-        else end(result.exitCode === 0 ? 'Success' : 'Failed', withAgentFailureLine(result));
+        else end(result.exitCode === 0 ? 'Success' : 'Failed', appendAgentFailureToStderr(result));
       } catch (error) {
         end(
           'Failed',
-          withAgentFailureLine({
+          appendAgentFailureToStderr({
             exitCode: 1,
             stdout: '',
             stderr: error instanceof Error ? error.message : String(error),

@@ -1,7 +1,7 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 
 /** Returns a document as the template deploys it: a script that writes secrets starts with their key. */
-export const withSecretsKey = (document: NodeDocument, keyArn: string): NodeDocument =>
+export const prependKmsKeyToDocumentScript = (document: NodeDocument, keyArn: string): NodeDocument =>
   document.script.includes('SecretsKey')
     ? { ...document, script: `SecretsKey='${keyArn}'\n${document.script}` }
     : document;

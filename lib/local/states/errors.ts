@@ -10,15 +10,15 @@ import {
 
 const refusal = (message: string) => ({ message, $metadata: { httpStatusCode: 400 } });
 
-export const executionAlreadyExists = (arn: string): Error =>
+export const executionAlreadyExistsError = (arn: string): Error =>
   new ExecutionAlreadyExists(refusal(`Execution Already Exists: '${arn}'`));
-export const executionDoesNotExist = (arn: string): Error =>
+export const executionDoesNotExistError = (arn: string): Error =>
   new ExecutionDoesNotExist(refusal(`Execution Does Not Exist: '${arn}'`));
-export const stateMachineDoesNotExist = (arn: string): Error =>
+export const stateMachineDoesNotExistError = (arn: string): Error =>
   new StateMachineDoesNotExist(refusal(`State Machine Does Not Exist: '${arn}'`));
 export const invalidArnError = (arn: string): Error => new InvalidArn(refusal(`Invalid Arn: '${arn}'`));
 export const invalidNameError = (name: string): Error => new InvalidName(refusal(`Invalid Name: '${name}'`));
 export const invalidTokenError = (token: string): Error =>
   new InvalidToken(refusal(`Invalid Token: '${token}'`));
-export const invalidExecutionInput = (problem: string): Error =>
+export const invalidExecutionInputError = (problem: string): Error =>
   new InvalidExecutionInput(refusal(`Invalid State Machine Execution Input: '${problem}'`));

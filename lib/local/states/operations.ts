@@ -8,13 +8,13 @@ import type {
 import type { OperationHandlers } from '../operations.js';
 import { localArnOf } from '../place.js';
 import {
-  executionAlreadyExists,
-  executionDoesNotExist,
+  executionAlreadyExistsError,
+  executionDoesNotExistError,
   invalidArnError,
-  invalidExecutionInput,
+  invalidExecutionInputError,
   invalidNameError,
   invalidTokenError,
-  stateMachineDoesNotExist,
+  stateMachineDoesNotExistError,
 } from './errors.js';
 import type { LocalExecution, LocalStateMachine, RunningExecution } from './execution.js';
 import type { ExecutionStore } from './executions.js';
@@ -39,13 +39,13 @@ export function stepFunctionsOperations(books: StepFunctionsBackend): OperationH
   const machineOf = (arn: string | undefined): LocalStateMachine => {
     if (!arn?.startsWith('arn:aws:states:')) throw invalidArnError(arn ?? '');
     const found = books.machine(arn);
-    if (!found) throw stateMachineDoesNotExist(arn);
+    if (!found) throw stateMachineDoesNotExistError(arn);
     return found;
   };
   const executionOf = (arn: string | undefined): LocalExecution => {
     if (!arn?.startsWith('arn:aws:states:')) throw invalidArnError(arn ?? '');
     const found = books.executions.find(arn);
-    if (!found) throw executionDoesNotExist(arn);
+    if (!found) throw executionDoesNotExistError(arn);
     return found;
   };
   /** One page of items. The token is the index at which the next page starts. */
@@ -66,7 +66,7 @@ export function stepFunctionsOperations(books: StepFunctionsBackend): OperationH
       checkInput(given);
       const arn = localArnOf('states', `execution:${machine.name}:${name}`);
       const known = books.executions.find(arn);
-      if (known && (known.end || known.started.input !== given)) throw executionAlreadyExists(arn);
+      if (known && (known.end || known.started.input !== given)) throw executionAlreadyExistsError(arn);
       const { started } = known ?? books.start(machine, name, given);
       return { executionArn: started.arn, startDate: new Date(started.startedAt) };
     },
@@ -115,11 +115,11 @@ const listed = ({ started, end }: LocalExecution) => ({
 
 function checkInput(text: string): void {
   if (Buffer.byteLength(text) > MAX_EXECUTION_INPUT_BYTES) {
-    throw invalidExecutionInput(`more than ${MAX_EXECUTION_INPUT_BYTES} bytes`);
+    throw invalidExecutionInputError(`more than ${MAX_EXECUTION_INPUT_BYTES} bytes`);
   }
   try {
     JSON.parse(text);
   } catch (error) {
-    throw invalidExecutionInput(String(error));
+    throw invalidExecutionInputError(String(error));
   }
 }

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import {
   type InstanceCapabilities,
-  isReadsAlias,
+  isInvokedThroughReadOnlyAlias,
   type ProvisionResult,
   type RunAnswer,
 } from '../../core/spec/instance-rpc.js';
@@ -63,7 +63,7 @@ const DELIVERY_SECONDS = 60;
 const isReadOnly = (context: object | undefined): boolean =>
   context !== undefined &&
   'invokedFunctionArn' in context &&
-  isReadsAlias(String(context.invokedFunctionArn));
+  isInvokedThroughReadOnlyAlias(String(context.invokedFunctionArn));
 
 async function answer<Properties>(
   definition: InstancesDefinition<Properties>,

@@ -11,7 +11,7 @@ import { type GuestAgent, guestAgent } from '../guest/guest-agent.js';
 import { guestCommandRunner } from '../guest/guest-commands.js';
 import type { GuestExec } from '../guest/guest-process.js';
 import {
-  GUEST_PROVIDER_PROMISES,
+  LOCAL_PROVIDER_GUARANTEES,
   type LocalProvider,
   type LocalProviderDependencies,
   localCloudIdOf,
@@ -130,7 +130,7 @@ export function dockerProvider(parts: LocalProviderDependencies): LocalProvider 
   };
 
   const handler = instances<unknown>({
-    promises: { ...GUEST_PROVIDER_PROMISES, provisionSeconds: 120 },
+    promises: { ...LOCAL_PROVIDER_GUARANTEES, provisionSeconds: 120 },
     validate: async ({ properties, allocation }) => {
       const parsed = dockerSchema.safeParse(properties);
       if (!parsed.success) return zodErrorMessages(parsed.error);

@@ -6,7 +6,7 @@ import { instances, ProviderError, type ProvisionRequest } from '../../plugin/in
 import { ipv4LogicalIds, newNetworkMistakes } from '../addresses.js';
 import { guestCommandRunner } from '../guest/guest-commands.js';
 import {
-  GUEST_PROVIDER_PROMISES,
+  LOCAL_PROVIDER_GUARANTEES,
   type LocalProvider,
   type LocalProviderDependencies,
   localCloudIdOf,
@@ -88,7 +88,7 @@ export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMIN
 
   const handler = instances<unknown>({
     // VMs start one at a time, so this time includes the last one's wait for the others.
-    promises: { ...GUEST_PROVIDER_PROMISES, provisionSeconds: 3_600 },
+    promises: { ...LOCAL_PROVIDER_GUARANTEES, provisionSeconds: 3_600 },
     validate: ({ properties, allocation }) => {
       const parsed = vagrantSchema.safeParse(properties);
       if (!parsed.success) return zodErrorMessages(parsed.error);

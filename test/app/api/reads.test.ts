@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { configHash, groupId, specHash } from '../../../lib/core/base/ids.js';
 import { newGroup } from '../../../lib/core/group/new-group.js';
-import { isStatusSettled } from '../../../lib/core/state/group-state.js';
+import { isStatusCurrent } from '../../../lib/core/state/group-state.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 
@@ -18,14 +18,14 @@ describe('the status of the last pass', () => {
   const rest = { ...group, seen: group.wake, status: { ...group.status, revision: 3 } };
 
   it('is current while no wake is pending, no order is open and the revision is unchanged', () => {
-    expect(isStatusSettled(rest, 0)).toBe(true);
-    expect(isStatusSettled({ ...rest, wake: rest.wake + 1 }, 0)).toBe(false);
-    expect(isStatusSettled(rest, 1)).toBe(false);
-    expect(isStatusSettled({ ...rest, revision: 4 }, 0)).toBe(false);
+    expect(isStatusCurrent(rest, 0)).toBe(true);
+    expect(isStatusCurrent({ ...rest, wake: rest.wake + 1 }, 0)).toBe(false);
+    expect(isStatusCurrent(rest, 1)).toBe(false);
+    expect(isStatusCurrent({ ...rest, revision: 4 }, 0)).toBe(false);
   });
 
   it('is trusted for a group that the previous release wrote', () => {
-    expect(isStatusSettled({ ...rest, status: group.status }, 0)).toBe(true);
+    expect(isStatusCurrent({ ...rest, status: group.status }, 0)).toBe(true);
   });
 });
 

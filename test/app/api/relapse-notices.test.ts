@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { repeatedDivergenceNotices } from '../../../lib/app/api/relapse-notices.js';
-import { relapsingSince } from '../../../lib/core/state/relapse.js';
+import { intermittentDivergenceSince } from '../../../lib/core/state/relapse.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { sampleGroup } from '../../contract/sample-group.js';
 
@@ -15,13 +15,13 @@ it.each([
     const [ended, again] = [300_000, (300 + pause) * 1000];
     const paused = {
       divergentUntil: ended,
-      relapsingSince: relapsingSince({ divergentSince: 0 }, false, ended),
+      relapsingSince: intermittentDivergenceSince({ divergentSince: 0 }, false, ended),
     };
     const group = sampleGroup();
     const status = {
       ...group.status,
       divergentSince: again,
-      relapsingSince: relapsingSince(paused, true, again),
+      relapsingSince: intermittentDivergenceSince(paused, true, again),
     };
     const clock = virtualClock(at * 1000);
     expect(await repeatedDivergenceNotices({ clock }, [{ ...group, status, openOrders: 0 }])).toHaveLength(

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { requireRollbackTarget } from '../../../lib/app/api/revision-before.js';
 import { configHash, specHash } from '../../../lib/core/base/ids.js';
 import type { CommittedRevision, GroupRecord } from '../../../lib/core/group/group-record.js';
-import { historyWithRevision } from '../../../lib/core/revision/history.js';
+import { prependRevisionToHistory } from '../../../lib/core/revision/history.js';
 import { groupOf, NOON } from '../../support/planner/planner-samples.js';
 
 /** A history such as `A B A:rollback`, oldest first; the numbers count from 1. */
@@ -18,7 +18,7 @@ const grouped = (said: string, finished: readonly number[], more: Partial<GroupR
       at: NOON,
       origin,
     };
-    history = historyWithRevision({ history }, entry);
+    history = prependRevisionToHistory({ history }, entry);
   }
   const [last] = history;
   if (last === undefined) throw new Error('no history');

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { withTemplateVersion } from '../../../lib/local/ec2/add-to-world.js';
+import { addLaunchTemplateVersion } from '../../../lib/local/ec2/add-to-world.js';
 import { INSTANCE_TYPES } from '../../../lib/local/ec2/instance-types.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { spreadCattle } from '../../support/scenario/scenario-specs.js';
@@ -33,7 +33,7 @@ it('refuses the name of a security group beside a subnet, and names the Spot mar
 it('warns of stop protection, also in a launch template', async () => {
   expect(await plan({ run: { DisableApiStop: true } })).toContain('DisableApiStop: EC2 then also refuses');
   plane.cloud.ec2.changeWorld((world) =>
-    withTemplateVersion(world, { name: 'safe' }, { DisableApiStop: true }),
+    addLaunchTemplateVersion(world, { name: 'safe' }, { DisableApiStop: true }),
   );
   expect(await plan({ run: { LaunchTemplate: { LaunchTemplateName: 'safe' } } })).toContain(
     'version 1 sets DisableApiStop',

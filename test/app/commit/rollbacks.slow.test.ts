@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { finishInterruptedCommit } from '../../../lib/app/commit/finish-commit.js';
 import { documentReader } from '../../../lib/config/document-reader.js';
-import { fallbackLimitOf } from '../../../lib/core/revision/fallback-limit.js';
+import { maxInstancesOfSteadyRevision } from '../../../lib/core/revision/fallback-limit.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 import { call } from '../../support/direct-api.js';
@@ -138,8 +138,8 @@ it.each(['shop', 'admin'])(
     await commit(as('shop', 'ami-0c'));
     for (let count = 0; count < 10; count += 1) await scale(3 - (count % 2));
     const group = await record();
-    expect(fallbackLimitOf(group)).toBe(profile === 'shop' ? undefined : 0);
-    expect(fallbackLimitOf({ ...group, steady })).toBe(1);
+    expect(maxInstancesOfSteadyRevision(group)).toBe(profile === 'shop' ? undefined : 0);
+    expect(maxInstancesOfSteadyRevision({ ...group, steady })).toBe(1);
     expect(group.history.slice(-2)).toMatchObject([{ number: 2 }, { number: 1 }]);
   },
 );
@@ -168,7 +168,7 @@ describe('a revision of others that may become the steady one', () => {
     const { steady, intent } = await record();
     await run(({ store }) => store.command(ID, { steady: withdrawn }, { intent }));
     await scale(3);
-    expect(fallbackLimitOf({ ...(await record()), steady })).toBe(0);
+    expect(maxInstancesOfSteadyRevision({ ...(await record()), steady })).toBe(0);
     await expect(tag()).rejects.toThrow('while revision 3 can launch with the profile');
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { callPacer } from '../../../lib/app/health/call-pacer.js';
+import { createCallPacer } from '../../../lib/app/health/call-pacer.js';
 import { ThrottledError } from '../../../lib/core/base/errors.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 
 /** Makes `count` calls to a service with a burst of two seconds, and without the SDK's retries. */
 const play = async (count: number, perSecond: number, broken?: number) => {
   const clock = virtualClock(0);
-  const paced = callPacer(clock, { pauseMs: 1_000, retryUntil: 35_000, until: 35_000 });
+  const paced = createCallPacer(clock, { pauseMs: 1_000, retryUntil: 35_000, until: 35_000 });
   const served: number[] = [];
   let [tokens, filledAt, throttled] = [2 * perSecond, 0, 0];
   const call = async (index: number) => {
@@ -29,7 +29,7 @@ const play = async (count: number, perSecond: number, broken?: number) => {
   return ended;
 };
 
-describe('callPacer', () => {
+describe('createCallPacer', () => {
   it('does not wait while nothing is throttled, and leaves another error to its caller', async () => {
     expect(await play(200, 1_000, 7)).toMatchObject({
       seconds: 0,

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { lateAnswerReader } from '../../../lib/app/health/late-answers.js';
+import { createLateHealthResultReader } from '../../../lib/app/health/late-answers.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
-import type { NodeAnswer, NodeShell } from '../../../lib/ports/node-shell.js';
+import type { CommandStatusOnNode, NodeShell } from '../../../lib/ports/node-shell.js';
 import { memoryGroupStore } from '../../support/memory-store.js';
 import { healthy, NOON, revisionOf } from '../../support/planner/planner-samples.js';
 
 const SLOW = instanceId('i-slow');
-const DONE: NodeAnswer = { kind: 'done', output: { exitCode: 0, stdout: '', stderr: '' } };
+const DONE: CommandStatusOnNode = { kind: 'done', output: { exitCode: 0, stdout: '', stderr: '' } };
 const LOOK = { document: 'look', parameters: {}, timeoutSeconds: 60 };
 
 /** What a second check knows about a node that was too slow for the first. */
@@ -22,7 +22,7 @@ const second = async ({ seconds = 40, isQuorum = false, changed = '', occasion =
   };
   const records = [SLOW, 'i-peer'].map((id) => healthy(id, id === changed ? { healthSince: NOON + 1 } : {}));
   const check = (command: string, why: string) =>
-    lateAnswerReader(runtime, revision, records, why)(
+    createLateHealthResultReader(runtime, revision, records, why)(
       shell,
       LOOK,
       [{ command, targets: [SLOW] }],

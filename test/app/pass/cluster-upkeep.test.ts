@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../../lambdas/runtime.js';
-import { handleUnfoundedCluster } from '../../../lib/app/pass/cluster/cluster-place.js';
-import { leaveClusterParameters } from '../../../lib/app/pass/cluster/leave-cluster.js';
-import { removeTerminatedFromList } from '../../../lib/app/pass/cluster/tidy-cluster.js';
-import { pollDrains } from '../../../lib/app/pass/drain/drain.js';
+import { handleNotYetCreatedCluster } from '../../../lib/app/pass/cluster/cluster-place.js';
+import { cleanUpClusterParameters } from '../../../lib/app/pass/cluster/leave-cluster.js';
+import { removeTerminatedFromMemberList } from '../../../lib/app/pass/cluster/tidy-cluster.js';
+import { advancePendingDrains } from '../../../lib/app/pass/drain/drain.js';
 import type { PassState } from '../../../lib/app/pass/pass-state.js';
 import { revisionFromStoredSpec } from '../../../lib/config/revision-of.js';
 import { groupId, instanceId, orderId, specHash } from '../../../lib/core/base/ids.js';
@@ -11,7 +11,7 @@ import { ENVIRONMENT_VARIABLES } from '../../../lib/core/deployment.js';
 import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { DrainOrder } from '../../../lib/core/order.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
-import type { NodeAnswer } from '../../../lib/ports/node-shell.js';
+import type { CommandStatusOnNode } from '../../../lib/ports/node-shell.js';
 import { recordingLog } from '../../aws/recording-log.js';
 import { goodProperties } from '../../config/group-text.js';
 import { sampleGroup, sampleInstance } from '../../contract/sample-group.js';
@@ -89,10 +89,10 @@ const setup = async (change: Partial<GroupRecord> = {}) => {
   return { cloud, state, shell, clusters, run, told, listed };
 };
 
-describe('removeTerminatedFromList', () => {
+describe('removeTerminatedFromMemberList', () => {
   it('has a live member remove the entry of a terminated instance, and reports it', async () => {
     const { state, shell, run, told, listed } = await setup();
-    await run(removeTerminatedFromList);
+    await run(removeTerminatedFromMemberList);
     expect(shell.sent).toEqual([{ document: 'parish-tidy', ids: ['i-1'] }]);
     expect(await told()).toEqual(['cluster.tidied']);
     expect([listed(), state.terminatedMembers]).toEqual([['n-i-1', 'n-i-2'], []]);
@@ -106,7 +106,7 @@ describe('removeTerminatedFromList', () => {
   ])('keeps the stale entry in view when %s', async (_, answer) => {
     const { state, shell, run, listed } = await setup();
     shell.answer = () => answer;
-    await run(removeTerminatedFromList);
+    await run(removeTerminatedFromMemberList);
     expect([listed(), state.terminatedMembers.map(({ name }) => name)]).toEqual([
       ['n-i-1', 'n-i-2', 'n-i-3'],
       ['n-i-3'],
@@ -115,12 +115,12 @@ describe('removeTerminatedFromList', () => {
 
   it('reports a failure once, records when it began, and clears it after a success', async () => {
     const { state, shell, run, told } = await setup();
-    const again = async (answer: NodeAnswer) => {
+    const again = async (answer: CommandStatusOnNode) => {
       shell.answer = () => answer;
       const { untidied, ...status } = state.group.status;
       const known = state.untidied === undefined ? {} : { untidied: state.untidied };
       state.group = { ...state.group, status: { ...status, ...known } };
-      await run(removeTerminatedFromList);
+      await run(removeTerminatedFromMemberList);
     };
     await again(done({ exitCode: 65, stderr: 'holdfast: i-3 serves\n' }));
     const since = state.untidied?.since;
@@ -135,7 +135,7 @@ describe('removeTerminatedFromList', () => {
   it('keeps the stale entry in view when no other member is reachable', async () => {
     const { state, shell, run } = await setup();
     shell.offline = new Set(['i-1', 'i-2']);
-    await run(removeTerminatedFromList);
+    await run(removeTerminatedFromMemberList);
     expect([shell.sent, state.terminatedMembers.length]).toEqual([[], 1]);
   });
 
@@ -147,7 +147,7 @@ describe('removeTerminatedFromList', () => {
     const look = async () => {
       state.cluster = viewOf(['i-1', true], ['i-2', true], [other, false], ['i-0aged', false]);
       Object.assign(state, { invocation: { id: 'pass', deadline: cloud.clock.now() + 60_000 } });
-      await run(removeTerminatedFromList);
+      await run(removeTerminatedFromMemberList);
       return listed();
     };
     const both = ['n-i-1', 'n-i-2', `n-${other}`, 'n-i-0aged'];
@@ -158,7 +158,7 @@ describe('removeTerminatedFromList', () => {
     await cloud.clock.advance(240_000);
     expect(await look()).toEqual(['n-i-1', 'n-i-2']);
     state.cluster = viewOf(['i-1', true], ['i-2', true]);
-    await run(removeTerminatedFromList);
+    await run(removeTerminatedFromMemberList);
     expect(state.group.strangers).toBeUndefined();
   });
 
@@ -183,7 +183,7 @@ describe('removeTerminatedFromList', () => {
         members: [...(living.kind === 'read' ? living.members : []), ...silent],
       };
       Object.assign(state, { invocation: { id: 'pass', deadline: cloud.clock.now() + 60_000 } });
-      await run(removeTerminatedFromList);
+      await run(removeTerminatedFromMemberList);
       return listed()?.slice(2);
     };
     expect(await look(10_000)).toEqual(['10.0.1.70', '10.0.1.71', '10.0.1.99']);
@@ -196,7 +196,7 @@ describe('removeTerminatedFromList', () => {
   it('does nothing under a freeze, nor for a group that is not watched', async () => {
     for (const change of [{ freeze: { reason: 'test', since: 0 } }, { watch: 'destroying' as const }]) {
       const { shell, run } = await setup(change);
-      await run(removeTerminatedFromList);
+      await run(removeTerminatedFromMemberList);
       expect(shell.sent).toEqual([]);
     }
   });
@@ -213,7 +213,7 @@ describe('a drain by another member', () => {
 
   it('runs on a member that stays, and removes the drained member from the list that the planner uses', async () => {
     const { shell, run, orders, listed } = await draining();
-    await run(pollDrains);
+    await run(advancePendingDrains);
     expect(shell.sent).toEqual([{ document: 'parish-drain', ids: ['i-1'] }]);
     expect([orders(), listed()]).toEqual([['destroy'], ['n-i-1', 'n-i-4']]);
   });
@@ -221,7 +221,7 @@ describe('a drain by another member', () => {
   it('keeps an instance that the quorum needs, and plans nothing more from that member list', async () => {
     const { state, shell, run, orders, told } = await draining();
     shell.answer = () => done({ exitCode: 65, stderr: 'tries\n1 of 2 can be reached' });
-    await run(pollDrains);
+    await run(advancePendingDrains);
     expect([orders(), await told()]).toEqual([[], ['instance.kept']]);
     expect(state.cluster).toEqual({
       kind: 'unreadable',
@@ -235,8 +235,8 @@ describe('a drain by another member', () => {
     shell.answer = (_, id) => (id === 'i-1' ? { kind: 'failed', reason: 'gone' } : done());
     const online = shell.online;
     shell.online = async (ids) => (shell.sent.length > 0 ? new Set([instanceId('i-4')]) : online(ids));
-    await run(pollDrains);
-    await run(pollDrains);
+    await run(advancePendingDrains);
+    await run(advancePendingDrains);
     expect(shell.sent.map(({ ids }) => ids.join())).toEqual(['i-1', 'i-4']);
     expect(orders()).toEqual(['destroy']);
   });
@@ -246,12 +246,12 @@ describe('a drain by another member', () => {
     async (lost) => {
       const { state, shell, run, orders } = await draining();
       shell.answer = (_, id) => (id === 'i-1' ? { kind: 'running' } : done());
-      await run(pollDrains);
-      await run(pollDrains);
+      await run(advancePendingDrains);
+      await run(advancePendingDrains);
       expect(shell.sent, 'while it runs').toHaveLength(1);
       state.records = state.records.map((it) => (it.id === 'i-1' ? { ...it, state: lost } : it));
-      await run(pollDrains);
-      await run(pollDrains);
+      await run(advancePendingDrains);
+      await run(advancePendingDrains);
       expect(shell.sent.map(({ ids }) => ids.join())).toEqual(['i-1', 'i-4']);
       expect(orders()).toEqual(['destroy']);
     },
@@ -266,12 +266,12 @@ describe('a drain by another member', () => {
       { fence: state.group.fence },
     );
     shell.answer = (_, id) => (id === node ? { kind: 'running' } : done());
-    await run(pollDrains);
-    await run(pollDrains);
+    await run(advancePendingDrains);
+    await run(advancePendingDrains);
     expect(shell.sent, 'while it runs').toEqual([]);
     cloud.ec2.others.terminate(node);
-    await run(pollDrains);
-    await run(pollDrains);
+    await run(advancePendingDrains);
+    await run(advancePendingDrains);
     expect([shell.sent.length, orders()]).toEqual([1, ['destroy']]);
   });
 
@@ -282,23 +282,23 @@ describe('a drain by another member', () => {
     const { state, shell, run, orders } = await draining();
     if (!read) state.cluster = { kind: 'unreadable', reason: 'no answer' };
     shell.answer = () => done({ exitCode: 1 });
-    await run(pollDrains);
+    await run(advancePendingDrains);
     expect(orders()).toEqual(left);
   });
 
   it('is skipped when the whole group is destroyed', async () => {
     const { shell, run, orders } = await draining({ watch: 'destroying' });
-    await run(pollDrains);
+    await run(advancePendingDrains);
     expect([shell.sent, orders()]).toEqual([[], ['destroy']]);
   });
 });
 
-describe('handleUnfoundedCluster', () => {
+describe('handleNotYetCreatedCluster', () => {
   it("releases the founder's claim when the founder is gone", async () => {
     const { state, clusters, run, told } = await setup();
     state.cluster = undefined;
     clusters.claimed = { founder: instanceId('i-3') };
-    await run(handleUnfoundedCluster);
+    await run(handleNotYetCreatedCluster);
     expect([clusters.did, await told()]).toEqual([['release /p'], ['cluster.claim-released']]);
   });
 
@@ -311,7 +311,7 @@ describe('handleUnfoundedCluster', () => {
     const { state, clusters, run } = await setup();
     state.cluster = undefined;
     clusters.claimed = claim;
-    await run(handleUnfoundedCluster);
+    await run(handleNotYetCreatedCluster);
     expect(clusters.did).toEqual([]);
   });
 });
@@ -324,16 +324,16 @@ describe('a member list that cannot be read', () => {
     const { state, clusters, run } = await setup();
     state.cluster = { kind: 'unreadable', reason: 'no answer' };
     clusters.claimed = founded ? { id: 'abc' } : {};
-    await run(handleUnfoundedCluster);
+    await run(handleNotYetCreatedCluster);
     expect(state.cluster?.kind).toBe(kind);
   });
 });
 
-describe('leaveClusterParameters', () => {
+describe('cleanUpClusterParameters', () => {
   it('deletes the parameters with the last group that could found the cluster', async () => {
     const { clusters, run } = await setup();
     clusters.managers = [instanceId('i-1'), instanceId('i-0aged')];
-    await run((state) => leaveClusterParameters(state, 0));
+    await run((state) => cleanUpClusterParameters(state, 0));
     expect(clusters.did).toEqual(['forget i-1,i-2,i-3', 'remove /p']);
   });
 
@@ -342,7 +342,7 @@ describe('leaveClusterParameters', () => {
     const other = instanceId(cloud.ec2.others.launchForeign({ tags: {} }));
     await cloud.clock.advance(10_000);
     clusters.managers = [instanceId('i-1'), other];
-    await run((state) => leaveClusterParameters(state, 0));
+    await run((state) => cleanUpClusterParameters(state, 0));
     expect(clusters.did).toEqual(['forget i-1,i-2,i-3']);
   });
 });

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Runtime } from '../../../lib/app/runtime.js';
-import { buildGroupProbe } from '../../../lib/app/sweep/group-probe.js';
-import { sweepNodeChecks } from '../../../lib/app/sweep/sweep-nodes.js';
+import { buildGroupNodeHealthCheck } from '../../../lib/app/sweep/group-probe.js';
+import { readAndSendNodeChecks } from '../../../lib/app/sweep/sweep-nodes.js';
 import { specParser } from '../../../lib/config/spec-parser.js';
 import { UnansweredError } from '../../../lib/core/base/errors.js';
 import { type GroupId, groupId, instanceId } from '../../../lib/core/base/ids.js';
@@ -75,10 +75,10 @@ beforeEach(async () => {
   sweeping = async () => {
     const run = { runtime, now: NEW_YEAR, errors: [], earlier: Promise.resolve(new Map(earlier)) };
     const subjects = await Promise.all(
-      groups.map(({ group, shown }) => buildGroupProbe(runtime, group, SPEC, shown)),
+      groups.map(({ group, shown }) => buildGroupNodeHealthCheck(runtime, group, SPEC, shown)),
     );
     const results: Record<string, unknown> = {};
-    for (const [id, { reading, next }] of await sweepNodeChecks(run, subjects)) {
+    for (const [id, { reading, next }] of await readAndSendNodeChecks(run, subjects)) {
       const answers = (await reading)?.value;
       if (answers !== undefined) results[id] = { amiss: answers.failing, healthy: [...answers.healthy] };
       earlier.set(id, { id, check: await next });
@@ -87,7 +87,7 @@ beforeEach(async () => {
   };
 });
 
-describe('sweepNodeChecks', () => {
+describe('readAndSendNodeChecks', () => {
   it('checks all groups of a cluster with one command on three speakers, and reads the result a minute later', async () => {
     Object.assign(says, { 'i-1': 'healthy', 'i-2': 'unhealthy', 'i-7': 'healthy' });
     expect(await sweeping()).toEqual({});

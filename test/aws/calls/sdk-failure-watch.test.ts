@@ -7,9 +7,9 @@ import {
   SSMClient,
 } from '@aws-sdk/client-ssm';
 import { expect, test } from 'vitest';
-import { sdkFailureWatch } from '../../../lib/aws/calls/sdk-failure-watch.js';
+import { watchSdkClientsForFailures } from '../../../lib/aws/calls/sdk-failure-watch.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { sdkRetryInterceptor } from '../../../lib/local/faults/sdk-attempts.js';
 import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
@@ -22,12 +22,12 @@ const path = (ssm: SSMClient) => ssm.send(new GetParametersByPathCommand({ Path:
 
 const functionWith = (rule: FaultRule) => {
   const [clock, jitter] = [virtualClock(0), { fraction: () => 0 }];
-  const faults = scriptedFaults(clock, jitter);
+  const faults = createRuleBasedFaultInjector(clock, jitter);
   faults.add(rule);
   const ssm = routeClientInProcess(new SSMClient(CONFIG), async () => ({}), [
     sdkRetryInterceptor('f', { faults, clock, jitter }),
   ]);
-  const watch = sdkFailureWatch([ssm], clock);
+  const watch = watchSdkClientsForFailures([ssm], clock);
   const invoke = (...calls: readonly ((client: SSMClient) => Promise<unknown>)[]) =>
     completed(clock, () =>
       watch.during(clock.now() + 60_000, async (outcomes) => {
@@ -80,7 +80,7 @@ test('a batch in which every entry fails is a failed call', async () => {
   const events = routeClientInProcess(new EventBridgeClient(CONFIG), async () => ({
     Entries: [{ ErrorCode: 'AccessDeniedException', ErrorMessage: 'no' }],
   }));
-  const { failures } = await sdkFailureWatch([events], virtualClock(0)).during(1, (outcomes) =>
+  const { failures } = await watchSdkClientsForFailures([events], virtualClock(0)).during(1, (outcomes) =>
     events.send(new PutEventsCommand({ Entries: [] })).then(outcomes),
   );
   expect(failures).toEqual([
@@ -98,7 +98,7 @@ test('the SDK does not retry a call after its invocation has ended', async () =>
   };
   const ssm = new SSMClient({ ...CONFIG, requestHandler: { handle } });
   let call: Promise<unknown> | undefined;
-  await sdkFailureWatch([ssm], virtualClock(0)).during(
+  await watchSdkClientsForFailures([ssm], virtualClock(0)).during(
     1,
     () =>
       new Promise<void>((resolve) => {

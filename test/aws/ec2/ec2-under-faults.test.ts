@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ec2InstanceProvider } from '../../../lib/aws/ec2/ec2-instance-provider.js';
 import { type GroupId, groupId, instanceId, logicalId, orderId } from '../../../lib/core/base/ids.js';
-import type { LaunchDescription } from '../../../lib/ports/instance-provider.js';
+import type { LaunchRequestInput } from '../../../lib/ports/instance-provider.js';
 import { localEc2World } from '../../contract/local-ec2-world.js';
 
 const GROUP = groupId('web');
@@ -9,7 +9,7 @@ const GROUP = groupId('web');
 const fresh = () => {
   const world = localEc2World();
   const provider = world.provider('prod');
-  const description = (group: GroupId, more: Partial<LaunchDescription> = {}): LaunchDescription => ({
+  const description = (group: GroupId, more: Partial<LaunchRequestInput> = {}): LaunchRequestInput => ({
     group,
     properties: { RunInstancesInput: { ImageId: 'ami-0abc', InstanceType: 't3.micro' } },
     pins: { images: {}, subnets: [] },

@@ -7,12 +7,12 @@ import {
 import { GetParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { pinResolver } from '../../../lib/aws/ec2/pin-resolver.js';
+import { ec2LaunchValueResolver } from '../../../lib/aws/ec2/pin-resolver.js';
 
 const clients = { ec2: new EC2Client({ region: 'eu-west-1' }), ssm: new SSMClient({ region: 'eu-west-1' }) };
 const ec2 = mockClient(clients.ec2);
 const ssm = mockClient(clients.ssm);
-const pins = pinResolver(clients);
+const pins = ec2LaunchValueResolver(clients);
 beforeEach(() => {
   ec2.reset();
   ssm.reset();
@@ -27,7 +27,7 @@ const subnet = (id: string, zone: string) => ({
 const said = (name: string) =>
   new EC2ServiceException({ name, message: 'no', $fault: 'client', $metadata: { httpStatusCode: 400 } });
 
-describe('pinResolver', () => {
+describe('ec2LaunchValueResolver', () => {
   test('it makes no call when there is nothing to pin', async () => {
     const properties = {
       RunInstancesInput: { ImageId: 'ami-0abc', LaunchTemplate: { LaunchTemplateId: 'lt-1', Version: '3' } },

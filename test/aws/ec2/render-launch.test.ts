@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { renderLaunchRequest } from '../../../lib/aws/ec2/render-launch.js';
 import { groupId, logicalId } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import type { LaunchDescription } from '../../../lib/ports/instance-provider.js';
+import type { LaunchRequestInput } from '../../../lib/ports/instance-provider.js';
 
 const DEFAULTS = {
   stack: 'prod/Holdfast',
   instanceProfileArn: 'arn:aws:iam::123456789012:instance-profile/node',
 };
 
-const rendered = (input: JsonObject, more: Partial<LaunchDescription> = {}, defaults = DEFAULTS) =>
+const rendered = (input: JsonObject, more: Partial<LaunchRequestInput> = {}, defaults = DEFAULTS) =>
   renderLaunchRequest(
     {
       group: groupId('web'),

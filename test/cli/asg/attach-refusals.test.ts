@@ -1,6 +1,6 @@
 import type { AutoScalingGroup } from '@aws-sdk/client-auto-scaling';
 import { describe, expect, it } from 'vitest';
-import { attachRefusals } from '../../../lib/cli/asg/attach-refusals.js';
+import { reasonsAsgWouldRefuseAttach } from '../../../lib/cli/asg/attach-refusals.js';
 import type { TaggedInstance } from '../../../lib/cli/asg/tagged-instances.js';
 import { ARN } from './translated.js';
 
@@ -16,12 +16,12 @@ const INSTANCE = {
 };
 
 const refusals = (group: object, instance: Partial<TaggedInstance>) =>
-  attachRefusals({ ...GROUP, ...group } as AutoScalingGroup, [{ ...INSTANCE, ...instance }], {
+  reasonsAsgWouldRefuseAttach({ ...GROUP, ...group } as AutoScalingGroup, [{ ...INSTANCE, ...instance }], {
     images: ['ami-1'],
     vpc: 'vpc-1',
   });
 
-describe('attachRefusals', () => {
+describe('reasonsAsgWouldRefuseAttach', () => {
   it('refuses no instance that is compatible or already attached', () => {
     expect(refusals({ TargetGroupARNs: [ARN] }, {})).toEqual([]);
     expect(refusals({ MaxSize: 1, Instances: [{ InstanceId: 'i-1' }] }, { image: 'ami-2' })).toEqual([]);

@@ -12,7 +12,7 @@ import { asgAccount } from '../../../bin/commands/asg-account.js';
 import type { ApiMethod } from '../../../lib/app/api-types.js';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
 import { cloudEndpoint } from '../../../lib/local/cloud-endpoint.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { denying } from '../asg-world.js';
@@ -28,7 +28,7 @@ const aJourney = async () => {
   const plane = await startLocalPlane();
   planes.push(plane);
   const { cloud, clock } = plane;
-  const endpoint = cloudEndpoint(cloud, scriptedFaults(clock, seededRandom(1)), 'config');
+  const endpoint = cloudEndpoint(cloud, createRuleBasedFaultInjector(clock, seededRandom(1)), 'config');
   const files: Record<string, string> = {};
   let fewest = Number.POSITIVE_INFINITY;
   const arn = cloud.elb.createTargetGroup({ name: 'web', deregistrationDelaySeconds: 30 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type MoveSizeFacts, sizeAfterMove } from '../../../lib/cli/asg/size-after-move.js';
+import { type AsgSizesDuringMove, sizeAfterMove } from '../../../lib/cli/asg/size-after-move.js';
 import { NOW } from './translated.js';
 
 const open = (limits: object) => ({
@@ -14,7 +14,7 @@ const closed = (limits: object) => ({
 });
 
 /** For a document with `Size: 2`. */
-const sizeOf = (Scaling: object | undefined, instances: number, more: Partial<MoveSizeFacts> = {}) =>
+const sizeOf = (Scaling: object | undefined, instances: number, more: Partial<AsgSizesDuringMove> = {}) =>
   sizeAfterMove(
     JSON.parse(JSON.stringify({ Allocation: { Size: 2 }, Scaling })),
     { instances, desired: instances, isScheduled: false, isResumed: false, ...more },
@@ -22,7 +22,7 @@ const sizeOf = (Scaling: object | undefined, instances: number, more: Partial<Mo
   );
 
 describe('sizeAfterMove', () => {
-  it.each<[string, object | undefined, number, Partial<MoveSizeFacts>, number]>([
+  it.each<[string, object | undefined, number, Partial<AsgSizesDuringMove>, number]>([
     ["the document's at night", open({ Max: 0 }), 0, {}, 2],
     ["the document's by day", open({ Min: 4 }), 4, {}, 2],
     ["the document's when fewer run than its schedules say", closed({ Max: 0 }), 1, {}, 2],

@@ -4,7 +4,7 @@ import { DescribeParametersCommand, GetParameterHistoryCommand } from '@aws-sdk/
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { accountClients, withReadCache } from '../../../lib/cli/doctor/account.js';
+import { accountClients, addReadCacheToClients } from '../../../lib/cli/doctor/account.js';
 import { checkSecretRoles } from '../../../lib/cli/doctor/check-secret-roles.js';
 import { checkSecrets } from '../../../lib/cli/doctor/check-secrets.js';
 import { ec2SpecsOf } from '../../../lib/cli/doctor/diagnose.js';
@@ -93,7 +93,7 @@ beforeEach(() => {
 });
 
 describe("the check of a control plane's secrets", () => {
-  const check = (plane = planeWith(KEY)) => checkSecrets(withReadCache(clients), plane, 'Shop');
+  const check = (plane = planeWith(KEY)) => checkSecrets(addReadCacheToClients(clients), plane, 'Shop');
 
   it('fails for any version under the AWS managed key, and names the step', async () => {
     const open = [
@@ -179,7 +179,7 @@ describe("the check of a control plane's secrets", () => {
 describe("the check of a cluster's role", () => {
   const check = (document: SpecDocument, { isCommitted = true, plane = planeWith(KEY) } = {}) => {
     const specs = ec2SpecsOf([document]);
-    return checkSecretRoles(withReadCache(clients), specs, isCommitted ? specs : [], plane, 'Shop');
+    return checkSecretRoles(addReadCacheToClients(clients), specs, isCommitted ? specs : [], plane, 'Shop');
   };
   const members = (plugin: string, flavor: Keys = {}, properties: Keys = { Encryption: 'required' }) =>
     pets('c', PET_ADDRESSES, { plugin, flavor, properties });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { type LoadOptions, readLoadFile } from '../../../lib/cli/replay/read-load-file.js';
+import { type LoadMetricsFileOptions, parseLoadMetricsFile } from '../../../lib/cli/replay/read-load-file.js';
 
-const read = (json: unknown, options: Partial<LoadOptions> = {}) =>
-  readLoadFile('load.json', Buffer.from(typeof json === 'string' ? json : JSON.stringify(json)), {
+const read = (json: unknown, options: Partial<LoadMetricsFileOptions> = {}) =>
+  parseLoadMetricsFile('load.json', Buffer.from(typeof json === 'string' ? json : JSON.stringify(json)), {
     count: 1,
     ...options,
   });

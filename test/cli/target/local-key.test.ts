@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stepsWithTargetOptions } from '../../../lib/cli/target/address-steps.js';
+import { addStackFlagsToStepCommands } from '../../../lib/cli/target/address-steps.js';
 import { chooseTarget } from '../../../lib/cli/target/target.js';
 
 const ORIGIN = 'http://127.0.0.1:4600';
@@ -25,5 +25,5 @@ it.each([
 ])('suggests commands without the key in %j', (env, Command) => {
   const where = { choices: [chooseTarget({ url: KEYED }, env)], stacks: ['local'], io: { env } };
   const step = { Kind: 'command', Text: 'thaw it', Command: 'holdfast thaw web' };
-  expect(stepsWithTargetOptions(where, undefined, [step as never])).toMatchObject([{ Command }]);
+  expect(addStackFlagsToStepCommands(where, undefined, [step as never])).toMatchObject([{ Command }]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RpcRequest } from '../../../lib/app/api-types.js';
-import { rpcTarget } from '../../../lib/cli/target/rpc-target.js';
+import { controlPlaneClientOverRpc } from '../../../lib/cli/target/rpc-target.js';
 import { NoAnswerError } from '../../../lib/cli/target/target.js';
 
 const lost = () => new NoAnswerError('the line went dead', true);
@@ -10,7 +10,7 @@ const targetOf = (...turns: readonly (Error | unknown)[]) => {
   const requests: RpcRequest[] = [];
   const slept: number[] = [];
   const stopped = new AbortController();
-  const target = rpcTarget(
+  const target = controlPlaneClientOverRpc(
     {
       name: 'the target',
       send: async (request) => {
@@ -31,7 +31,7 @@ const targetOf = (...turns: readonly (Error | unknown)[]) => {
 
 const ok = (result: unknown) => ({ jsonrpc: '2.0', id: 'rpc-id', result });
 
-describe('rpcTarget', () => {
+describe('controlPlaneClientOverRpc', () => {
   it('retries an unanswered request once, byte for byte, when it has a request ID', async () => {
     const { target, requests, slept } = targetOf(lost(), ok({ ID: 'web' }));
     expect(await target.call('Group.Unwatch', { ID: 'web', RequestId: 'r-1' })).toEqual({ ID: 'web' });

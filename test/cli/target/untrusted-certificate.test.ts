@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { verdictOnError } from '../../../lib/cli/doctor/finding.js';
-import { withAwsErrorsAsFailures } from '../../../lib/cli/target/on-aws.js';
+import { callAwsAndTranslateErrors } from '../../../lib/cli/target/on-aws.js';
 
 const failing = (code: string) => Object.assign(new Error('no connection'), { code });
 
@@ -8,7 +8,7 @@ it.each(['DEPTH_ZERO_SELF_SIGNED_CERT', 'SELF_SIGNED_CERT_IN_CHAIN', 'UNABLE_TO_
   'names NODE_EXTRA_CA_CERTS for %s, and says that nothing was sent',
   async (code) => {
     const message = expect.stringMatching(/nothing was sent.*NODE_EXTRA_CA_CERTS/);
-    await expect(withAwsErrorsAsFailures(() => Promise.reject(failing(code)))).rejects.toMatchObject({
+    await expect(callAwsAndTranslateErrors(() => Promise.reject(failing(code)))).rejects.toMatchObject({
       sent: false,
       message,
     });
@@ -17,7 +17,7 @@ it.each(['DEPTH_ZERO_SELF_SIGNED_CERT', 'SELF_SIGNED_CERT_IN_CHAIN', 'UNABLE_TO_
 );
 
 it('still warns that a request may have taken effect when its connection breaks', async () => {
-  await expect(withAwsErrorsAsFailures(() => Promise.reject(failing('ECONNRESET')))).rejects.toMatchObject({
+  await expect(callAwsAndTranslateErrors(() => Promise.reject(failing('ECONNRESET')))).rejects.toMatchObject({
     sent: true,
   });
 });

@@ -4,12 +4,16 @@ import {
   ec2CapacityPools,
   userDataSizeIssue,
 } from '../../../lib/config/ec2/ec2-instance.js';
-import { addressIssues, revisionFromStoredSpec, subnetIssues } from '../../../lib/config/revision-of.js';
+import {
+  addressOutsideSubnetIssues,
+  missingSubnetIssues,
+  revisionFromStoredSpec,
+} from '../../../lib/config/revision-of.js';
 import { InvalidInputError } from '../../../lib/core/base/errors.js';
 import { groupId, logicalId, specHash } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
-import { declaredSize, type PinnedValues, type Subnet } from '../../../lib/core/spec/group-spec.js';
+import { declaredSize, type Subnet, type ValuesResolvedAtCommit } from '../../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { vanillaFlavor } from '../../../lib/flavors/vanilla/index.js';
 import { goodProperties } from '../group-text.js';
@@ -18,8 +22,8 @@ const SUBNETS: readonly Subnet[] = [
   { id: 'subnet-1', zone: 'eu-west-1a', cidr: '10.0.1.0/24' },
   { id: 'subnet-2', zone: 'eu-west-1b', cidr: '10.0.2.0/24' },
 ];
-const pins: PinnedValues = { images: {}, subnets: SUBNETS };
-const noPins: PinnedValues = { images: {}, subnets: [] };
+const pins: ValuesResolvedAtCommit = { images: {}, subnets: SUBNETS };
+const noPins: ValuesResolvedAtCommit = { images: {}, subnets: [] };
 
 describe('ec2CapacityPools', () => {
   it('lists every combination of instance type and subnet, with its zone and CIDR', () => {
@@ -64,8 +68,8 @@ describe('ec2CapacityPools', () => {
   });
 });
 
-describe('addressIssues', () => {
-  const issues = (...ids: string[]) => addressIssues(ids.map(logicalId), SUBNETS);
+describe('addressOutsideSubnetIssues', () => {
+  const issues = (...ids: string[]) => addressOutsideSubnetIssues(ids.map(logicalId), SUBNETS);
 
   it('accepts addresses in the subnets, and logical IDs that are not addresses', () => {
     expect(issues('10.0.1.4', '10.0.2.254', 'zk-1')).toEqual([]);
@@ -86,11 +90,11 @@ describe('addressIssues', () => {
   });
 
   it('reports nothing when no CIDR is known', () => {
-    expect(addressIssues([logicalId('10.0.9.9')], [])).toEqual([]);
+    expect(addressOutsideSubnetIssues([logicalId('10.0.9.9')], [])).toEqual([]);
   });
 });
 
-describe('subnetIssues', () => {
+describe('missingSubnetIssues', () => {
   const revision = (input: JsonObject) => {
     const properties = { RunInstancesInput: input };
     return {
@@ -101,7 +105,7 @@ describe('subnetIssues', () => {
   const pet = [logicalId('10.0.1.70')];
 
   it('refuses an IP address when no subnet is specified', () => {
-    expect(subnetIssues(pet, revision({ ImageId: 'ami-1' }))).toEqual([
+    expect(missingSubnetIssues(pet, revision({ ImageId: 'ami-1' }))).toEqual([
       {
         path: 'Instance.Properties.Subnets',
         message: 'must name the subnet that holds the address "10.0.1.70", as "Subnets": ["subnet-…"]',
@@ -110,9 +114,9 @@ describe('subnetIssues', () => {
   });
 
   it('accepts plain names, and addresses with a subnet or a launch template', () => {
-    expect(subnetIssues([logicalId('zk-1')], revision({}))).toEqual([]);
-    expect(subnetIssues(pet, revision({ SubnetId: 'subnet-1' }))).toEqual([]);
-    expect(subnetIssues(pet, revision({ LaunchTemplate: { LaunchTemplateName: 'web' } }))).toEqual([]);
+    expect(missingSubnetIssues([logicalId('zk-1')], revision({}))).toEqual([]);
+    expect(missingSubnetIssues(pet, revision({ SubnetId: 'subnet-1' }))).toEqual([]);
+    expect(missingSubnetIssues(pet, revision({ LaunchTemplate: { LaunchTemplateName: 'web' } }))).toEqual([]);
   });
 });
 

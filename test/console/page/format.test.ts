@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type DiffLine, diffLines } from '../../../lib/cli/diff-lines.js';
-import { bucketCountsText } from '../../../lib/console/page/format/bucket.js';
+import { formatCellStatusCounts } from '../../../lib/console/page/format/bucket.js';
 import { listedMembers } from '../../../lib/console/page/format/cluster.js';
 import { eventStyleOf } from '../../../lib/console/page/format/event-look.js';
 import { foldRollouts } from '../../../lib/console/page/format/fold-rollouts.js';
@@ -157,10 +157,10 @@ describe('cells', () => {
     expect(cellAriaLabel({ bucket: 'later', reason: 'a group grows last' })).toBe(
       'planned instance, after rollout, a group grows last',
     );
-    expect(bucketCountsText({ missing: 1, healthy: 3, later: 2 })).toBe(
+    expect(formatCellStatusCounts({ missing: 1, healthy: 3, later: 2 })).toBe(
       '3 healthy, 1 missing, 2 after rollout',
     );
-    expect(bucketCountsText({ healthy: 1, outdated: 3, blocked: 2 })).toBe(
+    expect(formatCellStatusCounts({ healthy: 1, outdated: 3, blocked: 2 })).toBe(
       '4 healthy (3 outdated), 2 launching (2 blocked)',
     );
   });

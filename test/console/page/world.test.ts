@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { hashOfRoute, routeFromHash } from '../../../lib/console/page/state/place.js';
 import {
   applyServerMessage,
+  clearOpenGroupData,
   controlPlaneTimeAt,
   EMPTY_RECEIVED_STATE,
+  prependOlderEvents,
   type ReceivedState,
-  withOlderEvents,
-  withoutOpenGroup,
 } from '../../../lib/console/page/state/world.js';
 import type { StreamMessage } from '../../../lib/console/protocol.js';
 import { cellsOf, NOW, summaryOf } from './support/scenes.js';
@@ -60,13 +60,13 @@ describe("the page's state", () => {
   });
 
   it('keeps older events that were loaded, unless there is a gap', () => {
-    const world = withOlderEvents(told([events(['5', '6'], true)]), 'web', ['3', '4', '5'].map(event));
+    const world = prependOlderEvents(told([events(['5', '6'], true)]), 'web', ['3', '4', '5'].map(event));
     expect(world.events.map(({ key }) => key)).toEqual(['3', '4', '5', '6']);
     const keysAfter = (keys: readonly string[]) =>
       told([events(keys, true)], world).events.map(({ key }) => key);
     expect(keysAfter(['5', '55', '6'])).toEqual(['3', '4', '5', '55', '6']);
     expect(keysAfter(['8', '9'])).toEqual(['8', '9']);
-    expect(withOlderEvents(world, 'db', [event('1')])).toBe(world);
+    expect(prependOlderEvents(world, 'db', [event('1')])).toBe(world);
   });
 
   it('keeps the object identity of unchanged cells', () => {
@@ -85,7 +85,7 @@ describe("the page's state", () => {
   });
 
   it("keeps the fleet and drops the group's details when another group is opened", () => {
-    const world = withoutOpenGroup(told(STORIES.checkpoint?.scene.messages('web') ?? []));
+    const world = clearOpenGroupData(told(STORIES.checkpoint?.scene.messages('web') ?? []));
     expect([world.detail, world.events]).toEqual([undefined, []]);
     expect(world.groups?.size).toBe(3);
   });

@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { historyMarksOf } from '../../../lib/console/marks.js';
 import { assignCellsToSquares } from '../../../lib/console/places.js';
-import type { AuthorInfo, CellBucket, InstanceCell } from '../../../lib/console/protocol.js';
+import type { AuthorInfo, InstanceCell, InstanceCellStatus } from '../../../lib/console/protocol.js';
 
-const cell = (instance: string, bucket: CellBucket, more: Partial<InstanceCell> = {}): InstanceCell => ({
+const cell = (
+  instance: string,
+  bucket: InstanceCellStatus,
+  more: Partial<InstanceCell> = {},
+): InstanceCell => ({
   bucket,
   reason: '',
   instance,

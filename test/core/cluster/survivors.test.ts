@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { memberDataIn } from '../../../lib/app/health/node-notes.js';
+import { parseMemberDataReports } from '../../../lib/app/health/node-notes.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { recommendedSurvivor, whyUnfitAsSurvivor } from '../../../lib/core/cluster/survivors.js';
 
 const reports = (...notes: string[]) =>
-  memberDataIn(
+  parseMemberDataReports(
     new Map(notes.map((note, n) => [instanceId(`i-${n}`), `holdfast: data ${note}\nholdfast: no leader\n`])),
   );
 

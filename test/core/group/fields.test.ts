@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   fieldsSafeAfterCommand,
-  fieldsStoredWhenWoken,
+  fieldsStoredBeforeReobserving,
   GROUP_FIELD_RULES,
 } from '../../../lib/core/group/fields.js';
 import type { GroupChange } from '../../../lib/core/group/group-change.js';
@@ -12,7 +12,7 @@ const changeOf = (...names: string[]) =>
 describe('the result of a pass whose group was woken meanwhile', () => {
   it('stores the status and the counted failures before the next observation, and keeps the lease', () => {
     const change = changeOf('status', 'backoff', 'fallbackBackoff', 'breaker', 'lease', 'digest', 'rollout');
-    expect(Object.keys(fieldsStoredWhenWoken(change))).toEqual([
+    expect(Object.keys(fieldsStoredBeforeReobserving(change))).toEqual([
       'status',
       'backoff',
       'fallbackBackoff',
@@ -30,6 +30,6 @@ describe('the result of a pass whose group was woken meanwhile', () => {
       writer === 'pass' ? [] : [name],
     );
     expect(fieldsSafeAfterCommand(changeOf(...names))).toStrictEqual({});
-    expect(fieldsStoredWhenWoken(changeOf(...names))).toStrictEqual({});
+    expect(fieldsStoredBeforeReobserving(changeOf(...names))).toStrictEqual({});
   });
 });

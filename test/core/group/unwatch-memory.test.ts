@@ -1,16 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { logicalId, volumeId } from '../../../lib/core/base/ids.js';
-import type { UnwatchMemory } from '../../../lib/core/group/unwatch-memory.js';
-import { rememberAtUnwatch } from '../../../lib/core/group/unwatch-memory.js';
+import type { MemberDataKeptAtUnwatch } from '../../../lib/core/group/unwatch-memory.js';
+import { memberDataToKeepAtUnwatch } from '../../../lib/core/group/unwatch-memory.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { booting, healthy, MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const volumes = [volumeId('vol-1')];
 const waits = { disks: { wrong: 'waits for its volume', volumes } };
 
-const freedDisksOf = (records: readonly InstanceRecord[], freedDisks?: UnwatchMemory['freedDisks']) => {
+const freedDisksOf = (
+  records: readonly InstanceRecord[],
+  freedDisks?: MemberDataKeptAtUnwatch['freedDisks'],
+) => {
   const pets = records.map((record) => ({ ...record, logicalId: logicalId(record.id) }));
-  return rememberAtUnwatch({ freedDisks }, pets, true, NOON).freedDisks ?? [];
+  return memberDataToKeepAtUnwatch({ freedDisks }, pets, true, NOON).freedDisks ?? [];
 };
 
 describe('the volume state that an unwatch keeps', () => {

@@ -5,7 +5,7 @@ import type {
   InstanceRecord,
   InstanceState,
 } from '../../../lib/core/member/instance.js';
-import { type MemberStanding, memberStandingOf } from '../../../lib/core/member/standing.js';
+import { type DerivedMemberState, deriveMemberState } from '../../../lib/core/member/standing.js';
 import { WARM_TAG } from '../../../lib/core/member/tags.js';
 import { applyMemberEvent, type MemberEvent, newMemberRecord } from '../../../lib/core/member/transition.js';
 import { MINUTE, NOON, SECOND } from '../../support/planner/planner-samples.js';
@@ -51,7 +51,7 @@ export interface Moment {
   readonly event?: MemberEvent;
   readonly before: InstanceRecord;
   readonly record: InstanceRecord;
-  readonly standing: MemberStanding;
+  readonly standing: DerivedMemberState;
 }
 
 const NEXT: Partial<Record<InstanceState, InstanceState>> = {
@@ -84,7 +84,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
       ephemeral: false,
       beforeService: undefined,
     };
-    moments.push({ now, event, before, record, standing: memberStandingOf(record, given, now) });
+    moments.push({ now, event, before, record, standing: deriveMemberState(record, given, now) });
   };
   const read = (description: InstanceDescription) =>
     apply({ kind: 'read-shown', description, lostTags: false });

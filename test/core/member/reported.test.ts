@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
-import { applyUnhealthyReports, withUnhealthyReports } from '../../../lib/core/member/reported.js';
+import { applyUnhealthyReports, overrideHealthWithUserReports } from '../../../lib/core/member/reported.js';
 import { healthy } from '../../support/planner/planner-samples.js';
 
 const id = instanceId('i-1');
@@ -10,12 +10,12 @@ const member = healthy('i-1');
 describe("a user's health report", () => {
   it("overrides the flavor's result, and adds no member that was not checked", () => {
     const said = new Map([[id, { health: 'healthy', reason: 'fine', leader: true }] as const]);
-    expect(withUnhealthyReports(said, [report]).get(id)).toEqual({
+    expect(overrideHealthWithUserReports(said, [report]).get(id)).toEqual({
       health: 'unhealthy',
       reason: 'reported: slow',
       leader: true,
     });
-    expect(withUnhealthyReports(new Map(), [report]).size).toBe(0);
+    expect(overrideHealthWithUserReports(new Map(), [report]).size).toBe(0);
   });
 
   it('names the reporter', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLiveState, isStoppingOrStopped } from '../../../lib/core/member/instance.js';
 import { applyMemberEvent } from '../../../lib/core/member/transition.js';
-import { markProvedMembers } from '../../../lib/core/rollout/prove.js';
+import { markVerifiedMembersHealthy } from '../../../lib/core/rollout/prove.js';
 import { booting, MINUTE, NOON, rolloutOf, specOf, unknown } from '../../support/planner/planner-samples.js';
 import { lives, type Moment, play } from './lives.js';
 
@@ -121,7 +121,7 @@ describe('a restart', () => {
     } as const;
     const member = booting('i-1', 5 * MINUTE, { proving: rollout.id, checks });
     const proved = (record: typeof member) =>
-      markProvedMembers([record], rollout, specOf({}).updating, NOON).changed.length;
+      markVerifiedMembersHealthy([record], rollout, specOf({}).updating, NOON).changed.length;
     expect(proved(member)).toBe(1);
     expect(proved({ ...member, state: 'stopped' })).toBe(0);
     expect(proved(restarted(member))).toBe(0);

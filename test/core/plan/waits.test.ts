@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { waitView } from '../../../lib/app/views/wait-views.js';
+import { postponedWorkView } from '../../../lib/app/views/wait-views.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
@@ -7,9 +7,9 @@ import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import { summarizeWaits } from '../../../lib/core/state/stored-waits.js';
 import {
-  asQuietWait,
-  deferredBlocker,
   launchWait,
+  markWaitAsQuiet,
+  temporaryBlocker,
   WAIT_REASONS,
   type WaitReason,
 } from '../../../lib/core/wait.js';
@@ -108,7 +108,7 @@ describe('a replacement that waits', () => {
         observed,
       );
       const shown = summarizeWaits(result.waits)
-        .map(waitView)
+        .map(postponedWorkView)
         .find((wait) => wait.Cause === Cause);
       expect(shown).toMatchObject({ Work: 'replace', Reason: reason, Instances: ['i-0'] });
       expect(shown?.Until).toBe(ends && new Date(ends).toISOString());
@@ -146,9 +146,9 @@ describe('the stored waits', () => {
   it('are at most ten, one for each cause and reason, with the quiet ones last', () => {
     const reasons = Object.keys(WAIT_REASONS).slice(0, 12) as WaitReason[];
     const stored = summarizeWaits([
-      ...reasons.map((reason) => asQuietWait(launchWait(1, deferredBlocker(reason, 'why')))),
-      launchWait(2, deferredBlocker('budget', 'first', { until: until + 1 })),
-      launchWait(3, deferredBlocker('budget', 'second', { until })),
+      ...reasons.map((reason) => markWaitAsQuiet(launchWait(1, temporaryBlocker(reason, 'why')))),
+      launchWait(2, temporaryBlocker('budget', 'first', { until: until + 1 })),
+      launchWait(3, temporaryBlocker('budget', 'second', { until })),
     ]);
     expect(stored.map(({ reason }) => reason)).toEqual(['budget', ...reasons.slice(0, 9)]);
     expect(stored[0]).toMatchObject({ count: 5, why: 'first', until });

@@ -4,7 +4,7 @@ import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import { applyLifecycleEvent } from '../../../lib/core/group/lifecycle.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import type { RevisionOriginName } from '../../../lib/core/revision/origin.js';
-import { steadyRevisionChange } from '../../../lib/core/revision/record-evidence.js';
+import { recordSteadyRevision } from '../../../lib/core/revision/record-evidence.js';
 import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples.js';
 
 /** A revision, and whether the group converged under it. Only `api` and `rollback` change the config. */
@@ -28,7 +28,7 @@ const CONVERGED = { provesRevision: true } as Plan;
 
 const converged = (group: GroupRecord): GroupRecord => ({
   ...group,
-  ...steadyRevisionChange(group, revisionOf(), CONVERGED, NOON),
+  ...recordSteadyRevision(group, revisionOf(), CONVERGED, NOON),
 });
 
 const apply = (group: GroupRecord, { origin, config = group.configHash, converges }: Step): GroupRecord => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { revisionStanding } from '../../../lib/core/revision/revision-standing.js';
+import { trackRecordOfRevision } from '../../../lib/core/revision/revision-standing.js';
 import { rolloutOf } from '../../support/planner/planner-samples.js';
 import { after } from './histories.js';
 
@@ -13,7 +13,7 @@ const scaledDuringRollout = (converges: boolean) =>
 
 it('applies the failure of a rollout to each revision that it covered', () => {
   const group = scaledDuringRollout(false);
-  expect([1, 2, 3].map((number) => revisionStanding(group, number, failed).failure)).toEqual([
+  expect([1, 2, 3].map((number) => trackRecordOfRevision(group, number, failed).failure)).toEqual([
     undefined,
     failure,
     failure,
@@ -22,10 +22,10 @@ it('applies the failure of a rollout to each revision that it covered', () => {
 
 it('counts the steady revision as converged in a record of release 0.1.0', () => {
   const group = { ...scaledDuringRollout(true), finished: undefined };
-  expect(revisionStanding(group, 3, failed)).toEqual({ evidence: 'converged', rolledBackFrom: false });
+  expect(trackRecordOfRevision(group, 3, failed)).toEqual({ evidence: 'converged', rolledBackFrom: false });
 });
 
 it('keeps the evidence of a revision that a user has rolled back from', () => {
   const group = after([{ origin: 'rollback', config: 'v1', converges: false }], scaledDuringRollout(true));
-  expect(revisionStanding(group, 3)).toEqual({ evidence: 'converged', rolledBackFrom: true });
+  expect(trackRecordOfRevision(group, 3)).toEqual({ evidence: 'converged', rolledBackFrom: true });
 });

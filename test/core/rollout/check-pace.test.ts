@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { RolloutHealthChecks } from '../../../lib/core/member/instance.js';
 import { expectedBootTime, secondsUntilNextCheck } from '../../../lib/core/rollout/check-pace.js';
 import {
-  checksAfterReport,
   hasEnoughHealthyChecks,
-  markProvedMembers,
+  markVerifiedMembersHealthy,
+  nextRolloutHealthChecks,
 } from '../../../lib/core/rollout/prove.js';
 import type { DurationBounds } from '../../../lib/core/rollout.js';
 import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
@@ -37,14 +37,14 @@ const watch = (bootMs: number, known: DurationBounds | undefined, updating = spe
     const asked = checks === undefined ? {} : { checks };
     now += secondsUntilNextCheck([{ launchedAt: NOON, ...asked }], updating, known, now) * SECOND;
     const health = now - NOON >= bootMs ? 'healthy' : 'unknown';
-    checks = checksAfterReport(checks, { health, reason: '' }, now);
+    checks = nextRolloutHealthChecks(checks, { health, reason: '' }, now);
     if (!hasEnoughHealthyChecks(checks, updating)) continue;
     const record = { ...booting('i-1', 0), proving: rolloutOf().id, checks };
     const rollout = rolloutOf(known === undefined ? {} : { boot: known });
     return {
       checks: number,
       took: now - NOON,
-      boot: markProvedMembers([record], rollout, updating, now).boot,
+      boot: markVerifiedMembersHealthy([record], rollout, updating, now).boot,
     };
   }
   throw new Error('it is never proved');
@@ -83,7 +83,7 @@ describe('secondsUntilNextCheck', () => {
   });
 
   it("checks when an instance's HealthTimeout ends, and at least once a minute", () => {
-    const checks = checksAfterReport(undefined, { health: 'unknown', reason: '' }, NOON);
+    const checks = nextRolloutHealthChecks(undefined, { health: 'unknown', reason: '' }, NOON);
     const old = [{ launchedAt: NOON - 10 * MINUTE, checks }];
     expect(secondsUntilNextCheck(old, spec({ healthTimeoutSeconds: 630 }), undefined, NOON)).toBe(30);
     expect(secondsUntilNextCheck(old, spec(), undefined, NOON)).toBe(60);
@@ -92,15 +92,15 @@ describe('secondsUntilNextCheck', () => {
   it('checks again soon after a registration, backs off, and hurries no failing call', () => {
     const unknown = { health: 'unknown', reason: '' } as const;
     const initial = { ...unknown, unanswered: true } as const;
-    const waiting = checksAfterReport(undefined, { ...unknown, initializing: true }, NOON - MINUTE);
-    const registered = checksAfterReport(waiting, initial, NOON);
+    const waiting = nextRolloutHealthChecks(undefined, { ...unknown, initializing: true }, NOON - MINUTE);
+    const registered = nextRolloutHealthChecks(waiting, initial, NOON);
     const waitAfter = (checks: RolloutHealthChecks) =>
       secondsUntilNextCheck([{ launchedAt: NOON - 200 * SECOND, checks }], spec(), undefined, checks.at);
     expect(waitAfter(registered)).toBe(10);
-    expect(waitAfter(checksAfterReport(registered, initial, NOON + MINUTE))).toBe(30);
-    expect(waitAfter(checksAfterReport(registered, initial, NOON + 3 * MINUTE))).toBe(60);
+    expect(waitAfter(nextRolloutHealthChecks(registered, initial, NOON + MINUTE))).toBe(30);
+    expect(waitAfter(nextRolloutHealthChecks(registered, initial, NOON + 3 * MINUTE))).toBe(60);
     const failed = { ...initial, failedCall: 'ec2:DescribeInstanceStatus' };
-    expect(waitAfter(checksAfterReport(waiting, failed, NOON))).toBe(60);
+    expect(waitAfter(nextRolloutHealthChecks(waiting, failed, NOON))).toBe(60);
   });
 
   it('follows the earliest launch of a batch', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthReport, RolloutHealthChecks } from '../../../lib/core/member/instance.js';
 import {
-  checksAfterReport,
   hasEnoughHealthyChecks,
-  markProvedMembers,
+  markVerifiedMembersHealthy,
+  nextRolloutHealthChecks,
 } from '../../../lib/core/rollout/prove.js';
 import {
   booting,
@@ -25,7 +25,7 @@ const checksOf = (
   ...reports: readonly (readonly [number, HealthReport])[]
 ): RolloutHealthChecks | undefined =>
   reports.reduce<RolloutHealthChecks | undefined>(
-    (before, [seconds, report]) => checksAfterReport(before, report, NOON + seconds * SECOND),
+    (before, [seconds, report]) => nextRolloutHealthChecks(before, report, NOON + seconds * SECOND),
     undefined,
   );
 
@@ -37,12 +37,12 @@ const checked = (...reports: readonly (readonly [number, HealthReport])[]): Chan
   return checks === undefined ? {} : { checks };
 };
 
-describe('checksAfterReport', () => {
+describe('nextRolloutHealthChecks', () => {
   it('counts healthy checks in a row, at least ten seconds apart', () => {
     expect(checksOf([0, well])).toMatchObject({ healthy: 1, at: NOON, healthySince: NOON });
     expect(checksOf([0, well], [10, well], [20, well])?.healthy).toBe(3);
     const first = checksOf([0, well]);
-    expect(checksAfterReport(first, well, NOON + 9 * SECOND)).toBe(first);
+    expect(nextRolloutHealthChecks(first, well, NOON + 9 * SECOND)).toBe(first);
   });
 
   it('starts counting again after a check that is not healthy, however soon it comes', () => {
@@ -56,12 +56,12 @@ describe('checksAfterReport', () => {
   });
 });
 
-describe('checksAfterReport without an answer', () => {
+describe('nextRolloutHealthChecks without an answer', () => {
   const silent: HealthReport = { health: 'unknown', reason: 'could not ask', unanswered: true };
 
   it('does not reset the count of consecutive healthy checks', () => {
     const first = checksOf([0, well]);
-    expect(checksAfterReport(first, silent, NOON + 10 * SECOND)).toBe(first);
+    expect(nextRolloutHealthChecks(first, silent, NOON + 10 * SECOND)).toBe(first);
   });
 
   it('does not count as a failed check', () => {
@@ -96,9 +96,9 @@ describe('hasEnoughHealthyChecks', () => {
   });
 });
 
-describe('markProvedMembers', () => {
-  const prove = (records: Parameters<typeof markProvedMembers>[0], how = {}, rollout = roll) =>
-    markProvedMembers(records, rollout, { ...updating, ...how }, NOON + MINUTE);
+describe('markVerifiedMembersHealthy', () => {
+  const prove = (records: Parameters<typeof markVerifiedMembersHealthy>[0], how = {}, rollout = roll) =>
+    markVerifiedMembersHealthy(records, rollout, { ...updating, ...how }, NOON + MINUTE);
 
   it('marks members as healthy when their checks have verified them, and reports how long they took', () => {
     const { records, changed, times, boot } = prove([fresh(checked([0, unsure], [20, well]))]);

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { rolloutId, specHash } from '../../../lib/core/base/ids.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import {
-  checksAfterReport,
   hasEnoughHealthyChecks,
-  markProvedMembers,
+  markVerifiedMembersHealthy,
+  nextRolloutHealthChecks,
 } from '../../../lib/core/rollout/prove.js';
-import { withFailedDrains, withFailedInstances } from '../../../lib/core/rollout/rollout-failures.js';
+import { recordFailedDrains, recordFailedInstances } from '../../../lib/core/rollout/rollout-failures.js';
 import {
   booting,
   destroyed,
@@ -89,10 +89,10 @@ describe('failures of a rollout', () => {
   });
 
   it('count a drain that fails again after a resume, and an instance only once', () => {
-    const failed = withFailedInstances(rolloutOf(), [three[0]?.id ?? healthy('i-1').id]);
-    expect(withFailedInstances(failed, failed.failed).failures).toBe(1);
+    const failed = recordFailedInstances(rolloutOf(), [three[0]?.id ?? healthy('i-1').id]);
+    expect(recordFailedInstances(failed, failed.failed).failures).toBe(1);
     const resumed = { ...failed, failures: 0 };
-    expect(withFailedDrains(resumed, failed.failed, { why: 'refused' })).toMatchObject({
+    expect(recordFailedDrains(resumed, failed.failed, { why: 'refused' })).toMatchObject({
       failures: 1,
       failed: failed.failed,
     });
@@ -110,8 +110,8 @@ describe('failures of a rollout', () => {
 
 describe('a series of healthy checks', () => {
   it('starts again after an hour without a check', () => {
-    const first = checksAfterReport(undefined, { health: 'healthy', reason: 'ok' }, NOON);
-    const late = checksAfterReport(first, { health: 'healthy', reason: 'ok' }, NOON + 60 * MINUTE);
+    const first = nextRolloutHealthChecks(undefined, { health: 'healthy', reason: 'ok' }, NOON);
+    const late = nextRolloutHealthChecks(first, { health: 'healthy', reason: 'ok' }, NOON + 60 * MINUTE);
     expect(late).toMatchObject({ healthy: 1, healthySince: NOON + 60 * MINUTE });
     expect(hasEnoughHealthyChecks(late, { count: 2, durationSeconds: 600 })).toBe(false);
   });
@@ -162,6 +162,8 @@ describe('a new instance that no check has verified', () => {
     const going = rolloutOf();
     const ill = unhealthy('i-new', 50 * MINUTE, { everHealthy: false, launchedAt: NOON - 60 * MINUTE });
     const records = [{ ...ill, proving: going.id }];
-    expect(markProvedMembers(records, going, second.spec.updating, NOON).records[0]?.unanswered).toBe(true);
+    expect(
+      markVerifiedMembersHealthy(records, going, second.spec.updating, NOON).records[0]?.unanswered,
+    ).toBe(true);
   });
 });

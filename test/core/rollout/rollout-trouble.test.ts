@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../lib/core/group/observation.js';
-import { failRollout, rolloutTroubleOf } from '../../../lib/core/rollout/rollout-trouble.js';
+import { failRollout, whyRolloutMustHoldOrFail } from '../../../lib/core/rollout/rollout-trouble.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import type { AlarmState } from '../../../lib/core/scaling/follow-rules.js';
 import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
@@ -21,7 +21,7 @@ const trouble = (
   alarms?: Readonly<Record<string, AlarmState>> | 'unreadable',
 ) => {
   const states = alarms === undefined || alarms === 'unreadable' ? alarms : new Map(Object.entries(alarms));
-  return rolloutTroubleOf(
+  return whyRolloutMustHoldOrFail(
     rolloutOf(rollout),
     specOf({ updating }),
     states === undefined ? {} : { alarms: states },
@@ -29,7 +29,7 @@ const trouble = (
   );
 };
 
-describe('rolloutTroubleOf', () => {
+describe('whyRolloutMustHoldOrFail', () => {
   it('fails when more than MaxFailures failed, naming the last', () => {
     expect(trouble({ maxFailures: 1 }, { failures: 1 })).toBeUndefined();
     const failed = ['i-1', 'i-2'] as never;

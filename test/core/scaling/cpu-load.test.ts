@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
   EMPTY_CPU_SAMPLE,
+  fillInCpuSamples,
   nextCpuWarmUpEndsAt,
   totalCpuLoad,
-  withCpuSample,
 } from '../../../lib/core/scaling/cpu-load.js';
 import type { MetricPoints } from '../../../lib/core/scaling/read-points.js';
 import { booting, HOUR, healthy, MINUTE, NOON } from '../../support/planner/planner-samples.js';
@@ -11,7 +11,7 @@ import { booting, HOUR, healthy, MINUTE, NOON } from '../../support/planner/plan
 const CPU = { cpu: EMPTY_CPU_SAMPLE, perInstance: 60 };
 const serving = (id: string, zone: string, since = NOON - HOUR) => healthy(id, { zone, healthSince: since });
 const sampled = (members: readonly ReturnType<typeof serving>[]) => {
-  const [source] = withCpuSample([CPU], members, NOON);
+  const [source] = fillInCpuSamples([CPU], members, NOON);
   return source?.cpu;
 };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { sizeByLoad } from '../../../lib/core/scaling/follow-load.js';
-import { learnFromLoadReadings, resumeLearning } from '../../../lib/core/scaling/learned.js';
+import { fitLearnedStateToSettings, learnFromLoadReadings } from '../../../lib/core/scaling/learned.js';
 import { type MetricPoints, recentLoadOf } from '../../../lib/core/scaling/read-points.js';
 import type { ScalingState } from '../../../lib/core/scaling/scaled.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
@@ -29,7 +29,7 @@ const sizesOf = (
   from: number,
   published = (points: MetricPoints) => points,
 ) => {
-  let learned = resumeLearning(undefined, { track, short }, 120, NOON);
+  let learned = fitLearnedStateToSettings(undefined, { track, short }, 120, NOON);
   let scaled: ScalingState | undefined;
   return loads.slice(from).map((_, index) => {
     const now = NOON + index * MINUTE;

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { dynamoDbBytes, maxForecastStateBytes } from '../../../lib/core/group/item-size.js';
 import { EMPTY_CPU_SAMPLE } from '../../../lib/core/scaling/cpu-load.js';
-import { groupCpuPoints, isSparseCpu } from '../../../lib/core/scaling/cpu-points.js';
+import { groupCpuPoints, reportsCpuEveryFiveMinutes } from '../../../lib/core/scaling/cpu-points.js';
 import {
   type ForecastSettings,
+  fitLearnedStateToSettings,
   type LearnedLoadState,
   learnFromLoadReadings,
   minutesToLearn,
-  resumeLearning,
-  withInServiceCount,
+  recordInServiceCount,
 } from '../../../lib/core/scaling/learned.js';
 import { MAX_PLANNED_SCALE_OUTS } from '../../../lib/core/scaling/pattern/next-growths.js';
-import { OUTLOOK_MINUTES } from '../../../lib/core/scaling/pattern/outlook.js';
+import { PATTERN_SUMMARY_HORIZON_MINUTES } from '../../../lib/core/scaling/pattern/outlook.js';
 import { type MetricPoints, recentLoadOf } from '../../../lib/core/scaling/read-points.js';
 import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
@@ -25,7 +25,7 @@ const read = (points: MetricPoints) => ({ total: recentLoadOf(points.slice(-8)),
 const steady = (length: number, value: number | undefined): MetricPoints => Array(length).fill(value);
 const taught = (points: MetricPoints, settings = SETTINGS, bootSeconds = 120) =>
   learnFromLoadReadings(
-    resumeLearning(undefined, settings, bootSeconds, NOON),
+    fitLearnedStateToSettings(undefined, settings, bootSeconds, NOON),
     settings,
     settings.track.map(() => read(points)),
     NOON,
@@ -33,18 +33,21 @@ const taught = (points: MetricPoints, settings = SETTINGS, bootSeconds = 120) =>
 
 describe('the learned model of a group with Short', () => {
   it('begins with three days of history, and then needs only the newer minutes', () => {
-    expect(minutesToLearn(resumeLearning(undefined, SETTINGS, 120, NOON), NOON)).toBe(4_320);
+    expect(minutesToLearn(fitLearnedStateToSettings(undefined, SETTINGS, 120, NOON), NOON)).toBe(4_320);
     const { learned, totals } = taught(steady(4_320, 95));
     expect(totals).toMatchObject([{ forecast: { size: 10, minutes: 4_320 } }]);
     expect(
-      minutesToLearn(resumeLearning(learned, SETTINGS, 120, NOON + 10 * MINUTE), NOON + 10 * MINUTE),
+      minutesToLearn(
+        fitLearnedStateToSettings(learned, SETTINGS, 120, NOON + 10 * MINUTE),
+        NOON + 10 * MINUTE,
+      ),
     ).toBe(13);
   });
 
   it('begins again for another source, unit or boot time, but not for another share', () => {
     const { learned } = taught(steady(100, 95));
     const behind = (change: Partial<ForecastSettings>, boot = 120) =>
-      minutesToLearn(resumeLearning(learned, { ...SETTINGS, ...change }, boot, NOON), NOON);
+      minutesToLearn(fitLearnedStateToSettings(learned, { ...SETTINGS, ...change }, boot, NOON), NOON);
     expect([
       behind({ track: [metric('Other')] }),
       behind({ track: [metric('Load', 20)] }),
@@ -56,7 +59,7 @@ describe('the learned model of a group with Short', () => {
   it('keeps a CPU model when the boot time changes', () => {
     const settings = { ...SETTINGS, track: [{ cpu: EMPTY_CPU_SAMPLE, perInstance: 80 }] };
     const { learned } = taught(steady(100, 400), settings);
-    expect(minutesToLearn(resumeLearning(learned, settings, 360, NOON), NOON)).toBe(12);
+    expect(minutesToLearn(fitLearnedStateToSettings(learned, settings, 360, NOON), NOON)).toBe(12);
   });
 
   it('does not treat the time before a metric existed as history', () => {
@@ -77,9 +80,9 @@ describe('the learned model of a group with Short', () => {
   });
 
   it('counts each minute once in which the load exceeded the instances in service', () => {
-    let learned: LearnedLoadState = withInServiceCount(taught(steady(100, 95)).learned, 10, NOON);
-    learned = withInServiceCount(learned, 9, NOON + 10 * MINUTE);
-    learned = withInServiceCount(learned, 10, NOON + 14 * MINUTE);
+    let learned: LearnedLoadState = recordInServiceCount(taught(steady(100, 95)).learned, 10, NOON);
+    learned = recordInServiceCount(learned, 9, NOON + 10 * MINUTE);
+    learned = recordInServiceCount(learned, 10, NOON + 14 * MINUTE);
     const points = [...steady(20, 95), ...steady(2, undefined), 101, ...steady(10, 95)];
     for (let again = 0; again < 2; again += 1)
       learned = learnFromLoadReadings(learned, SETTINGS, [read(points)], NOON + 33 * MINUTE).learned;
@@ -100,11 +103,11 @@ describe('the learned model of a group with Short', () => {
       outlooks: learned.models.map(({ key, through, state = '', ahead }) => ({
         key,
         through,
-        unsaved: many(OUTLOOK_MINUTES, () => 109.542),
+        unsaved: many(PATTERN_SUMMARY_HORIZON_MINUTES, () => 109.542),
         goal: { share: 0.01 / 3, ahead },
         used: {
           from: through,
-          plan: many(OUTLOOK_MINUTES, () => 109.542),
+          plan: many(PATTERN_SUMMARY_HORIZON_MINUTES, () => 109.542),
           follower: {
             state,
             nearAt: through,
@@ -142,7 +145,11 @@ describe('groupCpuPoints', () => {
 
   it('spreads a point of basic monitoring over its five minutes', () => {
     const points = [40, _, _, _, _, 50, _, _, _, _, _];
-    expect([isSparseCpu([points]), isSparseCpu([[1, 2]]), isSparseCpu([[1, _]])]).toEqual([true, false, _]);
+    expect([
+      reportsCpuEveryFiveMinutes([points]),
+      reportsCpuEveryFiveMinutes([[1, 2]]),
+      reportsCpuEveryFiveMinutes([[1, _]]),
+    ]).toEqual([true, false, _]);
     expect(groupCpuPoints([points], () => 2)).toEqual([...steady(5, 80), ...steady(5, 100), _]);
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import {
+  fillGapsOfSparseMetric,
+  fillMissingPointsWithZero,
   hasMetricGap,
   type MetricPoints,
   recentLoadOf,
-  withMissingAsZero,
-  withRepeatedPoints,
 } from '../../../lib/core/scaling/read-points.js';
 
 const NONE = undefined;
@@ -33,8 +33,8 @@ describe('missing data', () => {
   const silent: MetricPoints = Array(8).fill(NONE);
 
   it('counts as zero load in the minutes in which the source reported', () => {
-    expect(recentLoadOf(withMissingAsZero(silent, Array(8).fill(3)))).toEqual({ least: 0, most: 0 });
-    expect(withMissingAsZero([4, NONE, 4, 4, 4, 4, NONE, NONE], Array(8).fill(3))).toEqual([
+    expect(recentLoadOf(fillMissingPointsWithZero(silent, Array(8).fill(3)))).toEqual({ least: 0, most: 0 });
+    expect(fillMissingPointsWithZero([4, NONE, 4, 4, 4, 4, NONE, NONE], Array(8).fill(3))).toEqual([
       4,
       0,
       4,
@@ -47,8 +47,10 @@ describe('missing data', () => {
   });
 
   it('stays unknown when the source has no data either, or has just stopped reporting', () => {
-    expect(recentLoadOf(withMissingAsZero(silent, silent))).toBeUndefined();
-    expect(recentLoadOf(withMissingAsZero(silent, [3, 3, 3, NONE, NONE, NONE, NONE, NONE]))).toBeUndefined();
+    expect(recentLoadOf(fillMissingPointsWithZero(silent, silent))).toBeUndefined();
+    expect(
+      recentLoadOf(fillMissingPointsWithZero(silent, [3, 3, 3, NONE, NONE, NONE, NONE, NONE])),
+    ).toBeUndefined();
   });
 
   it('counts as a gap only when a minute is missing and not merely late', () => {
@@ -59,7 +61,7 @@ describe('missing data', () => {
   });
 });
 
-describe('withRepeatedPoints', () => {
+describe('fillGapsOfSparseMetric', () => {
   const pointsOf = (text: string): MetricPoints =>
     [...text].map((sign) => (sign === '.' ? NONE : Number(sign)));
 
@@ -72,6 +74,6 @@ describe('withRepeatedPoints', () => {
     ['leaves the gaps of a metric of one minute', '11.22...3..44.', '11.22...3..44.'],
     ['leaves a single point', '...1...', '...1...'],
   ])('%s', (_, given, held) => {
-    expect(withRepeatedPoints(pointsOf(given))).toEqual(pointsOf(held));
+    expect(fillGapsOfSparseMetric(pointsOf(given))).toEqual(pointsOf(held));
   });
 });

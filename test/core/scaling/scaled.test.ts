@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nextScaleInAt, withoutScaleInTimers } from '../../../lib/core/scaling/scaled.js';
+import { nextScaleInAt, resetScaleInTimers } from '../../../lib/core/scaling/scaled.js';
 
 const sized = (size: number) => ({ size, since: 0, because: '' });
 const counting = { ...sized(4), below: { since: 0, need: 1 }, less: { since: 0, need: 1 } };
@@ -12,7 +12,7 @@ describe('a size whose load was not read for a while', () => {
     ['the load under an alarm was low', { ...sized(4), lifted: { to: sized(4), load: counting } }],
   ])('stays, and no scale-in is due just because %s before', (_, scaled) => {
     expect(nextScaleInAt(scaled, 60)).toBe(60_000);
-    expect(nextScaleInAt(withoutScaleInTimers(scaled), 60)).toBeUndefined();
-    expect(withoutScaleInTimers(scaled).size).toBe(scaled.size);
+    expect(nextScaleInAt(resetScaleInTimers(scaled), 60)).toBeUndefined();
+    expect(resetScaleInTimers(scaled).size).toBe(scaled.size);
   });
 });

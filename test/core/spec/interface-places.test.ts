@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LaunchPool, Revision } from '../../../lib/core/spec/group-spec.js';
-import { withDeclaredInterfaces } from '../../../lib/core/spec/interface-places.js';
+import { applyCurrentNetworkInterfaces } from '../../../lib/core/spec/interface-places.js';
 import { poolsForLogicalId } from '../../../lib/core/spec/pools.js';
 
 const own = (slots: Readonly<Record<string, string>>) =>
@@ -20,7 +20,7 @@ describe('an earlier revision that is used to launch pets', () => {
   );
 
   it('has the currently declared interfaces and its own instance types', () => {
-    const now = withDeclaredInterfaces(former, declared);
+    const now = applyCurrentNetworkInterfaces(former, declared);
     expect(poolsForLogicalId('two' as never, now)).toEqual([
       { subnet: 'subnet-2', zone: 'b', instanceType: 't3.small' },
     ]);
@@ -28,6 +28,6 @@ describe('an earlier revision that is used to launch pets', () => {
   });
 
   it('creates an interface for each launch when none are declared any more', () => {
-    expect(withDeclaredInterfaces(former, revision([{}], undefined)).interfaces).toBeUndefined();
+    expect(applyCurrentNetworkInterfaces(former, revision([{}], undefined)).interfaces).toBeUndefined();
   });
 });

@@ -3,8 +3,8 @@ import {
   type AliasResolutions,
   type ConvergedImages,
   imagesConvergedFor,
-  withConvergedImages,
-  withoutOutageTime,
+  recordConvergedImages,
+  subtractOutageFromHealthyTime,
 } from '../../../lib/core/spec/resolved.js';
 import { groupOf, HOUR, NOON } from '../../support/planner/planner-samples.js';
 
@@ -12,7 +12,7 @@ const image = (id: string): AliasResolutions => ({ 'resolve:ssm:/web': id });
 const [A, B, C] = [image('ami-a'), image('ami-b'), image('ami-c')] as const;
 const servedAfter = (...images: readonly AliasResolutions[]): readonly ConvergedImages[] | undefined =>
   images.reduce<readonly ConvergedImages[] | undefined>(
-    (served, names, index) => withConvergedImages(served, names, NOON + index * HOUR),
+    (served, names, index) => recordConvergedImages(served, names, NOON + index * HOUR),
     undefined,
   );
 
@@ -30,13 +30,13 @@ describe('the history of images that a group has converged with', () => {
 
   it('closes an entry at the start of an outage, but not before its own start', () => {
     const until = (outageSince: number) =>
-      withConvergedImages(servedAfter(A), B, NOON + 9 * HOUR, outageSince)?.[1]?.until;
+      recordConvergedImages(servedAfter(A), B, NOON + 9 * HOUR, outageSince)?.[1]?.until;
     expect([until(NOON + HOUR), until(NOON - HOUR)]).toEqual([NOON + HOUR, NOON]);
   });
 
   it('takes an outage off the time of the current images only', () => {
     const without = (outageSince: number) =>
-      withoutOutageTime(servedAfter(A, B), outageSince, NOON + 9 * HOUR);
+      subtractOutageFromHealthyTime(servedAfter(A, B), outageSince, NOON + 9 * HOUR);
     const earlier = { names: A, since: NOON, until: NOON + HOUR };
     expect(without(NOON + 3 * HOUR)).toEqual([{ names: B, since: NOON + 7 * HOUR }, earlier]);
     expect(without(NOON)).toEqual([{ names: B, since: NOON + 9 * HOUR }, earlier]);

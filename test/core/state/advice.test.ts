@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { stepView } from '../../../lib/app/views/problem-views.js';
+import { adviceStepView } from '../../../lib/app/views/problem-views.js';
 import { CLI_COMMANDS } from '../../../lib/cli/commands/index.js';
 import { readCommandLine } from '../../../lib/cli/program.js';
-import { stepsWithTargetOptions } from '../../../lib/cli/target/address-steps.js';
-import { ADVICE_BY_CAUSE, stepsForProblem } from '../../../lib/core/state/advice/steps-for.js';
+import { addStackFlagsToStepCommands } from '../../../lib/cli/target/address-steps.js';
+import { ADVICE_BY_CAUSE, adviceForProblem } from '../../../lib/core/state/advice/steps-for.js';
 import { storedCause } from './stored-causes.js';
 
 const instance = 'i-0a1b2c3d4e5f60001';
@@ -17,17 +17,17 @@ const CASES = Object.keys(ADVICE_BY_CAUSE).flatMap((kind) =>
   TARGETS.flatMap((target) =>
     [true as const, undefined].map((canRollBack) => {
       const cause = storedCause(kind, { resource: 'thing', instances: instance, count: 3 });
-      const steps = stepsForProblem(
+      const steps = adviceForProblem(
         { name: 'diverged', why: '', cause, instance, canRollBack },
         { group: 'web', now: 0 },
       );
       return {
         kind,
         target,
-        steps: stepsWithTargetOptions(
+        steps: addStackFlagsToStepCommands(
           { choices: [target], stacks: [], io: { env: {} } },
           undefined,
-          steps.map(stepView),
+          steps.map(adviceStepView),
         ),
       };
     }),
@@ -55,7 +55,7 @@ it('suggests only commands that exist, and none of the AWS CLI on the local clou
 
 it('offers to replace a pet whose termination waits for a snapshot, and no pet of a late schedule', () => {
   const commandsFor = (instances?: string) =>
-    stepsForProblem(
+    adviceForProblem(
       { name: 'action refused', why: '', cause: { kind: 'snapshot-failing', instances } },
       { group: 'db', now: 0 },
     ).flatMap(({ risk, command }) => (risk ? command : []));

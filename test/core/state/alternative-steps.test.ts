@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { problemViews } from '../../../lib/app/views/problem-views.js';
-import { stepLines } from '../../../lib/cli/render/steps.js';
+import { formatRemediationSteps } from '../../../lib/cli/render/steps.js';
 import type { Problem } from '../../../lib/core/problem/problem.js';
 
 /** The first words of each step, and the lines between alternatives. */
 const outline = (problem: Problem) =>
-  stepLines(problemViews([problem], { group: 'db', now: 0 })[0]?.Steps ?? [], 200)
+  formatRemediationSteps(problemViews([problem], { group: 'db', now: 0 })[0]?.Steps ?? [], 200)
     .filter((line) => /^ {2}\S/.test(line))
     .map((line) => line.trim().split(' ').slice(0, 4).join(' '));
 

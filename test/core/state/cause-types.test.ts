@@ -3,7 +3,7 @@
 import { expectTypeOf, it } from 'vitest';
 import type { Cause } from '../../../lib/core/problem/cause.js';
 import type { Problem } from '../../../lib/core/problem/problem.js';
-import type { IncidentOf } from '../../../lib/core/state/advice/step.js';
+import type { CauseWithAdviceContext } from '../../../lib/core/state/advice/step.js';
 
 it('refuses a cause without a fact that its kind requires', () => {
   expectTypeOf<{ kind: 'at-maximum'; key: string; count: number }>().toExtend<Cause>();
@@ -16,6 +16,6 @@ it('refuses a problem without a cause, unless its name has a default', () => {
 });
 
 it('gives an advice only the facts of its own kind', () => {
-  expectTypeOf<IncidentOf<'at-maximum'>>().toHaveProperty('count');
-  expectTypeOf<IncidentOf<'at-maximum'>>().not.toHaveProperty('resource');
+  expectTypeOf<CauseWithAdviceContext<'at-maximum'>>().toHaveProperty('count');
+  expectTypeOf<CauseWithAdviceContext<'at-maximum'>>().not.toHaveProperty('resource');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { controlPlaneFailureSteps } from '../../../lib/core/state/advice/failure-advice.js';
+import { adviceForControlPlaneFailure } from '../../../lib/core/state/advice/failure-advice.js';
 import {
   addFailureToSeries,
   affectedGroups,
@@ -54,5 +54,5 @@ test("one group's success does not end the denial of another", () => {
 });
 
 test('the step names the permission that AWS has denied', () => {
-  expect(controlPlaneFailureSteps(fail(undefined, 0))).toMatchObject([{ target: 'iam:PassRole' }]);
+  expect(adviceForControlPlaneFailure(fail(undefined, 0))).toMatchObject([{ target: 'iam:PassRole' }]);
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { stepsForProblem } from '../../../lib/core/state/advice/steps-for.js';
+import { adviceForProblem } from '../../../lib/core/state/advice/steps-for.js';
 
 const remedies = (resource?: string) =>
-  stepsForProblem(
+  adviceForProblem(
     { name: 'instance hanging', why: '', instance: 'i-1', cause: { kind: 'instance-hanging', resource } },
     { group: 'db', now: 0 },
   ).flatMap(({ kind, command }) => (kind === 'inspect' ? [] : (command ?? kind)));

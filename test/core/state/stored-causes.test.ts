@@ -3,7 +3,7 @@ import { problemViews } from '../../../lib/app/views/problem-views.js';
 import type { ClusterTraits } from '../../../lib/core/cluster/recovery.js';
 import type { Cause } from '../../../lib/core/problem/cause.js';
 import { PROBLEM_NAMES, type Problem } from '../../../lib/core/problem/problem.js';
-import type { GroupAdviceFacts } from '../../../lib/core/state/advice/step.js';
+import type { GroupAdviceContext } from '../../../lib/core/state/advice/step.js';
 import { ADVICE_BY_CAUSE } from '../../../lib/core/state/advice/steps-for.js';
 import { STORED_OBSTACLES, storedCause } from './stored-causes.js';
 
@@ -43,7 +43,7 @@ const OPTIONAL_FACTS = Object.entries({
 }).map(([name, value]) => ({ [name]: value }));
 
 const cluster: ClusterTraits = { path: '/holdfast/prod/web', recovery: 'guided', restoresAlone: false };
-const PLACES: readonly GroupAdviceFacts[] = [
+const PLACES: readonly GroupAdviceContext[] = [
   { group: 'web', now: 0 },
   { group: 'web', now: 0, plugin: 'acme/metal', cluster },
   { group: 'web', now: 0, cluster: { ...cluster, archive: 'restoring' } },

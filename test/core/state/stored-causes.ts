@@ -1,14 +1,17 @@
-import type { Cause, CauseFacts, CauseKind } from '../../../lib/core/problem/cause.js';
-import type { StuckFacts, StuckOn } from '../../../lib/core/problem/cause-facts/stuck-facts.js';
+import type { Cause, CauseDetailsByKind, CauseKind } from '../../../lib/core/problem/cause.js';
+import type {
+  DetailsByRolloutObstacle,
+  RolloutObstacleKind,
+} from '../../../lib/core/problem/cause-facts/stuck-facts.js';
 
 type RequiredKeys<Facts> = {
   [Key in keyof Facts]-?: undefined extends Facts[Key] ? never : Key;
 }[keyof Facts];
 
 type RequiredFacts = {
-  readonly [Kind in CauseKind as Record<never, never> extends CauseFacts[Kind] ? never : Kind]: Pick<
-    CauseFacts[Kind],
-    RequiredKeys<CauseFacts[Kind]>
+  readonly [Kind in CauseKind as Record<never, never> extends CauseDetailsByKind[Kind] ? never : Kind]: Pick<
+    CauseDetailsByKind[Kind],
+    RequiredKeys<CauseDetailsByKind[Kind]>
   >;
 };
 
@@ -77,7 +80,10 @@ export const ALWAYS_STORED: RequiredFacts = {
 
 /** The obstacles of a stuck rollout, with the facts that every release has stored. */
 export const STORED_OBSTACLES: {
-  readonly [On in StuckOn]: Pick<StuckFacts[On], RequiredKeys<StuckFacts[On]>>;
+  readonly [On in RolloutObstacleKind]: Pick<
+    DetailsByRolloutObstacle[On],
+    RequiredKeys<DetailsByRolloutObstacle[On]>
+  >;
 } = {
   'alarm-missing': { resource },
   'alarm-without-data': { resource },

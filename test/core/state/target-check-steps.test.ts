@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { stepsForProblem } from '../../../lib/core/state/advice/steps-for.js';
+import { adviceForProblem } from '../../../lib/core/state/advice/steps-for.js';
 
 it('names the check of a target group before the boot output of a failed rollout, and that output once', () => {
   const because = { kind: 'never-healthy', targetAnswer: { targetGroup: 'front', httpStatus: 403 } } as const;
-  const steps = stepsForProblem(
+  const steps = adviceForProblem(
     { name: 'rollout failed', why: '', instance: 'i-0123456789abcdef0', because },
     { group: 'web', now: 0 },
   );

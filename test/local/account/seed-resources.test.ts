@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { startControlPlane } from '../../../bin/commands/control-plane.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import { seedMissingResources } from '../../../lib/local/account/seed-resources.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { models } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { completed } from '../../support/completed.js';
@@ -81,7 +81,7 @@ const DOCUMENTS: Readonly<Record<string, JsonObject>> = {
 const aPlane = async (onMadeUp?: (things: readonly string[]) => void) => {
   const cloud = await aCloud();
   const { clock } = cloud;
-  cloud.ssm.useNodes(models(cloud, { faults: scriptedFaults(clock, seededRandom(1)) }));
+  cloud.ssm.useNodes(models(cloud, { faults: createRuleBasedFaultInjector(clock, seededRandom(1)) }));
   const log = { info: () => {}, warn: () => {}, error: () => {} };
   const plane = await startControlPlane(cloud, 'local', log, onMadeUp);
   const call = (method: string, params: object) =>

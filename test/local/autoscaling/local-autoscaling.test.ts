@@ -9,7 +9,7 @@ import {
   UpdateAutoScalingGroupCommand,
 } from '@aws-sdk/client-auto-scaling';
 import { describe, expect, it } from 'vitest';
-import { withTemplateVersion } from '../../../lib/local/ec2/add-to-world.js';
+import { addLaunchTemplateVersion } from '../../../lib/local/ec2/add-to-world.js';
 import { aCloud } from '../a-cloud.js';
 
 const AutoScalingGroupName = 'web';
@@ -76,7 +76,7 @@ describe('the local Auto Scaling', () => {
     const InstanceRequirements = { VCpuCount: { Min: 2 }, MemoryMiB: { Min: 1024 } };
     const LaunchTemplate = { LaunchTemplateName: 'any' };
     cloud.ec2.changeWorld((world) =>
-      withTemplateVersion(world, { name: 'any' }, { ImageId: 'ami-0abc', InstanceRequirements }),
+      addLaunchTemplateVersion(world, { name: 'any' }, { ImageId: 'ami-0abc', InstanceRequirements }),
     );
     await client.send(
       new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, LaunchTemplate, DesiredCapacity: 4 }),

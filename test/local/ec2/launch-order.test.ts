@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { StoredInstance } from '../../../lib/local/ec2/instance-item.js';
-import { indexAfterSequence, launchOrderIndex } from '../../../lib/local/ec2/launch-order.js';
+import {
+  createInstanceIndexByLaunch,
+  indexOfFirstLaunchedAfter,
+} from '../../../lib/local/ec2/launch-order.js';
 
 const item = (sequence: number): StoredInstance => ({
   facts: {
@@ -28,13 +31,13 @@ const item = (sequence: number): StoredInstance => ({
   epoch: 0,
 });
 
-describe('launchOrderIndex', () => {
+describe('createInstanceIndexByLaunch', () => {
   it('lists the entries that were added and not removed, once each and in launch order', () => {
     const items = Array.from({ length: 12 }, (_none, index) => item(index + 1));
     const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(...items)), { maxLength: 40 });
     fc.assert(
       fc.property(steps, fc.integer({ min: 0, max: 13 }), (changes, after) => {
-        const index = launchOrderIndex();
+        const index = createInstanceIndexByLaunch();
         const expected = new Set<number>();
         for (const [put, one] of changes) {
           if (put) index.put('key', one);
@@ -45,7 +48,7 @@ describe('launchOrderIndex', () => {
         const listed = index.of('key').map(({ facts }) => facts.sequence);
         const sorted = [...expected].sort((a, b) => a - b);
         expect(listed).toEqual(sorted);
-        expect(listed.slice(indexAfterSequence(index.of('key'), after))).toEqual(
+        expect(listed.slice(indexOfFirstLaunchedAfter(index.of('key'), after))).toEqual(
           sorted.filter((it) => it > after),
         );
       }),

@@ -1,6 +1,6 @@
 import { DescribeNetworkInterfacesCommand, type RunInstancesCommandInput } from '@aws-sdk/client-ec2';
 import { expect, test } from 'vitest';
-import { withNetworkInterface } from '../../../lib/local/ec2/add-to-world.js';
+import { addNetworkInterfaceToAccount } from '../../../lib/local/ec2/add-to-world.js';
 import { defaultWorld } from '../../../lib/local/ec2/index.js';
 import { freshEc2, refused } from './setup.js';
 
@@ -13,7 +13,7 @@ const onInterface = (more: object = {}): Partial<RunInstancesCommandInput> => ({
 });
 
 const withOwn = () => {
-  const ec2 = freshEc2({ world: withNetworkInterface(defaultWorld(), OWN) });
+  const ec2 = freshEc2({ world: addNetworkInterfaceToAccount(defaultWorld(), OWN) });
   const see = async (...ids: string[]) => {
     const Filters = [{ Name: 'network-interface-id', Values: ids }];
     return (await ec2.client.send(new DescribeNetworkInterfacesCommand({ Filters }))).NetworkInterfaces ?? [];

@@ -1,6 +1,6 @@
 import { DescribeTagsCommand, EC2ServiceException, RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { describe, expect, test } from 'vitest';
-import { defaultWorld, withSubnet } from '../../../lib/local/ec2/index.js';
+import { addSubnetToAccount, defaultWorld } from '../../../lib/local/ec2/index.js';
 import { freshEc2, idOf, refused } from './setup.js';
 
 describe('client tokens', () => {
@@ -222,7 +222,7 @@ describe('addresses', () => {
   });
 
   test('it runs out of addresses: a /28 has eleven', async () => {
-    const world = withSubnet(defaultWorld(), {
+    const world = addSubnetToAccount(defaultWorld(), {
       id: 'subnet-small',
       vpc: 'vpc-1',
       zone: 'eu-west-1a',

@@ -10,7 +10,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { type Ec2BusEvent, type LocalEc2Dependencies, localEc2 } from '../../../lib/local/ec2/index.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
@@ -32,7 +32,7 @@ export const TIMING = {
 export function freshEc2(parts: Partial<LocalEc2Dependencies> = {}) {
   const clock = virtualClock(START);
   const random = seededRandom(42);
-  const faults = scriptedFaults(clock, random);
+  const faults = createRuleBasedFaultInjector(clock, random);
   const events: { readonly at: number; readonly event: Ec2BusEvent }[] = [];
   const ec2 = localEc2({
     clock,

@@ -5,7 +5,11 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { awsClientConfig } from '../../../lib/aws/client-config.js';
 import { DEFAULT_CLIENT_TIMEOUTS } from '../../../lib/core/base/patience.js';
 import { type FaultRule, parseFaultRule } from '../../../lib/local/faults/fault-rule.js';
-import { type AttemptFault, noFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
+import {
+  type AttemptFault,
+  createRuleBasedFaultInjector,
+  noFaults,
+} from '../../../lib/local/faults/faults.js';
 import { sdkRetryInterceptor } from '../../../lib/local/faults/sdk-attempts.js';
 import { routeClientInProcess } from '../../../lib/local/route-client.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
@@ -15,7 +19,7 @@ import { aCloud, START, type TestCloud } from '../a-cloud.js';
 afterEach(() => void vi.restoreAllMocks());
 
 const cloudWith = async (rule: FaultRule): Promise<TestCloud> => {
-  const faults = scriptedFaults(
+  const faults = createRuleBasedFaultInjector(
     { now: () => cloud.clock.now(), at: (...timer) => cloud.clock.at(...timer) },
     seededRandom(1),
   );

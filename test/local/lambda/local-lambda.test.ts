@@ -2,7 +2,7 @@ import { InvokeCommand, ResourceNotFoundException } from '@aws-sdk/client-lambda
 import { GetParameterCommand, PutParameterCommand } from '@aws-sdk/client-ssm';
 import { GetCommand, PutCommand } from '@aws-sdk/lib-dynamodb';
 import { describe, expect, test } from 'vitest';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { aCloud, START, type TestCloud } from '../a-cloud.js';
@@ -135,7 +135,7 @@ describe('local Lambda', () => {
     ['before', undefined],
     ['after', 'one'],
   ] as const)('it dies when it crashes %s a call, even when its code catches that', async (when, written) => {
-    const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+    const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
     const cloud = await aCloud({ faults });
     const { ssm } = cloud.clients('fragile');
     const put = (Name: string, Value: string) =>

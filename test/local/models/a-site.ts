@@ -1,6 +1,9 @@
 import { GetCommandInvocationCommand, SendCommandCommand } from '@aws-sdk/client-ssm';
 import { buildBootScript } from '../../../lib/flavors/node/boot-script.js';
-import { type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
+import {
+  createRuleBasedFaultInjector,
+  type RuleBasedFaultInjector,
+} from '../../../lib/local/faults/faults.js';
 import type { LocalCloudOptions } from '../../../lib/local/local-cloud.js';
 import { models, type SimulatedMachines } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
@@ -18,7 +21,7 @@ export interface StateEvent {
 export interface TestSite {
   readonly cloud: TestCloud;
   readonly models: SimulatedMachines;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   /** Launches a machine with the boot script of a flavor. @returns its id. */
   launch(flavor: string, settings?: Readonly<Record<string, string>>, more?: { privateIp?: string }): string;
   advance(seconds: number): Promise<void>;
@@ -38,7 +41,7 @@ export const aSite = async (options: Partial<LocalCloudOptions> = {}): Promise<T
   siteOn(await aCloud(options));
 
 export function siteOn(cloud: TestCloud): TestSite {
-  const faults = scriptedFaults(cloud.clock, seededRandom(2));
+  const faults = createRuleBasedFaultInjector(cloud.clock, seededRandom(2));
   const machines = models(cloud, { faults });
   cloud.ssm.useNodes(machines);
   const { ssm } = cloud.clients('tester');

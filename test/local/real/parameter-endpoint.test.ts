@@ -14,7 +14,7 @@ import {
   type InstanceMetadata,
   newRoleCredentials,
   type RoleCredentials,
-  withRotatedCredentials,
+  rotateCredentialsIfDue,
 } from '../../../lib/local/real/metadata-service.js';
 import { parameterEndpointForNodes } from '../../../lib/local/real/parameter-endpoint.js';
 import { aCloud } from '../a-cloud.js';
@@ -117,7 +117,7 @@ describe('Parameter Store for nodes', () => {
     'after %i s, still issues the first keys: %s, and answers them with %s',
     async (age, isCurrent, name) => {
       const keys = newRoleCredentials(0);
-      const instance = [age - 1, age].reduce((it, at) => withRotatedCredentials(it, at * 1000), node(keys));
+      const instance = [age - 1, age].reduce((it, at) => rotateCredentialsIfDue(it, at * 1000), node(keys));
       expect(instance.keys === keys).toBe(isCurrent);
       const { clientWith } = await talkTo(instance);
       await expect(clientWith(keys).send(new GetParameterCommand({ Name: '/none' }))).rejects.toMatchObject({

@@ -11,7 +11,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { describe, expect, test } from 'vitest';
 import type { LocalBusEvent } from '../../../lib/local/events/event.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { aCloud, START } from '../a-cloud.js';
@@ -156,7 +156,7 @@ describe('local S3', () => {
   });
 
   test('it duplicates or drops events when faults are injected', async () => {
-    const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+    const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
     const cloud = await aCloud({ faults });
     cloud.createBucket('config');
     const ids: string[] = [];

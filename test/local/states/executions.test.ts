@@ -14,7 +14,7 @@ import {
 } from '@aws-sdk/client-sfn';
 import { describe, expect, test } from 'vitest';
 import type { LocalBusEvent } from '../../../lib/local/events/event.js';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { realClock } from '../../../lib/local/time/paced-clock.js';
@@ -221,7 +221,7 @@ describe('the function that starts an execution', () => {
     const clock = realClock((error) => {
       throw error;
     });
-    const faults = scriptedFaults(clock, seededRandom(1));
+    const faults = createRuleBasedFaultInjector(clock, seededRandom(1));
     const cloud = await startLocalCloud({ clock, seed: 1, faults });
     const stateMachineArn = cloud.states.putStateMachine({
       name: 'm',

@@ -1,6 +1,6 @@
 import { StopExecutionCommand } from '@aws-sdk/client-sfn';
 import { describe, expect, test } from 'vitest';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import { START } from '../a-cloud.js';
@@ -130,7 +130,7 @@ describe('startExecution.sync:2', () => {
   });
 
   test('it retries a throttled DescribeExecution', async () => {
-    const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+    const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
     const { machine, start, describe, clock } = await aStates({ faults });
     machine(waiting, { name: 'child' });
     const arn = await start(machine({ Nested: nested() }), { name: 'c1', a: 1 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { scriptedFaults } from '../../../lib/local/faults/faults.js';
+import { createRuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import type { LambdaHandler } from '../../../lib/local/lambda/invoke-function.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
@@ -21,7 +21,7 @@ const failing = (...errors: readonly Error[]): LambdaHandler => {
 const retry = (more: object) => ({ ErrorEquals: ['States.ALL'], IntervalSeconds: 1, ...more });
 
 const withFaults = async () => {
-  const faults = scriptedFaults(virtualClock(START), seededRandom(1));
+  const faults = createRuleBasedFaultInjector(virtualClock(START), seededRandom(1));
   return { ...(await aStates({ faults })), faults };
 };
 

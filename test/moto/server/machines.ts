@@ -10,7 +10,7 @@ import { nodeDocuments } from '../../../lib/flavors/index.js';
 import { noPersistence } from '../../../lib/local/disk/persist.js';
 import { defaultWorld } from '../../../lib/local/ec2/world.js';
 import { noFaults } from '../../../lib/local/faults/faults.js';
-import { type MachineCloud, models } from '../../../lib/local/models/index.js';
+import { type CloudForSimulatedMachines, models } from '../../../lib/local/models/index.js';
 import {
   type CloudForRealNodes,
   type RealNodeInstanceFields,
@@ -53,7 +53,7 @@ const listeners = {
 };
 const clients = new Map<string, SSMClient>();
 
-const cloud: MachineCloud & CloudForRealNodes = {
+const cloud: CloudForSimulatedMachines & CloudForRealNodes = {
   clock: realClock(complain),
   random: seededRandom(1),
   ec2: {

@@ -1,5 +1,5 @@
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { MOUNTED_WITHIN_MS } from '../../../lib/core/volumes/disks.js';
+import { VOLUME_MOUNT_ALLOWANCE_MS } from '../../../lib/core/volumes/disks.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { RealNodes } from '../../../lib/local/real/real-nodes.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
@@ -21,7 +21,8 @@ export const onlyWaits = async ({ cloud, store, nodes }: Parts): Promise<boolean
     const { isOn, hasBooted } = nodes.instance(id);
     if (everHealthy) return isOn ? hasBooted && health === 'healthy' : health === 'unhealthy';
     // Its minute, and the time until it is asked again.
-    const isMounting = disks?.since !== undefined && cloud.clock.now() < disks.since + 2 * MOUNTED_WITHIN_MS;
+    const isMounting =
+      disks?.since !== undefined && cloud.clock.now() < disks.since + 2 * VOLUME_MOUNT_ALLOWANCE_MS;
     return isMounting && hasBooted;
   };
   const members = (await Promise.all((await store.list()).map(({ id }) => store.instances(id)))).flat();

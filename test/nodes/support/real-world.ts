@@ -11,13 +11,16 @@ import { dynamoGroupStore } from '../../../lib/aws/dynamo/dynamo-group-store.js'
 import { groupId } from '../../../lib/core/base/ids.js';
 import type { GroupEvent } from '../../../lib/core/group/group-event.js';
 import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
-import { type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
+import {
+  createRuleBasedFaultInjector,
+  type RuleBasedFaultInjector,
+} from '../../../lib/local/faults/faults.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { diskSerialOfVolume } from '../../../lib/local/real/real-disks.js';
 import { type RealNodes, type RealNodesOptions, startRealNodes } from '../../../lib/local/real/real-nodes.js';
 import type { ProgramResult } from '../../../lib/local/real/run-program.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
-import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
+import { prependKmsKeyToDocumentScript } from '../../../lib/local/ssm/secrets-key.js';
 import { adjustableSpeedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
@@ -68,7 +71,7 @@ export interface RealWorldOptions
 /** The control plane over real nodes, on a clock that skips ahead while the control plane only waits for it. */
 export interface RealWorld {
   readonly cloud: LocalCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly plane: DeployedPlane;
   readonly store: GroupStore;
   readonly nodes: RealNodes;
@@ -183,7 +186,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   });
   const onError = ({ where, error }: { where: string; error: unknown }) =>
     void problems.push(`${where}: ${textOf(error)}`);
-  const faults = scriptedFaults(clock, seededRandom(1));
+  const faults = createRuleBasedFaultInjector(clock, seededRandom(1));
   const cloud = await startLocalCloud({
     clock,
     faults,
@@ -226,7 +229,10 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   if (release !== undefined) plane.deploy(await releasedCode(release));
   for (const name of flavors?.known ?? []) {
     for (const document of flavors?.find(name)?.documents ?? [])
-      cloud.ssm.putDocument(plane.documentName(document.name), withSecretsKey(document, plane.secretsKey));
+      cloud.ssm.putDocument(
+        plane.documentName(document.name),
+        prependKmsKeyToDocumentScript(document, plane.secretsKey),
+      );
   }
   let sent = 0;
   const commandLost = (document: string) => {

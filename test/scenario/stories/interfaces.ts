@@ -2,7 +2,7 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { addAccountResource } from '../../../lib/local/account/account.js';
-import { withNetworkInterface } from '../../../lib/local/ec2/add-to-world.js';
+import { addNetworkInterfaceToAccount } from '../../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
@@ -33,7 +33,7 @@ const db = (
 
 const make = (world: World, id: string, address: string) =>
   world.cloud.ec2.changeWorld((now) =>
-    withNetworkInterface(now, { id, address, publicIp: `203.0.113.${address.split('.').at(-1)}` }),
+    addNetworkInterfaceToAccount(now, { id, address, publicIp: `203.0.113.${address.split('.').at(-1)}` }),
   );
 
 /** Interface, address and public address of each pet, by what EC2 itself knows. */

@@ -3,7 +3,7 @@ import { groupId, instanceId } from '../../../lib/core/base/ids.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import { launchCheckEnvironment } from '../../../lib/core/deployment.js';
 import { DIVERGED_AFTER_MS } from '../../../lib/core/group/group-status.js';
-import { withNetworkInterface } from '../../../lib/local/ec2/add-to-world.js';
+import { addNetworkInterfaceToAccount } from '../../../lib/local/ec2/add-to-world.js';
 import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
 import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
@@ -36,7 +36,7 @@ export const furnish = (world: World): void => {
   for (const alarm of ['errors', 'busy']) cloud.cloudwatch.setAlarm(alarm, 'OK');
   fillQueue(cloud.sqs, 'jobs', 0);
   for (const [n, id] of OWN_INTERFACES.entries())
-    cloud.ec2.changeWorld((it) => withNetworkInterface(it, { id, address: `10.0.1.${200 + n}` }));
+    cloud.ec2.changeWorld((it) => addNetworkInterfaceToAccount(it, { id, address: `10.0.1.${200 + n}` }));
   const completeHook = async (event: unknown) => {
     const { group: ID, instance: Instance, hook: Hook, token: Token } = Object(event).detail;
     await world.apiWithin('Group.CompleteHook', { ID, Instance, Hook, Token, Result: 'done' });

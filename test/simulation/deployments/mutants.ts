@@ -82,7 +82,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'let the cleanup delete the launch template of a kept config',
       file: HANDLER,
-      find: ' || leavesLaunchTemplate(request)',
+      find: ' || rollbackDropsLaunchTemplate(request)',
       replace: '',
       story: 'a kept config has a new launch template',
       rule: 'role',
@@ -90,8 +90,8 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'fail the continued rollback for a role too',
       file: ROLLBACK,
-      find: 'withUnrestoredKeys(updates.slice(undone.length)',
-      replace: 'withUnrestoredKeys(updates',
+      find: 'recordUnrestoredKeys(updates.slice(undone.length)',
+      replace: 'recordUnrestoredKeys(updates',
       story: 'a user accepts the loss of a role',
       rule: 'stuck',
     },

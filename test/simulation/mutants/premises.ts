@@ -6,7 +6,8 @@ export const PREMISE_MUTANTS: readonly Mutant[] = [
     name: "commit the template's old properties in a stack rollback",
     file: 'lib/app/api/stack-commit.ts',
     find: 'if (RollsBack) return',
-    replace: 'if (RollsBack) return commitSpec(runtime, { ...params, Confirm: true }); if (RollsBack) return',
+    replace:
+      'if (RollsBack) return commitSingleSpec(runtime, { ...params, Confirm: true }); if (RollsBack) return',
     rule: 'undo',
     series: 'account',
     story: 'stack-updates-are-rolled-back',

@@ -4,7 +4,7 @@ import type { ApiMethod, ApiParams, ApiResult, GroupView } from '../../../lib/ap
 import type { Json } from '../../../lib/core/base/json.js';
 import { nodeDocuments } from '../../../lib/flavors/index.js';
 import { deployLocalControlPlane } from '../../../lib/local/deploy-local.js';
-import { withStoreHook } from '../../../lib/local/hooked-store.js';
+import { interceptStoreCalls } from '../../../lib/local/hooked-store.js';
 import {
   currentInvocation,
   InvocationKilledError,
@@ -94,7 +94,7 @@ const startWorld = async (story: PluginStory) => {
     },
   };
   const crash = { writesLeft: 0, after: false };
-  const store = withStoreHook(witnessed, async (method, next) => {
+  const store = interceptStoreCalls(witnessed, async (method, next) => {
     const invocation = currentInvocation();
     if (invocation?.killed !== undefined) throw new InvocationKilledError(invocation);
     const isWrite = method === 'update' || method === 'putInstances';

@@ -5,7 +5,7 @@ import {
   faultInterceptor,
   SimulatedCrashError,
 } from '../../../lib/local/faults/faults.js';
-import { withStoreHook } from '../../../lib/local/hooked-store.js';
+import { interceptStoreCalls } from '../../../lib/local/hooked-store.js';
 import {
   currentInvocation,
   killedInvocationGuard,
@@ -29,7 +29,7 @@ export const fallible = (
       ? new ThrottledError(`${operation}: the table's throughput is exceeded`)
       : new UnansweredError(`${operation}: the table does not answer`),
   );
-  return withStoreHook(store, async (method, next) => {
+  return interceptStoreCalls(store, async (method, next) => {
     const call: SdkCall = { service: 'DynamoDB', operation: method, input: undefined };
     const invocation = currentInvocation();
     // A late write still belongs to this invocation.

@@ -1,7 +1,11 @@
 import { hash } from 'node:crypto';
 import type { ApiMethod, ApiParams, RpcResponse } from '../../../lib/app/api-types.js';
 import { groupId } from '../../../lib/core/base/ids.js';
-import { type FaultInjector, type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
+import {
+  createRuleBasedFaultInjector,
+  type FaultInjector,
+  type RuleBasedFaultInjector,
+} from '../../../lib/local/faults/faults.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { simulateDiskMounts } from '../../../lib/local/models/disks.js';
@@ -54,7 +58,7 @@ export interface SimulatedWorld extends Checks {
   readonly story: Story;
   readonly clock: VirtualClock;
   readonly cloud: LocalCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly models: SimulatedMachines | undefined;
   readonly planes: Readonly<Record<PlaneName, Plane>>;
   readonly truth: Truth;
@@ -126,7 +130,7 @@ export const startSimulatedWorld = async (
   const checks = countingChecks(counts, blame);
   const count = countCalls(() => clock.now(), checks);
   const trouble = new Trouble(() => clock.now());
-  const scripted = trouble.watch(scriptedFaults(clock, seededRandom(story.seed ^ 0x5eed)));
+  const scripted = trouble.watch(createRuleBasedFaultInjector(clock, seededRandom(story.seed ^ 0x5eed)));
   const { checksMs, installMs, drainSeconds } = story.awsTimings ? AWS_TIMINGS : SHORT_TIMINGS;
   const cloud = await startLocalCloud({
     clock,
@@ -380,7 +384,7 @@ const withScarceType = (faults: FaultInjector): FaultInjector => ({
 });
 
 /** Calls by users and by the cloud itself always succeed, because they are not under test. */
-const onlyFunctions = (faults: ScriptedFaults): FaultInjector => ({
+const onlyFunctions = (faults: RuleBasedFaultInjector): FaultInjector => ({
   ...faults,
   call: (service, operation) => (currentInvocation() === undefined ? {} : faults.call(service, operation)),
 });

@@ -144,7 +144,7 @@ export const SNAPSHOT_MUTANTS: readonly AnyMutant[] = [
   ofExpiry(
     'expire a last snapshot without the young mark',
     'the last of its disk',
-    "tags[YOUNG_SNAPSHOT_TAG] === 'true' && ",
+    "tags[NEW_INSTANCE_SNAPSHOT_TAG] === 'true' && ",
     '',
   ),
   ofExpiry(

@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { PlaneName, Story } from '../generators/story.js';
 import type { Plane } from '../runner/plane.js';
@@ -21,7 +21,7 @@ interface Parts extends Checks {
   readonly cloud: LocalCloud;
   readonly planes: Readonly<Record<PlaneName, Plane>>;
   readonly story: Story;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly truth: Truth;
   readonly trouble: Trouble;
 }

@@ -8,7 +8,7 @@ import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
 import type { FaultKind } from '../../../lib/local/faults/fault-rule.js';
-import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import { SCARCE_TYPE, specOf, TARGET_GROUP } from '../generators/spec-of.js';
@@ -46,7 +46,7 @@ const OF_CALLS: ReadonlySet<FaultKind> = new Set([
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
   readonly models: SimulatedMachines | undefined;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly trouble: Trouble;
   readonly bootMs: number;
   /** In the story, only a failure, a size or a rollout removes an instance. */

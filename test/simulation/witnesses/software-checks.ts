@@ -1,5 +1,5 @@
 import type { TrueInstanceState } from '../../../lib/local/ec2/index.js';
-import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 import type { Story } from '../generators/story.js';
 import type { Exceptions } from './exceptions.js';
@@ -10,7 +10,7 @@ export type SoftwareCheck = (sight: TrueInstanceState, group: string) => boolean
 interface Parts {
   readonly story: Story;
   readonly models: SimulatedMachines | undefined;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly configHashOf: (group: string) => string | undefined;
   readonly exceptions: Exceptions;
 }

@@ -1,7 +1,7 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { LaunchOrder } from '../../../lib/core/order.js';
 import { terminatesInstance } from '../../../lib/core/order.js';
-import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { MemoryTable } from '../../support/memory-store.js';
 import type { PlaneName, Story } from '../generators/story.js';
@@ -99,7 +99,7 @@ export const checkReclaimedBoots = (
 
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
-  readonly faults: ScriptedFaults;
+  readonly faults: RuleBasedFaultInjector;
   readonly story: Story;
   readonly startedAt: number;
   readonly planes: Readonly<Record<PlaneName, Plane>>;

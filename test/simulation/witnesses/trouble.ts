@@ -1,4 +1,4 @@
-import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 
 /** The clocks of functions differ by up to this much. */
 export const SKEW_MS = 5_000;
@@ -31,7 +31,7 @@ export class Trouble {
   }
 
   /** The same faults, with each one noted that hinders a call, a read or an event. */
-  watch(faults: ScriptedFaults): ScriptedFaults {
+  watch(faults: RuleBasedFaultInjector): RuleBasedFaultInjector {
     const noted = <Answer>(answer: Answer, hasStruck: boolean): Answer => {
       if (hasStruck) this.note();
       return answer;

@@ -5,7 +5,7 @@ import { type Instant, instanceId, logicalId, rolloutId, volumeId } from '../../
 import { FAR_FUTURE, type GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { launchFailureKey } from '../../../lib/core/revision/candidate.js';
+import { hashOfLaunchSettings } from '../../../lib/core/revision/candidate.js';
 import { launchCheckKey } from '../../../lib/core/revision/checked-revision.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import { type HistoryOption, withHistory } from './arbitrary-history.js';
@@ -162,7 +162,7 @@ export const situatedOf = (seed: number, option: HistoryOption = {}): Situated =
   const live = members.filter(({ goneAt }) => goneAt === undefined);
   const some = (n: number) => live.filter(() => oneIn(n));
   const failure = {
-    of: launchFailureKey(revision),
+    of: hashOfLaunchSettings(revision),
     stage: 'launch',
     at: NOON - 10 * SECOND,
     cause: { kind: 'never-healthy' },

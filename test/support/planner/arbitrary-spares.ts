@@ -1,5 +1,5 @@
 import { groupId } from '../../../lib/core/base/ids.js';
-import { withQuotaRefusal } from '../../../lib/core/group/quota-refusal.js';
+import { addQuotaRefusal } from '../../../lib/core/group/quota-refusal.js';
 import { declaredSize } from '../../../lib/core/spec/group-spec.js';
 import type { Situated } from './arbitrary-features.js';
 import { type HistoryOption, withHistory } from './arbitrary-history.js';
@@ -34,7 +34,7 @@ export const withSparesOf = (seed: number, option: HistoryOption = {}): Situated
   const observed = {
     ...before,
     members: [...placed, ...spares],
-    ...(oneIn(4) && { quotaRefusals: withQuotaRefusal([], groupId('db'), { market: 'on-demand' }, NOON) }),
+    ...(oneIn(4) && { quotaRefusals: addQuotaRefusal([], groupId('db'), { market: 'on-demand' }, NOON) }),
   };
   return withHistory({ group, revision, observedAt: () => observed }, seed, option);
 };

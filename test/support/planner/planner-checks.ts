@@ -1,6 +1,6 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
 import { type HealthReport, type InstanceRecord, isLiveState } from '../../../lib/core/member/instance.js';
-import { checksAfterReport, hasEnoughHealthyChecks } from '../../../lib/core/rollout/prove.js';
+import { hasEnoughHealthyChecks, nextRolloutHealthChecks } from '../../../lib/core/rollout/prove.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import type { UpdatePolicy } from '../../../lib/core/spec/group-spec.js';
 
@@ -26,7 +26,7 @@ export const checkNew = (
     proving === rollout.id && goneAt === undefined && isLiveState(state) && !leaving.has(id);
   const next = records.map((record) =>
     isAsked(record)
-      ? { ...record, checks: checksAfterReport(record.checks, healthOf(record.id) ?? pending, now) }
+      ? { ...record, checks: nextRolloutHealthChecks(record.checks, healthOf(record.id) ?? pending, now) }
       : record,
   );
   const asked = next.filter(isAsked);

@@ -10,7 +10,7 @@ import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan, PlanAction } from '../../../lib/core/plan.js';
 import { revisionKey } from '../../../lib/core/revision/untried.js';
 import { expectedBootTime, secondsUntilNextCheck } from '../../../lib/core/rollout/check-pace.js';
-import { markProvedMembers } from '../../../lib/core/rollout/prove.js';
+import { markVerifiedMembersHealthy } from '../../../lib/core/rollout/prove.js';
 import { isRolloutRunning, type Rollout } from '../../../lib/core/rollout.js';
 import type { AlarmState } from '../../../lib/core/scaling/follow-rules.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
@@ -91,7 +91,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
 
   const prove = () => {
     if (!isRolloutRunning(group.rollout)) return;
-    const proved = markProvedMembers(shuffle(records), group.rollout, revision.spec.updating, now);
+    const proved = markVerifiedMembersHealthy(shuffle(records), group.rollout, revision.spec.updating, now);
     records = proved.records;
     if (proved.boot !== undefined) group = { ...group, rollout: { ...group.rollout, boot: proved.boot } };
   };

@@ -1,6 +1,6 @@
 import type { FunctionName } from '../../../lib/core/deployment.js';
 import type { LocalSdkClients } from '../../../lib/local/clients.js';
-import type { FaultInjector, ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import type { FaultInjector, RuleBasedFaultInjector } from '../../../lib/local/faults/faults.js';
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 
 /** An SDK call of a function, on its way. */
@@ -119,7 +119,7 @@ export class Interruptions {
   }
 
   /** The scripted faults, and before them the planned crashes. */
-  over(scripted: ScriptedFaults): FaultInjector {
+  over(scripted: RuleBasedFaultInjector): FaultInjector {
     return {
       ...scripted,
       call: (service, operation) => {

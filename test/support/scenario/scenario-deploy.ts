@@ -13,7 +13,7 @@ import type { LocalSdkClients } from '../../../lib/local/clients.js';
 import { parseEmbeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { resourceNameOfArn } from '../../../lib/local/place.js';
-import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
+import { prependKmsKeyToDocumentScript } from '../../../lib/local/ssm/secrets-key.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { StructuredLog } from '../../../lib/ports/outbox.js';
 import type { Release } from '../released.js';
@@ -130,7 +130,10 @@ function putDocuments(cloud: LocalCloud, template: PlaneTemplate, release: Relea
   const { Variables } = Object(properties(template, template.functions.reconcile).Environment);
   const key = text(field(Variables, ENVIRONMENT_VARIABLES.secretsKey));
   for (const document of [...release.nodeDocuments, ...TEST_DOCUMENTS])
-    cloud.ssm.putDocument(nameOfDocument(template, document.name), withSecretsKey(document, key));
+    cloud.ssm.putDocument(
+      nameOfDocument(template, document.name),
+      prependKmsKeyToDocumentScript(document, key),
+    );
 }
 
 const nameOfDocument = (template: PlaneTemplate, name: string): string => {

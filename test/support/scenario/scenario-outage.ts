@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import type { StepView } from '../../../lib/app/views/api-views.js';
+import type { AdviceStepView } from '../../../lib/app/views/api-views.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { holdfast } from '../../advice/operator.js';
 import { ID, start } from '../../advice/story.js';
@@ -76,11 +76,11 @@ export const entries = async (world: World) =>
   ((await world.view(ID)).State?.Problems ?? []).filter(({ Diagnosis }) => !Diagnosis?.ConsequenceOf);
 
 /** The steps of all entries that change something, from the top. */
-export const remedies = async (world: World): Promise<readonly StepView[]> =>
+export const remedies = async (world: World): Promise<readonly AdviceStepView[]> =>
   (await entries(world)).flatMap(({ Steps = [] }) => Steps).filter(({ Kind }) => Kind !== 'inspect');
 
 /** Runs a command of `status`. */
-export const take = async (world: World, { Command = '' }: Pick<StepView, 'Command'> = {}) => {
+export const take = async (world: World, { Command = '' }: Pick<AdviceStepView, 'Command'> = {}) => {
   const [, ids] = /^aws ec2 terminate-instances --instance-ids (.*)$/.exec(Command) ?? [];
   if (ids !== undefined) return terminate(world, ids.split(' '));
   const line = Command.replace(/^holdfast /, '');

@@ -9,7 +9,7 @@ import type { CommitFindings } from '../findings.js';
  * that it did not cause. An alarm that is not known to be OK would only delay the rollout, so it gives a warning.
  * `rollback` is the refusal's advice.
  */
-export const checkAlarms = async (
+export const checkRolloutAlarms = async (
   { alarmReader }: Pick<Runtime, 'alarmReader'>,
   names: readonly string[],
   rollback?: string,

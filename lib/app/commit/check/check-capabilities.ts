@@ -3,19 +3,19 @@ import type { InputIssue } from '../../../core/base/issue.js';
 import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import type { Flavor, HealthProbe } from '../../../ports/flavor.js';
-import { flavorContext } from '../../health/ask-flavor.js';
-import { clusterPlaceOf } from '../../health/ended-cluster.js';
+import { buildFlavorContext } from '../../health/ask-flavor.js';
+import { clusterLocationOfRevision } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 
 /** Refuses a flavor that needs more than the group's instance plugin has promised. */
-export const capabilityIssues = (runtime: Runtime, revision: Revision): readonly InputIssue[] => {
+export const pluginCapabilityIssues = (runtime: Runtime, revision: Revision): readonly InputIssue[] => {
   const { spec, pins } = revision;
   const flavor = runtime.flavors.find(spec.flavor.plugin);
   if (pins.capabilities === undefined || flavor === undefined) return [];
   const { plugin } = spec.instance;
   const need = unmetNeed(runtime, flavor, revision, pins.capabilities);
   const slots = spec.allocation.kind === 'size' ? [undefined] : spec.allocation.logicalIds;
-  const context = flavorContext(runtime, revision);
+  const context = buildFlavorContext(runtime, revision);
   const bytes = Math.max(
     ...slots.map((slot) => Buffer.byteLength(flavor.prepare(spec.flavor.properties, context, slot).init)),
   );
@@ -40,10 +40,10 @@ const unmetNeed = (
     return names.length === 0 ? undefined : { purpose, lacking };
   };
   const checks = { 'Run (all)': run === 'all' };
-  if (revision.quorum !== undefined || clusterPlaceOf(runtime, revision) !== undefined)
+  if (revision.quorum !== undefined || clusterLocationOfRevision(runtime, revision) !== undefined)
     return need('a cluster', { Token: token, Ends: ends, ...checks, Address: address, Node: node });
   const { properties } = revision.spec.flavor;
-  const context = flavorContext(runtime, revision);
+  const context = buildFlavorContext(runtime, revision);
   if (runsOnNodes(flavor.probe(properties, context, []))) return need('its health check', checks);
   const member = { id: instanceId('i-0') };
   const steps = flavor.drainSteps?.(properties, context, member, { ending: false, returning: false }) ?? [

@@ -2,13 +2,13 @@ import { isLiveMember } from '../../../core/member/instance.js';
 import { hasEverBooted } from '../../../core/revision/record-evidence.js';
 import { volumeContainingPath } from '../../../core/spec/abandon.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { foundedClusterPath } from '../../health/ended-cluster.js';
+import { clusterPathIfGroupCanFound } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 import { ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { undoesStackUpdate } from '../origin.js';
-import { returnsToSteadyConfig } from '../returns-to-steady.js';
+import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 
 /** Whether the group has members that have been healthy, or the volumes on which they return. */
 export const hasClusterData = ({ record, current, records, members, volumes }: CommitEffects): boolean => {
@@ -23,7 +23,7 @@ export const hasClusterData = ({ record, current, records, members, volumes }: C
 /** Returns the software and the parameter path that identify the cluster of a group with voting members. */
 const identityOf = (runtime: Runtime, revision: Revision) => {
   const { plugin, properties } = revision.spec.flavor;
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined && revision.quorum === undefined) return undefined;
   return { path, software: runtime.flavors.find(plugin)?.sharing?.(properties)?.software };
 };
@@ -41,7 +41,7 @@ export const isSameCluster = (runtime: Runtime, one: Revision, other: Revision):
 export const checkCommitEndsCluster = (commit: CommitEffects, runtime: Runtime): CommitFindings => {
   const { current, origin } = commit;
   if (current === undefined || identityOf(runtime, current) === undefined) return {};
-  if (!hasClusterData(commit) || undoesStackUpdate(origin) || returnsToSteadyConfig(commit)) return {};
+  if (!hasClusterData(commit) || undoesStackUpdate(origin) || returnsToLastConvergedConfig(commit)) return {};
   const ending = otherCluster(runtime, commit, current) ?? otherFolder(runtime, commit, current);
   if (ending === undefined) return {};
   const { line, remedy } = ending;

@@ -17,8 +17,8 @@ import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { DECLARED_SIZE_PATH, SCALING_MAX_PATH } from '../kept-max.js';
 import { appliedDocumentProperties } from '../last-applied.js';
-import { readRevisionSteps } from '../read-steps.js';
-import { rollbackWithLoweredMax } from './lowered-max.js';
+import { readChangesSinceRevision } from '../read-steps.js';
+import { rollbackWhoseMaxIsLowered } from './lowered-max.js';
 import { type ConflictLine, stopUpdateConflicts, unwatchConflicts } from './undone-acts.js';
 
 const ALLOW_OVERWRITE_TEXT = '"Allow": ["overwrite"]';
@@ -102,7 +102,7 @@ const overwrittenValues = async (
     return paths.length === 0 ? [] : [{ change: 'the restored spec', paths }];
   }
   const found = await findConflicts(runtime, record, commit);
-  const rollback = rollbackWithLoweredMax(record, commit);
+  const rollback = rollbackWhoseMaxIsLowered(record, commit);
   if (found === undefined && rollback === undefined) return undefined;
   const sizePath = commit.current?.spec.scaling ? SCALING_MAX_PATH : DECLARED_SIZE_PATH;
   const conflicts = [
@@ -134,7 +134,7 @@ const findConflicts = async (
   const { revision: number, specHash } = applied;
   const isPruned = specHash !== undefined && !record.history.some((it) => it.number === number);
   const since = isPruned ? { number, specHash, configHash: configHashOf(properties) } : oldest;
-  return conflictsAmong(found, await readRevisionSteps(runtime, record, since));
+  return conflictsAmong(found, await readChangesSinceRevision(runtime, record, since));
 };
 
 const valueLine = (

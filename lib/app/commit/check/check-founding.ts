@@ -1,6 +1,6 @@
 import type { InputIssue } from '../../../core/base/issue.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { foundedClusterPath } from '../../health/ended-cluster.js';
+import { clusterPathIfGroupCanFound } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitOrigin } from '../origin.js';
 
@@ -10,7 +10,7 @@ const FLAVOR_ISSUE_PATH = 'Properties.Flavor';
  * Refuses properties that cannot found a cluster, and changes to properties that are immutable in a running cluster. Only the
  * commit that introduces the problem is refused, and never a rollback.
  */
-export const clusterFoundingIssues = (
+export const clusterCreationSettingIssues = (
   runtime: Pick<Runtime, 'flavors' | 'stack'>,
   before: Revision | undefined,
   revision: Revision,
@@ -28,7 +28,8 @@ export const clusterFoundingIssues = (
     return [{ path: FLAVOR_ISSUE_PATH, message }];
   }
   if (before === undefined || was === undefined || was.obstacle !== undefined || !hasMembers) return [];
-  if (foundedClusterPath(runtime, before) !== foundedClusterPath(runtime, revision)) return [];
+  if (clusterPathIfGroupCanFound(runtime, before) !== clusterPathIfGroupCanFound(runtime, revision))
+    return [];
   // The user's own commands can take over from `postgres`, as the rollback of a stack asks.
   if (becomes.needsNewGroup && Object.keys(becomes.fixed).length === 0) return [];
   return Object.entries(was.fixed)

@@ -4,7 +4,7 @@ import type { InputIssue } from '../../../core/base/issue.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { type PluginCapabilities, parsePluginCapabilities } from '../../../core/spec/capabilities.js';
 import { NoSuchMethodError } from '../../../core/spec/flavor-rpc.js';
-import type { GroupSpec, PinnedValues, Revision } from '../../../core/spec/group-spec.js';
+import type { GroupSpec, Revision, ValuesResolvedAtCommit } from '../../../core/spec/group-spec.js';
 import {
   EC2_INSTANCE_PLUGIN,
   instancePluginOf,
@@ -20,7 +20,7 @@ import type { CommitFindings } from '../findings.js';
 import type { CommitOrigin } from '../origin.js';
 
 export interface InstancePluginFindings extends CommitFindings {
-  readonly pins: Pick<PinnedValues, 'capabilities'>;
+  readonly pins: Pick<ValuesResolvedAtCommit, 'capabilities'>;
 }
 
 interface InstancePluginContext {

@@ -1,5 +1,5 @@
 import type { GroupSpec } from '../../../core/spec/group-spec.js';
-import { joinAddresses } from '../../health/ended-cluster.js';
+import { clusterAddressesToJoin } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitFindings } from '../findings.js';
 import type { CommitOrigin } from '../origin.js';
@@ -11,8 +11,8 @@ export const checkJoinChange = (
   spec: GroupSpec,
   origin: CommitOrigin,
 ): CommitFindings => {
-  const was = before === undefined ? [] : joinAddresses(runtime, before);
-  const becomes = joinAddresses(runtime, spec);
+  const was = before === undefined ? [] : clusterAddressesToJoin(runtime, before);
+  const becomes = clusterAddressesToJoin(runtime, spec);
   if (was.length > 0 && becomes.length === 0) {
     const words = `Join ends: ${was.join(', ')} must have left the cluster, or they lose their quorum when the group is destroyed`;
     return { says: [words], issues: [] };

@@ -1,7 +1,7 @@
 import { isTransientError, NotFoundError, RefusedError } from '../../../core/base/errors.js';
 import { partitionOf } from '../../../core/base/partition.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
-import { withCpuSample } from '../../../core/scaling/cpu-load.js';
+import { fillInCpuSamples } from '../../../core/scaling/cpu-load.js';
 import type { LoadSource } from '../../../core/scaling/load-source.js';
 import { type LoadSourceNeed, loadSourceNeeds } from '../../../core/scaling/source-needs.js';
 import { monthlyTrackingCost } from '../../../core/scaling/tracking-cost.js';
@@ -49,7 +49,7 @@ export const checkLoadSources = async (
   }
   const { issues, warnings } = mergeFindings(found);
   if (issues.length > 0) return { issues, warnings, says: [] };
-  const read = await readLoad(runtime, withCpuSample(track, members, runtime.clock.now()));
+  const read = await readLoad(runtime, fillInCpuSamples(track, members, runtime.clock.now()));
   const needs = loadSourceNeeds(track, read);
   // There is no CPU metric until a member is in service.
   const silent = needs.filter((_, index) => !('cpu' in (track[index] ?? {}))).flatMap(noDataWarnings);

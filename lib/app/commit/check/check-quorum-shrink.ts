@@ -1,7 +1,11 @@
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
 import { hasGroupJoinedCluster } from '../../../core/cluster/shared-cluster.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
+import {
+  groupsRunSameClusterSoftware,
+  mayGroupBeInMemberList,
+  otherVoterGroups,
+} from '../../other-groups.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { documentAllowsShrink } from '../commit-rules.js';
@@ -34,7 +38,8 @@ export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime)
 const votersOfOthers = async (runtime: Runtime, revision: Revision): Promise<number> =>
   (await otherVoterGroups(runtime, revision))
     .filter(
-      (it) => it.group.watch !== 'destroying' && hasGroupJoinedCluster(it) && mayBeInMemberList(runtime, it),
+      (it) =>
+        it.group.watch !== 'destroying' && hasGroupJoinedCluster(it) && mayGroupBeInMemberList(runtime, it),
     )
-    .filter((it) => runSameSoftware(runtime, revision, it.revision))
+    .filter((it) => groupsRunSameClusterSoftware(runtime, revision, it.revision))
     .reduce((sum, it) => sum + (it.revision.quorum?.majorityOf ?? 0), 0);

@@ -1,13 +1,17 @@
 import { logicalId } from '../../../core/base/ids.js';
 import type { InputIssue } from '../../../core/base/issue.js';
 import { truncatedListText } from '../../../core/text/first-of.js';
-import { isSeedVolume, seedLogicalId, seedSnapshots } from '../../../core/volumes/restore.js';
+import {
+  isSeedVolume,
+  petThatStartsFromSnapshot,
+  snapshotsToStartClusterFrom,
+} from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
 import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { isGroupOrStackRollback } from '../origin.js';
-import { returnsToSteadyConfig } from '../returns-to-steady.js';
+import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 
 export const HOW_TO_RESTORE_TEXT =
   'To restore, commit it under another group ID, or destroy the group and give the volume a new name';
@@ -18,7 +22,7 @@ export const checkSnapshotRestore = (
   ownVolumes: readonly VolumeDescription[],
 ): CommitFindings => {
   const { record, current, before, revision, origin, members } = commit;
-  const snapshots = seedSnapshots(revision).join(', ');
+  const snapshots = snapshotsToStartClusterFrom(revision).join(', ');
   const addedTo = (earlier: typeof current) =>
     (revision.volumes ?? []).filter(
       ({ name, snapshot }) => !earlier || !isSeedVolume(earlier, name, snapshot),
@@ -52,7 +56,7 @@ export const checkSnapshotRestore = (
   if (issues.length > 0) return { issues };
   const slot = hasCluster
     ? undefined
-    : seedLogicalId({ volumes, volumeOrders: record?.volumeOrders }, revision);
+    : petThatStartsFromSnapshot({ volumes, volumeOrders: record?.volumeOrders }, revision);
   const isCreated = revision.volumes?.every(({ name }) =>
     volumes.some((volume) => volume.slot === slot && volume.name === name),
   );
@@ -84,7 +88,8 @@ const takenNameIssues = (
   ownVolumes: readonly VolumeDescription[],
 ): readonly InputIssue[] => {
   const { current, before, revision, origin } = commit;
-  if (current === undefined || isGroupOrStackRollback(origin) || returnsToSteadyConfig(commit)) return [];
+  if (current === undefined || isGroupOrStackRollback(origin) || returnsToLastConvergedConfig(commit))
+    return [];
   return (revision.volumes ?? []).flatMap(({ name, snapshot }) => {
     const last = current.volumes?.find((it) => it.name === name);
     if (snapshot === undefined || last?.snapshot === snapshot || (before && last)) return [];

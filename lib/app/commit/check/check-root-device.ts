@@ -3,7 +3,7 @@ import type { Revision } from '../../../core/spec/group-spec.js';
 import { ROOT_DEVICE_NAMES } from '../../../core/spec/launch-defaults.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitFindings } from '../findings.js';
-import { unlessEc2Unavailable } from '../unoffered-zones.js';
+import { undefinedIfEc2Unavailable } from '../unoffered-zones.js';
 
 /** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
 export const checkRootDevice = async (
@@ -21,7 +21,7 @@ export const checkRootDevice = async (
     });
   if (mapped.length === 0) return {};
   const roots =
-    pins.rootDevices ?? (await unlessEc2Unavailable(runtime.pins.rootDevices(properties, pins))) ?? {};
+    pins.rootDevices ?? (await undefinedIfEc2Unavailable(runtime.pins.rootDevices(properties, pins))) ?? {};
   const warnings = Object.entries<string>(roots).flatMap(([image, root]) =>
     mapped
       .filter(({ device }) => device !== root && ROOT_DEVICE_NAMES.includes(root))

@@ -3,7 +3,7 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { isGroupOrStackRollback } from '../origin.js';
-import { returnsToSteadyConfig } from '../returns-to-steady.js';
+import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 
 /** Returns the key that launches every member on Spot, if the cluster has no volumes on which it would return. */
 const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, pins }: Revision) =>
@@ -17,7 +17,12 @@ const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, p
  */
 export const checkSpotQuorum = async (commit: CommitEffects, runtime: Runtime): Promise<CommitFindings> => {
   const { current, revision, origin, adoption, isPinned } = commit;
-  if (isPinned || adoption.ids.length > 0 || isGroupOrStackRollback(origin) || returnsToSteadyConfig(commit))
+  if (
+    isPinned ||
+    adoption.ids.length > 0 ||
+    isGroupOrStackRollback(origin) ||
+    returnsToLastConvergedConfig(commit)
+  )
     return {};
   const key = await spotKeyOf(runtime, revision);
   if (key === undefined || (current && (await spotKeyOf(runtime, current)))) return {};

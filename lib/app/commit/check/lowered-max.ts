@@ -8,7 +8,7 @@ import { lastAppliedFile } from '../last-applied.js';
  * Returns the rollback that preserved a `Max` which this document lowers. The withdrawn file has the lower `Max` too, so a
  * comparison with that file finds nothing.
  */
-export const rollbackWithLoweredMax = (
+export const rollbackWhoseMaxIsLowered = (
   record: GroupRecord,
   { current, parsed }: CommitEffects,
 ): CommittedRevision | undefined => {

@@ -4,9 +4,9 @@ import type { VolumeId } from '../../../core/base/ids.js';
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import {
-  abandonFilesEntry,
-  abandonPetEntry,
-  abandonVolumeEntry,
+  consentTextForFilesLoss,
+  consentTextForPetLoss,
+  consentTextForVolumeLoss,
   type DataLoss,
   volumeContainingPath,
 } from '../../../core/spec/abandon.js';
@@ -51,7 +51,7 @@ interface VolumeEdit {
 }
 
 /** Returns the data that pets have under the revision `from`, and lack after the commit. */
-export const volumeLosses = (
+export const volumeDataLosses = (
   { record, revision: to, records, volumes }: CommitEffects,
   from: Revision,
 ): readonly VolumeLoss[] => {
@@ -80,14 +80,14 @@ export const volumeLosses = (
 };
 
 /** Returns the volumes of adopted pets that the document lacks. Without a stored revision, only attachments show which are in service. */
-export const adoptionLosses = ({ revision, adoption, volumes }: CommitEffects): readonly DataLoss[] => {
+export const dataLossesOfAdoption = ({ revision, adoption, volumes }: CommitEffects): readonly DataLoss[] => {
   const inUse = (volumes?.petVolumes ?? []).filter(({ attachments }) =>
     attachments.some(({ instance }) => adoption.ids.includes(instance)),
   );
   return [...new Set(inUse.map((it) => ownerOfVolume(it).name))]
     .filter((name) => !revision.volumes?.some((it) => it.name === name))
     .map((name) => ({
-      entries: [abandonVolumeEntry({ name })],
+      entries: [consentTextForVolumeLoss({ name })],
       line: `Running pets use the volume "${name}", which the document lacks: their successors will not have its data`,
     }));
 };
@@ -115,7 +115,7 @@ const unmountedVolumeLosses = (
   const next = volumeAt(to, old);
   const dataVolumes = next?.name === old.name ? [] : volumesOf(known, pets, old.name);
   if (dataVolumes.length === 0) return [];
-  const entries = [abandonVolumeEntry(old)];
+  const entries = [consentTextForVolumeLoss(old)];
   const slots = slotsOf(dataVolumes);
   const isNew = next !== undefined && volumesOf(known, slots, next.name).length === 0;
   if (isNew && next.snapshot !== undefined) {
@@ -160,7 +160,12 @@ const exchangedPetLosses = (old: DeclaredVolume, { from, to, known }: VolumeEdit
   }
   const line = `${old.mount} will not have its data on ${truncatedListText(lacking, MAX_LISTED_PER_LINE)}: ${stays}`;
   return [
-    { entries: slotsOf(dataVolumes).map(abandonPetEntry), line, onlyCopies, undoesRestore: restored > 0 },
+    {
+      entries: slotsOf(dataVolumes).map(consentTextForPetLoss),
+      line,
+      onlyCopies,
+      undoesRestore: restored > 0,
+    },
   ];
 };
 
@@ -175,5 +180,5 @@ const hiddenFileLosses = (
     return [];
   if (volumesOf(known, pets, outer.name).length === 0) return [];
   const line = `The volume "${added.name}" hides the files that "${outer.name}" has under ${added.mount}`;
-  return [{ entries: [abandonFilesEntry(added.mount)], line, onlyCopies: [] }];
+  return [{ entries: [consentTextForFilesLoss(added.mount)], line, onlyCopies: [] }];
 };

@@ -1,5 +1,5 @@
 import { dataRecencyOf } from '../../../core/volumes/newest-data.js';
-import { seedSnapshots } from '../../../core/volumes/restore.js';
+import { snapshotsToStartClusterFrom } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
 import type { Runtime } from '../../runtime.js';
 import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
@@ -7,7 +7,11 @@ import { HOW_TO_RESTORE_TEXT } from '../check/check-restore.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { isGroupOrStackRollback } from '../origin.js';
-import { declaredArchiveRestore, isSameRestore, restoreOfDestroyedGroup } from '../restored-from.js';
+import {
+  archiveRestoreOfDestroyedGroup,
+  declaredArchiveRestore,
+  isSameArchiveRestore,
+} from '../restored-from.js';
 
 /**
  * Says whether a commit's `Restore` founds the cluster, and refuses one that would bring a destroyed group back with other data.
@@ -24,7 +28,7 @@ export async function explainArchiveRestore(
   if (
     restore === undefined ||
     (isGroupOrStackRollback(origin) && record?.status.current !== undefined) ||
-    (isLive && before && isSameRestore(declaredArchiveRestore(runtime, before), restore))
+    (isLive && before && isSameArchiveRestore(declaredArchiveRestore(runtime, before), restore))
   )
     return {};
   const own = taggedVolumes.filter((volume) => declaresVolume(revision, ownerOfVolume(volume)));
@@ -33,7 +37,10 @@ export async function explainArchiveRestore(
   if (data !== undefined && !isLive && !isGroupOrStackRollback(origin)) {
     // A restore drill has no backups of its own. Without a time, it requests the end of the archive, which has moved since.
     const isRepeatable = restore.time !== undefined || revision.spec.backup !== undefined;
-    if (!isRepeatable || !isSameRestore(await restoreOfDestroyedGroup(runtime, commit), restore)) {
+    if (
+      !isRepeatable ||
+      !isSameArchiveRestore(await archiveRestoreOfDestroyedGroup(runtime, commit), restore)
+    ) {
       const message = `Restore would restore nothing, because the group's volumes "${data.name}" have data. To restore, give the volume a new name. To return to that data, remove Restore`;
       return { issues: [{ path: 'Properties.Flavor.Properties', message }] };
     }
@@ -46,7 +53,7 @@ export async function explainArchiveRestore(
         'Restore changes nothing, because the founding has begun. Destroy the group, and commit this again',
       ],
     };
-  if (seedSnapshots(revision).length > 0)
+  if (snapshotsToStartClusterFrom(revision).length > 0)
     return { warnings: ['Restore changes nothing, because the group is founded from its SnapshotId'] };
   const unknown = own.filter((it) => recordOf(it) === undefined).map(({ id }) => id);
   return {

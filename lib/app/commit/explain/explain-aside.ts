@@ -2,7 +2,11 @@ import type { Instant } from '../../../core/base/ids.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { type DeclaredConfig, isOutdated } from '../../../core/member/outdated.js';
-import { activeSetAsideEntries, outOfServiceEntries, setAsideText } from '../../../core/member/set-aside.js';
+import {
+  activeSetAsideEntries,
+  describeSetAsideEntry,
+  outOfServiceEntries,
+} from '../../../core/member/set-aside.js';
 import type { Allocation } from '../../../core/spec/group-spec.js';
 import type { CommitFindings } from '../findings.js';
 
@@ -17,20 +21,20 @@ interface SetAsideContext {
   readonly now: Instant;
 }
 
-export interface SetAsideFindings extends CommitFindings {
+export interface ProtectedAndStandbyFindings extends CommitFindings {
   /** Outdated members that the rollout skips, because they are in standby. */
   readonly skipped: number;
 }
 
 /** Plan lines for the members that the commit would replace or remove, and that a user has protected or put in standby. */
-export const explainSetAsideMembers = ({
+export const explainProtectedAndStandby = ({
   record,
   records,
   declared,
   rolls,
   allocation,
   now,
-}: SetAsideContext): SetAsideFindings => {
+}: SetAsideContext): ProtectedAndStandbyFindings => {
   if (record?.watch !== 'watched' || record.aside === undefined) return { says: [], skipped: 0 };
   const protections = activeSetAsideEntries(record.aside, 'protected', now);
   const standbys = outOfServiceEntries(record.aside, now);
@@ -44,9 +48,11 @@ export const explainSetAsideMembers = ({
   const says = members.flatMap((member) => {
     const [standby, protection] = [standbys.get(member.id), protections.get(member.id)];
     if (standby !== undefined)
-      return isRolled(member) ? [`${member.id} is ${setAsideText(standby)}: the rollout skips it`] : [];
+      return isRolled(member)
+        ? [`${member.id} is ${describeSetAsideEntry(standby)}: the rollout skips it`]
+        : [];
     if (protection === undefined) return [];
-    const is = `${member.id} is ${setAsideText(protection)}`;
+    const is = `${member.id} is ${describeSetAsideEntry(protection)}`;
     if (isSurplus(member)) return [`${is}: it is not terminated before then`];
     return isRolled(member) ? [`${is}: the rollout cannot finish before then`] : [];
   });

@@ -3,7 +3,7 @@ import { changedKeys } from '../../../core/spec/changed-keys.js';
 import { declaredSize, type GroupSpec } from '../../../core/spec/group-spec.js';
 import { plural } from '../../../core/text/plural.js';
 import type { CommitEffects } from '../commit-effects.js';
-import { explainAdoptedAsIs } from './explain-members.js';
+import { explainAdoptedWithOtherConfig } from './explain-members.js';
 import { hasOnlyOneDataCopy } from './explain-quorum.js';
 
 /**
@@ -19,7 +19,7 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
   const foreign = record?.foreign.length ?? 0;
   return [
     adopted > 0 ? `Adopting ${plural(adopted, 'instance')}` : '',
-    explainAdoptedAsIs(members, revision),
+    explainAdoptedWithOtherConfig(members, revision),
     foreign > 0
       ? `${plural(foreign, 'foreign instance carries', 'foreign instances carry')} Holdfast's tags: not counted, never touched`
       : '',
@@ -49,7 +49,10 @@ const explainOutage = (spec: GroupSpec): string => {
   return `size ${size}, surge ${ceiling - size}: for a time no instance may be running${remedy}`;
 };
 
-export const explainMovedImages = ({ stored: { pins }, resolved }: CommitEffects): readonly string[] =>
+export const explainChangedImageAliases = ({
+  stored: { pins },
+  resolved,
+}: CommitEffects): readonly string[] =>
   Object.entries(resolved.images).flatMap(([alias, image]) => {
     const pinned = pins.images[alias];
     return pinned === undefined || pinned === image

@@ -2,7 +2,7 @@ import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
 import type { CommitFindings } from '../findings.js';
 
 /** Explains how a smaller size affects the jobs of an ephemeral group. `before` and `revision` have the sizes in force. */
-export const explainEphemeral = (before: Revision | undefined, { spec }: Revision): CommitFindings => {
+export const explainEphemeralScaleIn = (before: Revision | undefined, { spec }: Revision): CommitFindings => {
   const size = declaredSize(spec.allocation);
   const shrinks = before !== undefined && size < declaredSize(before.spec.allocation);
   if (!spec.ephemeral || !(shrinks || spec.scaling !== undefined)) return { says: [], warnings: [] };

@@ -1,6 +1,6 @@
 import {
   quorumOutageReason,
-  STARTS_WITH_QUORUM_TEXT,
+  STARTS_WHEN_QUORUM_RETURNS_TEXT,
   updateAwaitsQuorumText,
 } from '../../../core/cluster/quorum-outage.js';
 import {
@@ -24,7 +24,7 @@ import { isRollbackOrigin } from '../origin.js';
  */
 export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
   const { record, changed, rollsAnew } = commit;
-  if (skipsCanary(commit))
+  if (commitSkipsCanary(commit))
     return [
       `No member has an instance, so revision ${commit.revision.number} starts on all volumes without a canary`,
     ];
@@ -38,7 +38,7 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
     ];
   return [
     changed
-      ? `Its ${outage}: a change of its members ${STARTS_WITH_QUORUM_TEXT}. To stop it, commit the previous document again`
+      ? `Its ${outage}: a change of its members ${STARTS_WHEN_QUORUM_RETURNS_TEXT}. To stop it, commit the previous document again`
       : `Its ${outage}: holdfast status ${record.id} shows the way back`,
   ];
 };
@@ -47,7 +47,7 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
  * Whether the revision starts on all volumes at once, because no member has an instance. No rollout begins without an outdated
  * member, because a canary could not become healthy alone.
  */
-export const skipsCanary = ({ record, revision, records, rollsAnew, origin }: CommitEffects): boolean =>
+export const commitSkipsCanary = ({ record, revision, records, rollsAnew, origin }: CommitEffects): boolean =>
   record !== undefined &&
   rollsAnew &&
   !isRollbackOrigin(origin) &&

@@ -1,12 +1,12 @@
 import {
-  LONE_REPLACEMENT_TEXTS,
-  loneMemberReplacement,
+  ONLY_MEMBER_REPLACEMENT_ADVICE,
+  onlyMemberReplacementMethod,
   successorJoinsFirst,
 } from '../../../core/cluster/lone-member.js';
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
 import { membersWithData } from '../../../core/cluster/without-list.js';
 import { petsWithData } from '../../../core/volumes/returning.js';
-import { joinAddresses } from '../../health/ended-cluster.js';
+import { clusterAddressesToJoin } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 
@@ -14,14 +14,14 @@ import type { CommitEffects } from '../commit-effects.js';
 export const explainSmallQuorum = (commit: CommitEffects, runtime: Runtime): readonly string[] => {
   const { quorum, spec } = commit.revision;
   if (quorum === undefined || canLoseMember(quorum)) return [];
-  if (loneMemberReplacement(commit.revision) === 'destroy')
+  if (onlyMemberReplacementMethod(commit.revision) === 'destroy')
     return membersWithData(commit.records).length === 0 || commit.origin.namesLastCopy
       ? []
       : [
-          `One member stays while it has the last copy of the cluster's data: ${LONE_REPLACEMENT_TEXTS.destroy}`,
+          `One member stays while it has the last copy of the cluster's data: ${ONLY_MEMBER_REPLACEMENT_ADVICE.destroy}`,
         ];
   const rolls = commit.members.outdated > 0 && spec.updating.strategy === 'rolling';
-  const isLast = hasOnlyOneDataCopy(commit) && joinAddresses(runtime, spec).length === 0;
+  const isLast = hasOnlyOneDataCopy(commit) && clusterAddressesToJoin(runtime, spec).length === 0;
   const needsKey = rolls && !isLast && !spec.updating.allowQuorumLoss;
   const stopsAtTwo =
     quorum.staysListed && quorum.majorityOf === 1 && membersWithData(commit.records).length > 1;
@@ -63,4 +63,4 @@ const expiresByLifetime = ({ revision, changed }: CommitEffects): boolean =>
 const lastCopyLine = ({ revision }: CommitEffects): string =>
   successorJoinsFirst(revision)
     ? 'The only member is terminated after its successor has joined the cluster'
-    : `The only member is not replaced while it has the last copy of the cluster's data: ${LONE_REPLACEMENT_TEXTS[loneMemberReplacement(revision)]}`;
+    : `The only member is not replaced while it has the last copy of the cluster's data: ${ONLY_MEMBER_REPLACEMENT_ADVICE[onlyMemberReplacementMethod(revision)]}`;

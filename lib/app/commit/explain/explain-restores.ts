@@ -1,14 +1,14 @@
-import { type PetRestore, unfinishedRestore } from '../../../core/volumes/pet-restore.js';
+import { findPartialRestore, type PetRestore } from '../../../core/volumes/pet-restore.js';
 import { MAX_LISTED_PER_LINE } from '../check/volume-losses.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 
 /** Names the open restores, those that the commit ends, and the pets that the remains of a restore keep from launching. */
-export const explainRestores = ({ record, revision, volumes }: CommitEffects): CommitFindings => {
+export const explainVolumeRestores = ({ record, revision, volumes }: CommitEffects): CommitFindings => {
   const { allocation } = revision.spec;
   const pets = allocation.kind === 'size' ? [] : allocation.logicalIds;
   const blocked = pets.flatMap((slot) => {
-    const unfinished = unfinishedRestore(record ?? {}, revision, volumes?.ours ?? [], slot);
+    const unfinished = findPartialRestore(record ?? {}, revision, volumes?.ours ?? [], slot);
     return unfinished === undefined ? [] : `${slot} cannot launch: ${unfinished.why}`;
   });
   const droppedFrom = ({ parts }: PetRestore) =>

@@ -2,7 +2,7 @@ import type { GroupRecord } from '../../../core/group/group-record.js';
 import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
-export interface RolloutChange {
+export interface CommitRolloutFacts {
   readonly record: GroupRecord | undefined;
   readonly revision: Revision;
   /** The commit needs a new rollout: it changes the config, or it is a restart. */
@@ -13,14 +13,14 @@ export interface RolloutChange {
 }
 
 /** Plan lines for the commit's effect on an unfinished rollout and on the rollout that it requests. */
-export const explainRollout = (change: RolloutChange): readonly string[] =>
+export const explainRollout = (change: CommitRolloutFacts): readonly string[] =>
   [fateOf(change), strategyOf(change)].filter((line) => line !== undefined);
 
 /** Whether an unfinished rollout already targets this config. A commit of that config then starts no other. */
 export const rolloutTargetsConfig = (rollout: Rollout | undefined, { spec }: Revision): boolean =>
   (isRolloutRunning(rollout) || isRolloutSuspended(rollout)) && rollout.configHash === spec.configHash;
 
-const fateOf = ({ record, revision, rollsAnew, changed }: RolloutChange): string | undefined => {
+const fateOf = ({ record, revision, rollsAnew, changed }: CommitRolloutFacts): string | undefined => {
   const rollout = record?.rollout;
   if (record?.watch !== 'watched' || !(isRolloutRunning(rollout) || isRolloutSuspended(rollout)))
     return undefined;
@@ -36,7 +36,7 @@ const fateOf = ({ record, revision, rollsAnew, changed }: RolloutChange): string
     : `T${which.slice(1)} continues under this revision`;
 };
 
-const strategyOf = ({ revision, outdated }: RolloutChange): string | undefined =>
+const strategyOf = ({ revision, outdated }: CommitRolloutFacts): string | undefined =>
   outdated > 0 && revision.spec.updating.strategy === 'opportunistic'
     ? `Strategy is opportunistic: ${outdated === 1 ? '1 instance stays as it is until it is' : `${outdated} instances stay as they are until they are`} replaced for another reason`
     : undefined;

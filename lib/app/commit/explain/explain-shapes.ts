@@ -4,26 +4,27 @@ import { plural } from '../../../core/text/plural.js';
 import {
   monthlyVolumePrice,
   type VolumeDescription,
-  type VolumeShape,
+  type VolumeSizeAndPerformance,
 } from '../../../core/volumes/volume.js';
-import { neededVolumeChange, volumeResets } from '../../../core/volumes/wanted-shape.js';
+import { markVolumesForPerformanceReset, neededVolumeChange } from '../../../core/volumes/wanted-shape.js';
 import { declaresVolume, ownerOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 
 interface VolumeShapeChange {
-  readonly from: VolumeShape;
-  readonly to: VolumeShape;
+  readonly from: VolumeSizeAndPerformance;
+  readonly to: VolumeSizeAndPerformance;
 }
 
 /**
  * Returns the plan's lines for in-place changes of volumes that raise the cost for good or lower the performance. `own` has no
  * tagged copies, which never change.
  */
-export const explainVolumeShapeChanges = (
+export const explainVolumeModifications = (
   { record, before, revision }: CommitEffects,
   own: readonly VolumeDescription[],
 ): readonly string[] => {
-  const records = volumeResets(record?.volumes, before, revision).volumes ?? record?.volumes;
+  const records =
+    markVolumesForPerformanceReset(record?.volumes, before, revision).volumes ?? record?.volumes;
   return (revision.volumes ?? []).flatMap((declared) => {
     const { name } = declared;
     const isSame = isDeepEqual(
@@ -79,7 +80,7 @@ const throughputLine = (name: string, changes: readonly VolumeShapeChange[]): re
  * Returns a volume's peak throughput in MiB a second, with burst credits and I/O of 256 KiB (EC2 User Guide, "Amazon EBS volume
  * types"). It is `NaN` for an unknown type.
  */
-const peakOf = ({ type, sizeGib = 0, iops = 0, throughput = 125 }: VolumeShape): number => {
+const peakOf = ({ type, sizeGib = 0, iops = 0, throughput = 125 }: VolumeSizeAndPerformance): number => {
   const peaks: Readonly<Record<string, number>> = {
     gp3: throughput,
     gp2: sizeGib > 170 ? 250 : 128,

@@ -1,5 +1,5 @@
 import { isJsonObject } from '../../../core/base/json.js';
-import type { PinnedValues, Revision } from '../../../core/spec/group-spec.js';
+import type { Revision, ValuesResolvedAtCommit } from '../../../core/spec/group-spec.js';
 
 /**
  * Lists the types that `InstanceRequirements` resolve to, when they are pinned anew. Otherwise it names the types that the latest
@@ -8,7 +8,7 @@ import type { PinnedValues, Revision } from '../../../core/spec/group-spec.js';
 export const explainInstanceTypes = (
   before: Revision | undefined,
   { spec, pins }: Revision,
-  resolved: PinnedValues,
+  resolved: ValuesResolvedAtCommit,
 ): readonly string[] => {
   const { properties } = spec.instance;
   if (!isJsonObject(properties) || pins.types === undefined) return [];
@@ -29,4 +29,4 @@ export const explainInstanceTypes = (
       ];
 };
 
-const namesOf = ({ types = [] }: PinnedValues): readonly string[] => types.map(({ name }) => name);
+const namesOf = ({ types = [] }: ValuesResolvedAtCommit): readonly string[] => types.map(({ name }) => name);

@@ -13,7 +13,7 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 import { groupFileKeyOf } from '../origin.js';
-import { readRevisionSteps } from '../read-steps.js';
+import { readChangesSinceRevision } from '../read-steps.js';
 
 type CommitOfKnownGroup = CommitEffects & { readonly record: GroupRecord };
 
@@ -42,7 +42,7 @@ const undoneByRollback = async (
   const { history } = commit.record;
   const since = history.findLast(({ number }) => number >= target);
   if (since === undefined) return [];
-  const steps = await readRevisionSteps(runtime, commit.record, since);
+  const steps = await readChangesSinceRevision(runtime, commit.record, since);
   const release = steps.findLast(({ isRelease }) => isRelease);
   return undoneLines(commit, steps, (step, path) => step !== release && !keepsItems(commit, step, path));
 };
@@ -80,7 +80,7 @@ const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): P
   const oldest = history.findLast((it) => it.number > known || (hasKeptSize && isManual(it)));
   if (oldest === undefined) return [];
   const since = history.find(({ number }) => number < oldest.number) ?? oldest;
-  const steps = await readRevisionSteps(runtime, record, since);
+  const steps = await readChangesSinceRevision(runtime, record, since);
   return undoneLines(commit, steps, (step, path) => {
     const { entry, before } = step;
     // An editor starts from the stored spec, so only the return of an earlier value undoes something.

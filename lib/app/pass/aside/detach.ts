@@ -6,7 +6,11 @@ import { DEFAULT_SET_ASIDE_MS, type SetAsideEntry } from '../../../core/member/s
 import { absenceProvesGoneAt } from '../../../core/member/stale-reads.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import { publishEvents } from '../../publish-events.js';
-import { deregisterTargets, mayGetTraffic, mayHaveConnections } from '../drain/deregister.js';
+import {
+  deregisterTargets,
+  targetGroupMayHaveConnections,
+  targetGroupMaySendTrafficTo,
+} from '../drain/deregister.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
@@ -81,9 +85,9 @@ const drainedForDetach = async (
   const readings = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
   const patience = revision.spec.updating.drainTimeoutSeconds * 1000;
   const due = leaving.filter(
-    (it) => now >= (it.since ?? now) + patience || !readings.some(mayHaveConnections(it)),
+    (it) => now >= (it.since ?? now) + patience || !readings.some(targetGroupMayHaveConnections(it)),
   );
-  const inDoubt = due.filter((it) => readings.some(mayGetTraffic(it)));
+  const inDoubt = due.filter((it) => readings.some(targetGroupMaySendTrafficTo(it)));
   const refusals = await deregisterTargets(state, arns, inDoubt);
   return due.filter(({ instance }) => !refusals.has(instance));
 };

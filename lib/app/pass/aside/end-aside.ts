@@ -1,6 +1,6 @@
 import { groupEvent } from '../../../core/group/group-event.js';
 import { isLiveMember } from '../../../core/member/instance.js';
-import { setAsideKindText } from '../../../core/member/set-aside.js';
+import { describeSetAsideKind } from '../../../core/member/set-aside.js';
 import { publishEvents } from '../../publish-events.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
@@ -8,7 +8,7 @@ import { type PassState, saveGroupRecord } from '../pass-state.js';
  * Removes expired set-aside entries, after publishing an event for each, and the entries of members that are gone.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const endExpiredSetAsides = async (state: PassState): Promise<void> => {
+export const endExpiredProtectionAndStandby = async (state: PassState): Promise<void> => {
   const { id, aside = [], watch, adopting } = state.group;
   // An unwatched group has no records, and keeps only the entries of its retained instances.
   if (aside.length === 0 || watch === 'free') return;
@@ -22,10 +22,16 @@ export const endExpiredSetAsides = async (state: PassState): Promise<void> => {
   await publishEvents(
     state.runtime,
     ended.map(({ instance, as, until, reason }) =>
-      groupEvent(until, 'instance.taken-back', id, `no longer ${setAsideKindText(as)}: expired (${reason})`, {
-        instance,
-        what: `${as}-${instance}`,
-      }),
+      groupEvent(
+        until,
+        'instance.taken-back',
+        id,
+        `no longer ${describeSetAsideKind(as)}: expired (${reason})`,
+        {
+          instance,
+          what: `${as}-${instance}`,
+        },
+      ),
     ),
   );
   await saveGroupRecord(state, { aside: remaining.length === 0 ? undefined : remaining }, true);

@@ -3,12 +3,12 @@ import { applyStandby, outOfServiceEntries } from '../../../core/member/set-asid
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import { publishEvents } from '../../publish-events.js';
-import { deregisterTargets, isStillRegistered } from '../drain/deregister.js';
+import { deregisterTargets, isTargetStillRegistered } from '../drain/deregister.js';
 import { reportStandbyRefusal } from '../drain/refused-deregistration.js';
 import { type PassState, saveMemberRecords } from '../pass-state.js';
 
 /** Records which members have entered or left standby. */
-export const markStandby = async (state: PassState): Promise<void> => {
+export const recordStandbyChanges = async (state: PassState): Promise<void> => {
   const marked = applyStandby(state.records, state.group.aside, state.runtime.clock.now());
   const changed = marked.filter((record, index) => record !== state.records[index]);
   await saveMemberRecords(state, changed);
@@ -28,7 +28,7 @@ export const deregisterStandby = async (state: PassState): Promise<void> => {
   if (arns.length === 0 || standing.length === 0 || runtime.observes || group.watch !== 'watched') return;
   const readings = [...(await readTargetGroups(runtime.targetGroups, arns)).values()];
   const isUnreadable = readings.some(({ kind }) => kind === 'unreadable');
-  const still = standing.filter((it) => readings.some(isStillRegistered(it)));
+  const still = standing.filter((it) => readings.some(isTargetStillRegistered(it)));
   const refusals = await deregisterTargets(state, arns, isUnreadable ? standing : still);
   const [refusal] = refusals.values();
   if (refusal !== undefined) await reportStandbyRefusal(state, refusal);

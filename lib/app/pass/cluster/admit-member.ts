@@ -1,14 +1,14 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { nextMemberToAdmit } from '../../../core/cluster/cluster.js';
-import { type StaleStartMode, staleMembersStart } from '../../../core/cluster/stale-members.js';
+import { decideStaleMemberStart, type StaleStartMode } from '../../../core/cluster/stale-members.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { terminatingInstances } from '../../../core/order.js';
 import { volumesWithNewestData } from '../../../core/volumes/newest-data.js';
-import { flavorContext } from '../../health/ask-flavor.js';
+import { buildFlavorContext } from '../../health/ask-flavor.js';
 import { membersHeldForStaleData } from '../../health/node-notes.js';
 import { isInconclusiveError } from '../../health/start-command.js';
 import { runNodeTask } from '../drain/run-task.js';
-import { applyMemberEvents, hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
+import { applyMemberEvents, hasTimeBeforeDeadline, type PassState, publishPassEvent } from '../pass-state.js';
 
 const MAX_ADMISSION_WAIT_MS = 10_000;
 
@@ -30,11 +30,11 @@ export const admitWaitingMember = async (state: PassState): Promise<void> => {
 };
 
 /** Lets the members that wait with stale data start, if they may. That changes no member list, so a freeze does not delay it. */
-export const releaseStaleDataMembers = async (state: PassState): Promise<void> => {
+export const startMembersWithStaleData = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster, quorum } = state;
   const waiting = membersHeldForStaleData(state.probed?.notes);
   if (waiting.length === 0 || group.watch !== 'watched' || runtime.observes) return;
-  const release = staleMembersStart(
+  const release = decideStaleMemberStart(
     cluster,
     quorum,
     volumesWithNewestData(group, revision),
@@ -63,8 +63,10 @@ const sendAdmitCommand = async (
 ): Promise<boolean> => {
   const { runtime, revision, group } = state;
   const { plugin, properties } = revision.spec.flavor;
-  const task = runtime.flavors.find(plugin)?.admit?.(properties, flavorContext(runtime, revision), release);
-  if (task === undefined || !hasTimeFor(state, MAX_ADMISSION_WAIT_MS)) return false;
+  const task = runtime.flavors
+    .find(plugin)
+    ?.admit?.(properties, buildFlavorContext(runtime, revision), release);
+  if (task === undefined || !hasTimeBeforeDeadline(state, MAX_ADMISSION_WAIT_MS)) return false;
   const answer = await runNodeTask(state, task, instance, MAX_ADMISSION_WAIT_MS).catch((error: unknown) => {
     if (isInconclusiveError(error)) return undefined;
     throw error;

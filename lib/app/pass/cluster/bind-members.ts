@@ -1,19 +1,19 @@
 import { freezeInForce } from '../../../core/group/freeze.js';
-import { flavorContext } from '../../health/ask-flavor.js';
-import { hasTimeFor, type PassState } from '../pass-state.js';
-import { MAX_CLUSTER_TASK_WAIT_MS, whyClusterTaskFails } from './tidy-cluster.js';
+import { buildFlavorContext } from '../../health/ask-flavor.js';
+import { hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
+import { MAX_CLUSTER_TASK_WAIT_MS, runClusterTaskReturningError } from './tidy-cluster.js';
 
 /** Has the cluster record the instances of its new members. After a failure, the next sweep wakes the group for another attempt. */
-export const bindNewMembers = async (state: PassState): Promise<void> => {
+export const recordInstanceIdsInCluster = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster } = state;
   if (cluster?.kind !== 'read' || !cluster.hasUnbound || group.watch !== 'watched') return;
   if (
     freezeInForce(group, runtime.clock.now()) !== undefined ||
-    !hasTimeFor(state, 2 * MAX_CLUSTER_TASK_WAIT_MS)
+    !hasTimeBeforeDeadline(state, 2 * MAX_CLUSTER_TASK_WAIT_MS)
   )
     return;
   const { plugin, properties } = revision.spec.flavor;
-  const task = runtime.flavors.find(plugin)?.bind?.(properties, flavorContext(runtime, revision));
-  const why = task && (await whyClusterTaskFails(state, task));
+  const task = runtime.flavors.find(plugin)?.bind?.(properties, buildFlavorContext(runtime, revision));
+  const why = task && (await runClusterTaskReturningError(state, task));
   if (why !== undefined) runtime.log.warn('new members stay unbound for now', { group: group.id, why });
 };

@@ -7,7 +7,7 @@ import { publishEvents } from '../../publish-events.js';
 import type { PassState } from '../pass-state.js';
 
 /** The member certificate that is about to expire. A pass that ran no health check keeps the previous value. */
-export const certificateStatus = ({
+export const expiringCertificateStatus = ({
   group,
   records,
   probed,

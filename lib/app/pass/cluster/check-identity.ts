@@ -5,7 +5,7 @@ import {
 } from '../../../core/cluster/identity.js';
 import { membersWithData } from '../../../core/cluster/without-list.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { foundedClusterPath } from '../../health/ended-cluster.js';
+import { clusterPathIfGroupCanFound } from '../../health/ended-cluster.js';
 import type { PassState } from '../pass-state.js';
 import { retryLaterIfCallFails } from '../unless-call-fails.js';
 
@@ -15,7 +15,7 @@ import { retryLaterIfCallFails } from '../unless-call-fails.js';
  */
 export const checkClusterIdentity = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, records, cluster: view } = state;
-  const path = revision.quorum && foundedClusterPath(runtime, revision);
+  const path = revision.quorum && clusterPathIfGroupCanFound(runtime, revision);
   state.identityDoubt = undefined;
   if (group.watch !== 'watched') return;
   const known = path === undefined ? undefined : liveClusterIdentity(state.identity, path, records);

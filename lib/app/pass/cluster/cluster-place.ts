@@ -1,11 +1,11 @@
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import type { ClusterLocation } from '../../../ports/flavor.js';
-import { clusterPlaceOf } from '../../health/ended-cluster.js';
+import { clusterLocationOfRevision } from '../../health/ended-cluster.js';
 import type { PassState } from '../pass-state.js';
 import { publishPassEvent } from '../pass-state.js';
 
 const placeOf = ({ runtime, revision }: PassState): ClusterLocation | undefined => {
-  const place = clusterPlaceOf(runtime, revision);
+  const place = clusterLocationOfRevision(runtime, revision);
   return place?.founds ? place : undefined;
 };
 
@@ -17,7 +17,7 @@ const isTerminated = ({ goneAt, state }: InstanceRecord): boolean =>
  * members that never came up may be replaced. The claim of a founder that was terminated is released to another member. Nodes
  * found a cluster only by writing its id first, so even a claim released twice cannot create a second cluster.
  */
-export const handleUnfoundedCluster = async (state: PassState): Promise<void> => {
+export const handleNotYetCreatedCluster = async (state: PassState): Promise<void> => {
   if (state.group.watch !== 'watched' || state.cluster?.kind === 'read') return;
   if (state.identity !== undefined || state.identityDoubt !== undefined) return;
   const ended = state.records.filter(isTerminated);

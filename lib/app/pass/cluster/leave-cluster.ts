@@ -3,7 +3,11 @@
 import type { Instant } from '../../../core/base/ids.js';
 import { hasGroupJoinedCluster, type VoterGroup } from '../../../core/cluster/shared-cluster.js';
 import { isLiveMember } from '../../../core/member/instance.js';
-import { foundedClusterPath, isAnyInstanceAlive, joinAddresses } from '../../health/ended-cluster.js';
+import {
+  clusterAddressesToJoin,
+  clusterPathIfGroupCanFound,
+  isAnyInstanceAlive,
+} from '../../health/ended-cluster.js';
 import { isVoterGroupAbandoned, otherVoterGroups } from '../../other-groups.js';
 import type { PassState } from '../pass-state.js';
 
@@ -11,10 +15,10 @@ import type { PassState } from '../pass-state.js';
  * Removes a destroyed group from its cluster's parameters, and deletes them unless another group needs them. The destroy may repeat
  * this while it waits, so parameters written after `endedAt` stay: they belong to the next cluster of that name.
  */
-export const leaveClusterParameters = async (state: PassState, endedAt: Instant): Promise<void> => {
+export const cleanUpClusterParameters = async (state: PassState, endedAt: Instant): Promise<void> => {
   const { runtime, group, revision, records } = state;
   const { clusters } = runtime;
-  const path = foundedClusterPath(runtime, revision);
+  const path = clusterPathIfGroupCanFound(runtime, revision);
   if (path === undefined) return;
   const own = new Set(records.map(({ id }) => id));
   await clusters.forget(path, [...own]);
@@ -43,7 +47,7 @@ const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<b
   if (group.watch !== 'watched') return !(await isVoterGroupAbandoned(runtime, other));
   return (
     hasGroupJoinedCluster(other) ||
-    (joinAddresses(runtime, revision.spec).length > 0 && records.some(isLiveMember))
+    (clusterAddressesToJoin(runtime, revision.spec).length > 0 && records.some(isLiveMember))
   );
 };
 
@@ -51,5 +55,5 @@ const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<b
  * Whether a destroy may update its cluster's parameters. A control plane that only observes deletes none, so the destroy of a
  * cluster waits until it may act.
  */
-export const mayLeaveCluster = ({ runtime, revision }: PassState): boolean =>
-  !runtime.observes || foundedClusterPath(runtime, revision) === undefined;
+export const mayCleanUpClusterParameters = ({ runtime, revision }: PassState): boolean =>
+  !runtime.observes || clusterPathIfGroupCanFound(runtime, revision) === undefined;

@@ -1,11 +1,15 @@
 import {
+  addRedundancyHistory,
   haveCurrentMembersChanged,
   type MembersWithCurrentData,
-  withRedundancyHistory,
 } from '../../../core/cluster/current-members.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import { declaredSize } from '../../../core/spec/group-spec.js';
-import { dataRecencyOf, volumeNameOf, withNewestVolumes } from '../../../core/volumes/newest-data.js';
+import {
+  dataRecencyOf,
+  markVolumesWithNewestData,
+  nameOfVolumeHoldingFolder,
+} from '../../../core/volumes/newest-data.js';
 import { applyMemberEvents, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 /**
@@ -37,9 +41,9 @@ const saveCurrent = async (state: PassState, listed: MembersWithCurrentData): Pr
     known.filter((it) => dataRecencyOf(it) > 0 && it.name === dataVolumeName(state)).length > 1 ||
     records.filter((it) => isLiveMember(it) && it.everHealthy).length > 1;
   const declared = declaredSize(revision.spec.allocation);
-  const current = withRedundancyHistory(status.current, listed, { declared, hadSeveral }, now);
+  const current = addRedundancyHistory(status.current, listed, { declared, hadSeveral }, now);
   const isManaged = watch === 'watched' || watch === 'destroying';
-  const volumes = isManaged ? withNewestVolumes(known, volumesOf(state, current), now) : undefined;
+  const volumes = isManaged ? markVolumesWithNewestData(known, volumesOf(state, current), now) : undefined;
   const isSame =
     !haveCurrentMembersChanged(current, status.current) && current.aloneSince === status.current?.aloneSince;
   if (isSame && volumes === undefined) return;
@@ -62,7 +66,7 @@ const publishLeaderChange = async (
 
 const dataVolumeName = ({ runtime, revision }: PassState): string | undefined => {
   const { plugin, properties } = revision.spec.flavor;
-  return volumeNameOf(revision, runtime.flavors.find(plugin)?.dataFolder?.(properties) ?? '');
+  return nameOfVolumeHoldingFolder(revision, runtime.flavors.find(plugin)?.dataFolder?.(properties) ?? '');
 };
 
 /** The volumes on which these members keep their data. */

@@ -10,7 +10,7 @@ import { type PassState, saveGroupRecord } from '../pass-state.js';
  * read can lag. Where a cluster lists no instance ID, the address is looked up.
  * @returns instance IDs and addresses.
  */
-export const findTerminatedUnmanaged = async (state: PassState): Promise<ReadonlySet<string>> => {
+export const findUnrecordedTerminatedMembers = async (state: PassState): Promise<ReadonlySet<string>> => {
   const { runtime, revision, group } = state;
   const before = group.strangers ?? [];
   const hasMemberList =

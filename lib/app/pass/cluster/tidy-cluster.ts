@@ -7,7 +7,7 @@ import {
 } from '../../../core/cluster/cluster.js';
 import {
   formerMemberCause,
-  formerMemberFinding,
+  formerMemberListedProblem,
   problemNamesMember,
 } from '../../../core/cluster/former-members.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
@@ -15,11 +15,11 @@ import type { EventName } from '../../../core/group/group-event.js';
 import { lastStderrMessage } from '../../../core/text/last-line.js';
 import { isReturningMember, petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { NodeTask } from '../../../ports/flavor.js';
-import { flavorContext } from '../../health/ask-flavor.js';
+import { buildFlavorContext } from '../../health/ask-flavor.js';
 import { isInconclusiveError } from '../../health/start-command.js';
 import { runNodeTask } from '../drain/run-task.js';
-import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
-import { findTerminatedUnmanaged } from './terminated-unmanaged.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent } from '../pass-state.js';
+import { findUnrecordedTerminatedMembers } from './terminated-unmanaged.js';
 
 /** The longest wait for a command that changes the member list. Removing a dead member takes a cluster a second or two. */
 export const MAX_CLUSTER_TASK_WAIT_MS = 15_000;
@@ -31,7 +31,7 @@ const CONFIRM_MS = 10_000;
  * list. It spares a member that returns with its data or still answers, and does nothing in doubt or under a freeze. Members that
  * were not removed stay in `terminatedMembers`.
  */
-export const removeTerminatedFromList = async (state: PassState): Promise<void> => {
+export const removeTerminatedFromMemberList = async (state: PassState): Promise<void> => {
   const { runtime, revision, group } = state;
   const { plugin, properties } = revision.spec.flavor;
   const places = petsReturningWithData(group, revision, state.volumes);
@@ -40,7 +40,7 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
   state.terminatedMembers = terminatedListedMembers(
     state.cluster,
     state.records,
-    await findTerminatedUnmanaged(state),
+    await findUnrecordedTerminatedMembers(state),
   ).filter(
     (member) =>
       !isReturningMember(places, member) || waiting.some((record) => memberRunsOnInstance(record, member)),
@@ -57,9 +57,12 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
       : group.status.untidied;
   const silent = state.terminatedMembers.filter(({ reachable }) => !reachable);
   if (silent.length === 0 || group.watch !== 'watched') return;
-  if (freezeInForce(group, runtime.clock.now()) !== undefined || !hasTimeFor(state, MAX_CLUSTER_TASK_WAIT_MS))
+  if (
+    freezeInForce(group, runtime.clock.now()) !== undefined ||
+    !hasTimeBeforeDeadline(state, MAX_CLUSTER_TASK_WAIT_MS)
+  )
     return;
-  const context = flavorContext(runtime, revision);
+  const context = buildFlavorContext(runtime, revision);
   const task = runtime.flavors.find(plugin)?.tidy?.(properties, context, silent);
   // Some software drops dead members by itself.
   if (task === undefined) return dropFromView(state, silent);
@@ -67,12 +70,12 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
   const publish = async (event: EventName, reason: string): Promise<void> => {
     await publishPassEvent(state, event, reason);
   };
-  const failure = await whyClusterTaskFails(state, task);
+  const failure = await runClusterTaskReturningError(state, task);
   if (failure === undefined) {
     state.untidied = undefined;
     state.beforeTidy = list && { ...list, isTidied: true };
     dropFromView(state, silent);
-    const known = formerMemberFinding(group.status);
+    const known = formerMemberListedProblem(group.status);
     // A removal without effect is repeated, and is not published again.
     if (formerMemberCause(known)?.wasRemoved && silent.every((member) => problemNamesMember(known, member)))
       return;
@@ -89,7 +92,10 @@ export const removeTerminatedFromList = async (state: PassState): Promise<void> 
 };
 
 /** Runs a task on a node of the cluster, and returns why it failed; `undefined` when it succeeded. */
-export const whyClusterTaskFails = async (state: PassState, task: NodeTask): Promise<string | undefined> => {
+export const runClusterTaskReturningError = async (
+  state: PassState,
+  task: NodeTask,
+): Promise<string | undefined> => {
   try {
     const answer = await runNodeTask(state, task, undefined, MAX_CLUSTER_TASK_WAIT_MS);
     if (answer === undefined) return 'no member answered in time';

@@ -7,13 +7,13 @@
 import { membersWithData } from '../../../core/cluster/without-list.js';
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { type DrainOrder, PARTNER_MAJORITY_TEXT } from '../../../core/order.js';
-import { hasHealthyPartners } from '../cluster/partner-voters.js';
+import { type DrainOrder, OTHER_GROUPS_MAJORITY_TEXT } from '../../../core/order.js';
+import { areOtherClusterGroupsHealthy } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
-import { hasLostPeer } from './last-copy.js';
+import { wasPeerLostSinceDrainBegan } from './last-copy.js';
 
 /** Whether the order of a member that may be the last copy waits instead of being withdrawn. */
-export const mayAwaitPartners = (state: PassState, order: DrainOrder): boolean => {
+export const mayDrainWaitForOtherGroups = (state: PassState, order: DrainOrder): boolean => {
   const [only, ...more] = membersWithData(state.records);
   return (
     order.hook !== undefined &&
@@ -23,12 +23,12 @@ export const mayAwaitPartners = (state: PassState, order: DrainOrder): boolean =
     only?.state === 'running' &&
     more.length === 0 &&
     (state.cluster === undefined || state.cluster.kind === 'unreadable') &&
-    !hasLostPeer(state, order)
+    !wasPeerLostSinceDrainBegan(state, order)
   );
 };
 
 /** The next step of a waiting order. If the member answers again or is stopped, the planner decides anew. */
-export const partnerWaitVerdict = async (
+export const nextStepOfWaitForOtherGroups = async (
   state: PassState,
   order: DrainOrder,
 ): Promise<'wait' | 'proceed' | 'withdraw'> => {
@@ -36,14 +36,14 @@ export const partnerWaitVerdict = async (
   const member = membersWithData(records).find(({ id }) => id === order.instance);
   if (member === undefined || interruptionAt(member) !== undefined || group.watch === 'destroying')
     return 'proceed';
-  if (!mayAwaitPartners(state, order)) return 'withdraw';
+  if (!mayDrainWaitForOtherGroups(state, order)) return 'withdraw';
   const isNamed = group.destroying.some(({ instance }) => instance === member.id);
   const needsNoCopy = isNamed && revision.spec.updating.allowQuorumLoss;
-  return needsNoCopy || (await hasHealthyPartners(state)) ? 'proceed' : 'wait';
+  return needsNoCopy || (await areOtherClusterGroupsHealthy(state)) ? 'proceed' : 'wait';
 };
 
 /** The event for an order that begins to wait. */
-export const partnerWaitEvents = (
+export const eventsOnWaitForOtherGroups = (
   { runtime, group }: PassState,
   before: DrainOrder,
   { awaitsPartnersSince, instance, id }: DrainOrder,
@@ -51,8 +51,14 @@ export const partnerWaitEvents = (
   before.awaitsPartnersSince !== undefined || awaitsPartnersSince === undefined
     ? []
     : [
-        groupEvent(runtime.clock.now(), 'instance.kept', group.id, `it waits for ${PARTNER_MAJORITY_TEXT}`, {
-          instance,
-          what: `${id}-partners`,
-        }),
+        groupEvent(
+          runtime.clock.now(),
+          'instance.kept',
+          group.id,
+          `it waits for ${OTHER_GROUPS_MAJORITY_TEXT}`,
+          {
+            instance,
+            what: `${id}-partners`,
+          },
+        ),
       ];

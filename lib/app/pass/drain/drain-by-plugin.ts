@@ -2,7 +2,7 @@ import { NotFoundError, RefusedError } from '../../../core/base/errors.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PluginDrainTask } from '../../../ports/flavor.js';
 import { isInconclusiveError } from '../../health/start-command.js';
-import { hasTimeFor, type PassState } from '../pass-state.js';
+import { hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
 import { failedDrainCallOf } from './refused-drain.js';
 
 /** The time after which a plugin that does not answer has failed its drain, so that its outage blocks no termination. */
@@ -17,7 +17,7 @@ export const drainByPlugin = async (
   { flavor, instance }: PluginDrainTask,
 ): Promise<DrainOrder | { readonly how: string; readonly failed: boolean }> => {
   const { plugins, clock } = state.runtime;
-  if (!hasTimeFor(state, CALL_MS)) return order;
+  if (!hasTimeBeforeDeadline(state, CALL_MS)) return order;
   try {
     if (await plugins.drain(flavor, instance)) return { how: 'drained', failed: false };
     const { silentSince, ...answered } = order;

@@ -7,17 +7,17 @@ import type { PassState } from '../pass-state.js';
 const MAX_DRAIN_GAP_MS = 10_000;
 
 /** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol/rollouts.md#deadlines). */
-export const withLateDrainStart = (state: PassState, order: DrainOrder): DrainOrder => {
+export const extendDeadlineIfDrainIsLate = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   const { begunAt, deregisteredAt, refusal, hook, commandId, step, attempted } = order;
   const hasBegun = [begunAt, deregisteredAt, refusal, hook?.at, commandId, step, attempted].some(
     (it) => it !== undefined,
   );
-  return hasBegun || now - order.at <= MAX_DRAIN_GAP_MS ? order : withDrainTimeRestarted(state, order);
+  return hasBegun || now - order.at <= MAX_DRAIN_GAP_MS ? order : restartDrainTimer(state, order);
 };
 
 /** Gives the drain its full time from now on. */
-export const withDrainTimeRestarted = (state: PassState, order: DrainOrder): DrainOrder => {
+export const restartDrainTimer = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   return {
     ...withExtendedDeadline(state, order, order.deadline + now - (order.begunAt ?? order.at)),
@@ -26,7 +26,7 @@ export const withDrainTimeRestarted = (state: PassState, order: DrainOrder): Dra
 };
 
 /** Gives the flavor's drain `DrainTimeout` from its first attempt. A later step gets that only if no time is left for it. */
-export const withFirstDrainAttempt = (state: PassState, order: DrainOrder): DrainOrder => {
+export const markDrainStepAttempted = (state: PassState, order: DrainOrder): DrainOrder => {
   if (order.attempted) return order;
   const now = state.runtime.clock.now();
   const full = now + state.revision.spec.updating.drainTimeoutSeconds * 1000;
@@ -35,7 +35,7 @@ export const withFirstDrainAttempt = (state: PassState, order: DrainOrder): Drai
 };
 
 /** Gives a step `DrainTimeout` again, for the command that replaces a late one. */
-export const withFullDrainTimeout = (state: PassState, order: DrainOrder): DrainOrder =>
+export const renewDrainTimeout = (state: PassState, order: DrainOrder): DrainOrder =>
   withExtendedDeadline(
     state,
     order,

@@ -3,7 +3,7 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { withFailedDrains, withUndrainedMembers } from '../../../core/rollout/rollout-failures.js';
+import { recordFailedDrains, recordUndrainedMembers } from '../../../core/rollout/rollout-failures.js';
 import { isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
 import type { PassState } from '../pass-state.js';
 import { canTerminationWait } from './refused-drain.js';
@@ -27,7 +27,10 @@ interface FailedDrainVerdict {
  * ends the rolling update. It also stays if the rollout has spared it before, is no longer running, or did not order this drain and
  * has yet to make its own attempt.
  */
-export const judgeFailedDrains = (state: PassState, drains: readonly FailedDrain[]): FailedDrainVerdict => {
+export const applyFailedDrainsToRollout = (
+  state: PassState,
+  drains: readonly FailedDrain[],
+): FailedDrainVerdict => {
   const { rollout: before, watch } = state.group;
   if (
     watch !== 'watched' ||
@@ -51,7 +54,7 @@ export const judgeFailedDrains = (state: PassState, drains: readonly FailedDrain
     .filter(({ order }) => isOfEarlier(order) || (mayStop && (hasStopped || wasSpared(order))))
     .map(({ order }) => order.instance);
   const present = new Set(state.records.filter(isLiveMember).map(({ id }) => id));
-  return { rollout: withUndrainedMembers(rollout, staying, present), staying };
+  return { rollout: recordUndrainedMembers(rollout, staying, present), staying };
 };
 
 const withDrainFailuresCounted = (rollout: Rollout, failed: readonly FailedDrain[]): Rollout => {
@@ -62,7 +65,7 @@ const withDrainFailuresCounted = (rollout: Rollout, failed: readonly FailedDrain
     how,
     order: { instance },
   } = last;
-  return withFailedDrains(
+  return recordFailedDrains(
     rollout,
     failed.map(({ order }) => order.instance),
     {

@@ -16,13 +16,13 @@ import type { DrainOrder } from '../../../core/order.js';
 import { deliverHookEvents, isHookDeliveryUnchanged, needsHookDelivery } from '../../ask-hook.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 import { currentDrainStep } from './drain-task.js';
-import { afterFailedHook } from './retain.js';
+import { markForRetentionAfterFailedHook } from './retain.js';
 
 /**
  * Returns the order with its hook begun, finished or unchanged. The start is stored before the hook is invoked, so a pass that
  * takes over does not restart the timeout. A failed or unanswered hook is recorded, and the drain continues.
  */
-export const followBeforeEndHook = (state: PassState, order: DrainOrder): DrainOrder => {
+export const advanceBeforeEndHook = (state: PassState, order: DrainOrder): DrainOrder => {
   const { hook } = order;
   if (hook === undefined || hook.over !== undefined) return order;
   const now = state.runtime.clock.now();
@@ -38,7 +38,7 @@ export const followBeforeEndHook = (state: PassState, order: DrainOrder): DrainO
     deadline: Math.min(drainEnd, interruptionAt(memberOf(state, order)) ?? drainEnd),
     reason: `${order.reason}; BeforeEnd ${over}`,
   };
-  return outcome.failed ? afterFailedHook(state, after) : after;
+  return outcome.failed ? markForRetentionAfterFailedHook(state, after) : after;
 };
 
 const memberOf = ({ records }: PassState, { instance }: DrainOrder): InstanceRecord | undefined =>
@@ -70,7 +70,7 @@ const outcomeOf = (
 };
 
 /** The event for a finished wait, which tells a handler that is still working that its answer is no longer awaited. */
-export const hookWaitEvents = (
+export const beforeEndHookEndedEvents = (
   state: PassState,
   before: DrainOrder,
   after: DrainOrder,

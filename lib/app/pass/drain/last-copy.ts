@@ -1,13 +1,13 @@
 import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
 import {
-  mayTerminateWithoutList,
+  mayTerminateWithoutMemberList,
   membersWithData,
   terminationLosesData,
 } from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
 import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { hasHealthyPartners } from '../cluster/partner-voters.js';
+import { areOtherClusterGroupsHealthy } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
 
 /**
@@ -15,25 +15,29 @@ import type { PassState } from '../pass-state.js';
  * one was terminated meanwhile, or the cluster has lost its ID. A drain can wait an hour for connections or a hook, so the member
  * list that permitted it may be out of date.
  */
-export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promise<boolean> => {
+export const mayHoldLastDataCopy = async (state: PassState, order: DrainOrder): Promise<boolean> => {
   const { instance, commandId, step, named } = order;
   const { group, revision, records, identity } = state;
   if (revision.quorum === undefined || group.watch !== 'watched') return false;
   const members = membersWithData(records);
   const member = members.find(({ id }) => id === instance);
-  if (member === undefined || !terminationLosesData(state, member) || mayTerminateWithoutList(state, member))
+  if (
+    member === undefined ||
+    !terminationLosesData(state, member) ||
+    mayTerminateWithoutMemberList(state, member)
+  )
     return false;
   const needsCopy = !(named && revision.spec.updating.allowQuorumLoss);
   // After a drain command, the member may have left its cluster, and then gives no list.
   const isAlone =
-    hasLostPeer(state, order) ||
+    wasPeerLostSinceDrainBegan(state, order) ||
     (needsCopy && commandId === undefined && !step && (await lacksListedPeer(state, member)));
   if (members.length === 1 && isAlone && interruptionAt(member) === undefined) return true;
   return identity?.conflict !== undefined || !members.some((it) => it.state === 'running');
 };
 
 /** Whether a member of this group was terminated without a drain since the order was given. */
-export const hasLostPeer = ({ records }: PassState, { at }: DrainOrder): boolean =>
+export const wasPeerLostSinceDrainBegan = ({ records }: PassState, { at }: DrainOrder): boolean =>
   records.some(
     (it) => wasEverHealthy(it) && !isLiveMember(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at,
   );
@@ -47,7 +51,7 @@ const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promis
   if (cluster === undefined || !identity?.members.includes(member.id)) return false;
   if (group.destroying.some(({ instance }) => instance === member.id)) return false;
   // The member's hook may have stopped its software, and the group has no other member to give a list.
-  if (cluster.kind === 'unreadable') return !(await hasHealthyPartners(state));
+  if (cluster.kind === 'unreadable') return !(await areOtherClusterGroupsHealthy(state));
   return (
     cluster.kind !== 'read' ||
     !cluster.members.some((it) => it.votes && it.reachable && !memberRunsOnInstance(member, it))

@@ -3,14 +3,14 @@ import {
   mayTerminateOnlyLeader,
   mayTerminateWithoutLeader,
 } from '../../../core/cluster/leader-exceptions.js';
-import { mayTerminateWithoutList } from '../../../core/cluster/without-list.js';
+import { mayTerminateWithoutMemberList } from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
 import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
-import { INTERRUPTED_WITHIN_MS } from '../../../core/member/standing.js';
+import { SPOT_INTERRUPTION_MAX_DELAY_MS } from '../../../core/member/standing.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { checkAllHealth } from '../look/look-at-group.js';
+import { checkHealthOfAllMembers } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
-import { successorResumesData } from './drain-task.js';
+import { replacementInheritsData } from './drain-task.js';
 import { isDrainOfLeader } from './drained-leader.js';
 
 /** Why a member of a cluster with a leader is not terminated. `mayPass`: a handover may still be under way. */
@@ -24,10 +24,11 @@ const guardedMember = (state: PassState, order: DrainOrder): InstanceRecord | un
   const { group, revision, records } = state;
   const member = records.find(({ id }) => id === order.instance);
   if (revision.quorum?.leader === undefined || group.watch === 'destroying') return undefined;
-  if (member === undefined || !isLiveMember(member) || mayTerminateWithoutList(state, member))
+  if (member === undefined || !isLiveMember(member) || mayTerminateWithoutMemberList(state, member))
     return undefined;
   const takenAt = interruptionAt(member);
-  if (takenAt !== undefined && state.runtime.clock.now() < takenAt + INTERRUPTED_WITHIN_MS) return undefined;
+  if (takenAt !== undefined && state.runtime.clock.now() < takenAt + SPOT_INTERRUPTION_MAX_DELAY_MS)
+    return undefined;
   const isAlone = !records.some((other) => other !== member && isLiveMember(other));
   return isAlone && mayTerminateOnlyLeader(revision, member) ? undefined : member;
 };
@@ -40,7 +41,7 @@ const withoutLeader = (state: PassState, member: InstanceRecord): TerminationRef
   )
     return undefined;
   if (cluster?.failedAlone === member.id) return undefined;
-  if (cluster?.withdrawn === member.id && successorResumesData(state, member)) return undefined;
+  if (cluster?.withdrawn === member.id && replacementInheritsData(state, member)) return undefined;
   // There is no view before the founding, when no member has data.
   if (cluster === undefined && !member.everHealthy) return undefined;
   return { why: `no leader is confirmed: ${cluster?.reason ?? 'no member answered'}`, mayPass: true };
@@ -50,7 +51,7 @@ const withoutLeader = (state: PassState, member: InstanceRecord): TerminationRef
  * Returns why a member of a cluster with a leader must not be stopped now: the leader was lost, or the member is the only one and
  * has become the leader. Connection draining and hooks can take minutes, so either may have happened since the order.
  */
-export const whyLeaderRulesBarStop = (state: PassState, order: DrainOrder): string | undefined => {
+export const whyLeaderStateBlocksStop = (state: PassState, order: DrainOrder): string | undefined => {
   const member = order.step === undefined ? guardedMember(state, order) : undefined;
   if (member === undefined) return undefined;
   const { revision, cluster } = state;
@@ -64,13 +65,13 @@ export const whyLeaderRulesBarStop = (state: PassState, order: DrainOrder): stri
 };
 
 /** Runs a new health check after a drain. The member may be terminated only if that confirms another member as the leader. */
-export const whyLeaderRulesKeepMember = async (
+export const whyLeaderStateBlocksTermination = async (
   state: PassState,
   order: DrainOrder,
   failed: boolean,
 ): Promise<TerminationRefusal | undefined> => {
   if (guardedMember(state, order) === undefined) return undefined;
-  await checkAllHealth(state, `after ${order.id}`);
+  await checkHealthOfAllMembers(state, `after ${order.id}`);
   const member = guardedMember(state, order);
   if (member === undefined) return undefined;
   if (state.cluster?.kind !== 'read') return withoutLeader(state, member);

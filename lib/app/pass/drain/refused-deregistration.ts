@@ -19,15 +19,15 @@ import { applyMemberEvents, type PassState, saveGroupRecord } from '../pass-stat
 
 const DEREGISTRATION_PROBLEM = 'deregistration refused';
 /** The pause before the next attempt. A member that was registered again passes its target groups' checks meanwhile. */
-export const REFUSAL_RETRY_MS = 120_000;
+export const REFUSED_DRAIN_RETRY_MS = 120_000;
 /** A refusal is reported once it has lasted this long, since throttling is usually brief. */
-export const REFUSAL_REPORT_DELAY_MS = 60_000;
+export const REFUSED_DRAIN_REPORT_DELAY_MS = 60_000;
 
 export const deregistrationRefusalText = ({ targetGroup, why }: DeregistrationRefusal): string =>
   `target group ${targetGroupName(targetGroup)} refuses the deregistration: ${why}`;
 
 /** The members that are in service, and whose termination can wait. */
-export const membersThatCanStay = (
+export const membersWhoseTerminationCanWait = (
   { group, revision, runtime }: PassState,
   members: readonly InstanceRecord[],
 ): ReadonlySet<InstanceId> => {
@@ -54,7 +54,10 @@ const deregistrationPause = (state: PassState): Problem | undefined => {
 };
 
 /** Returns the target groups with the one that refused last in front, so that a retry takes the member out of no other. */
-export const refusingTargetGroupFirst = (state: PassState, arns: readonly string[]): readonly string[] => {
+export const sortRefusingTargetGroupFirst = (
+  state: PassState,
+  arns: readonly string[],
+): readonly string[] => {
   const last = causeResource(knownRefusal(state)?.cause);
   return [...arns.filter((arn) => arn === last), ...arns.filter((arn) => arn !== last)];
 };
@@ -63,10 +66,10 @@ export const refusingTargetGroupFirst = (state: PassState, arns: readonly string
  * Returns the members that are not terminated until the next attempt to deregister, with the reason. A refusal concerns all of
  * them.
  */
-export const blockedByTargetGroup = (state: PassState): ReadonlyMap<InstanceId, string> => {
+export const membersBlockedByDeregistration = (state: PassState): ReadonlyMap<InstanceId, string> => {
   const why = deregistrationPause(state)?.why;
   return new Map(
-    why === undefined ? [] : [...membersThatCanStay(state, state.records)].map((id) => [id, why]),
+    why === undefined ? [] : [...membersWhoseTerminationCanWait(state, state.records)].map((id) => [id, why]),
   );
 };
 
@@ -84,7 +87,7 @@ const problemOf = (state: PassState, refusal: DeregistrationRefusal, retryAt?: I
 
 const statusWith = (state: PassState, refusal: DeregistrationRefusal): GroupStatus => {
   const { status } = state.group;
-  const problem = problemOf(state, refusal, state.runtime.clock.now() + REFUSAL_RETRY_MS);
+  const problem = problemOf(state, refusal, state.runtime.clock.now() + REFUSED_DRAIN_RETRY_MS);
   return { ...status, problems: sortProblemsWorstFirst([problem, ...(status.problems ?? [])]) };
 };
 
@@ -101,7 +104,7 @@ export const reportStandbyRefusal = async (
  * Closes these orders, and returns their members to the target groups that had accepted. The pause is stored in the same write.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const withdrawRefusedDrains = async (
+export const cancelDrainsRefusedByTargets = async (
   state: PassState,
   staying: readonly (DrainOrder & { readonly refusal: DeregistrationRefusal })[],
 ): Promise<void> => {
@@ -112,7 +115,7 @@ export const withdrawRefusedDrains = async (
     instance,
     why: deregistrationRefusalText(refusal),
   }));
-  await returnToService(state, members, statusWith(state, first.refusal));
+  await cancelDrainsAndReregister(state, members, statusWith(state, first.refusal));
 };
 
 interface StayingMember extends Pick<DrainOrder, 'id' | 'instance'> {
@@ -122,7 +125,7 @@ interface StayingMember extends Pick<DrainOrder, 'id' | 'instance'> {
 }
 
 /** Closes the orders of members that stay, stores `status` with that, and registers the members where they had left. */
-export const returnToService = async (
+export const cancelDrainsAndReregister = async (
   state: PassState,
   staying: readonly StayingMember[],
   status: GroupStatus,
@@ -170,7 +173,7 @@ export const deregistrationProblem = (
     order.kind === 'drain' && !order.cuts ? (order.refusal ?? []) : [],
   );
   const isLasting =
-    refusal !== undefined && (now >= refusal.since + REFUSAL_REPORT_DELAY_MS || knownRefusal(state));
+    refusal !== undefined && (now >= refusal.since + REFUSED_DRAIN_REPORT_DELAY_MS || knownRefusal(state));
   return paused ?? (isLasting ? problemOf(state, refusal) : undefined);
 };
 

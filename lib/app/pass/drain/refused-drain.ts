@@ -10,12 +10,12 @@ import { type Problem, sortProblemsWorstFirst } from '../../../core/problem/prob
 import { type ControlPlaneFailure, isDynamoDbAction } from '../../../core/state/failure.js';
 import { truncateText } from '../../../core/text/issue-path.js';
 import type { PassState } from '../pass-state.js';
-import { withFullDrainTimeout } from './drain-clock.js';
+import { renewDrainTimeout } from './drain-clock.js';
 import {
-  membersThatCanStay,
-  REFUSAL_REPORT_DELAY_MS,
-  REFUSAL_RETRY_MS,
-  returnToService,
+  cancelDrainsAndReregister,
+  membersWhoseTerminationCanWait,
+  REFUSED_DRAIN_REPORT_DELAY_MS,
+  REFUSED_DRAIN_RETRY_MS,
 } from './refused-deregistration.js';
 
 type DrainCallFailure = NonNullable<DrainOrder['callFailure']>;
@@ -47,7 +47,7 @@ const resendAt = ({ runtime, revision }: PassState, { callFailure }: DrainOrder)
 };
 
 /** Returns the order with the failed call noted. The stored text stays as it is, so that a repeated refusal costs no write. */
-export const withDrainCallFailure = (
+export const recordDrainCallFailure = (
   state: PassState,
   order: DrainOrder,
   { action, kind, message }: ControlPlaneFailure,
@@ -68,18 +68,18 @@ export const withDrainCallFailure = (
 };
 
 /** The order for the next attempt. If a step that was never sent gets through, a member that could have stayed gets its whole time. */
-export const withoutDrainCallFailure = (state: PassState, order: DrainOrder): DrainOrder => {
+export const clearDrainCallFailure = (state: PassState, order: DrainOrder): DrainOrder => {
   const { callFailure, ...rest } = order;
   if (callFailure === undefined) return order;
   return order.commandId === undefined && canTerminationWait(state, order)
-    ? withFullDrainTimeout(state, rest)
+    ? renewDrainTimeout(state, rest)
     : rest;
 };
 
 /** Whether the member is in service, and its termination can wait. */
 export const canTerminationWait = (state: PassState, { instance, forced }: DrainOrder): boolean => {
   const running = state.records.filter((it) => it.id === instance && it.state === 'running');
-  return !forced && membersThatCanStay(state, running).size > 0;
+  return !forced && membersWhoseTerminationCanWait(state, running).size > 0;
 };
 
 export const drainCallFailureText = ({ why }: DrainCallFailure): string =>
@@ -100,21 +100,21 @@ const problemOf = ({ group }: PassState, failure: DrainCallFailure, retryAt?: In
  * Closes these orders, whose calls still fail at their deadline, and begins the pause.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const withdrawUndeliveredDrains = async (
+export const cancelUndeliveredDrains = async (
   state: PassState,
   orders: readonly DrainOrder[],
 ): Promise<void> => {
   const failure = orders[0]?.callFailure;
   if (failure === undefined) return;
   const { status } = state.group;
-  const problem = problemOf(state, failure, state.runtime.clock.now() + REFUSAL_RETRY_MS);
+  const problem = problemOf(state, failure, state.runtime.clock.now() + REFUSED_DRAIN_RETRY_MS);
   const staying = orders.map(({ id, instance, commandId, step, callFailure = failure }) => ({
     id,
     instance,
     why: drainCallFailureText(callFailure),
     mayBeDrained: (commandId ?? step ?? callFailure.mayHaveRun) !== undefined,
   }));
-  await returnToService(state, staying, {
+  await cancelDrainsAndReregister(state, staying, {
     ...status,
     problems: sortProblemsWorstFirst([problem, ...(status.problems ?? [])]),
   });
@@ -130,9 +130,13 @@ const refusedDrainPause = ({ group, runtime }: PassState): Problem | undefined =
 };
 
 /** The members that are not drained until the pause ends, with the reason. */
-export const blockedByRefusedDrain = (state: PassState): readonly (readonly [InstanceId, string])[] => {
+export const membersBlockedByRefusedDrain = (
+  state: PassState,
+): readonly (readonly [InstanceId, string])[] => {
   const why = refusedDrainPause(state)?.why;
-  return why === undefined ? [] : [...membersThatCanStay(state, state.records)].map((id) => [id, why]);
+  return why === undefined
+    ? []
+    : [...membersWhoseTerminationCanWait(state, state.records)].map((id) => [id, why]);
 };
 
 /** The problem for the next status. It lasts through the pause, and until the next attempt gets through. */
@@ -147,7 +151,9 @@ export const refusedDrainProblem = (
   const drains = state.group.orders.filter((order) => order.kind === 'drain');
   const [failure] = drains.flatMap(({ callFailure }) => callFailure ?? []);
   if (failure !== undefined)
-    return known || now >= failure.since + REFUSAL_REPORT_DELAY_MS ? problemOf(state, failure) : undefined;
+    return known || now >= failure.since + REFUSED_DRAIN_REPORT_DELAY_MS
+      ? problemOf(state, failure)
+      : undefined;
   if (known?.cause?.kind !== 'drain-refused' || drains.every(({ attempted }) => attempted)) return undefined;
   const { retryAt: _, ...cause } = known.cause;
   return { ...known, cause };

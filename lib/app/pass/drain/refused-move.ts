@@ -4,7 +4,7 @@ import type { DrainOrder } from '../../../core/order.js';
 import { truncateText } from '../../../core/text/issue-path.js';
 import { applyMemberEvents, type PassState } from '../pass-state.js';
 import { currentDrainStep } from './drain-task.js';
-import { returnToService } from './refused-deregistration.js';
+import { cancelDrainsAndReregister } from './refused-deregistration.js';
 import { canTerminationWait } from './refused-drain.js';
 
 interface EndedStep {
@@ -19,7 +19,7 @@ const LONGEST_TEXT = 300;
  * Whether a failed drain undoes its member's move between zones. Nothing requires a move, so it is undone if it can be. In a
  * `combo`, an earlier step may have stopped other software for good.
  */
-export const failedDrainUndoesMove = (state: PassState, { order, failed }: EndedStep): boolean =>
+export const doesFailedDrainCancelZoneMove = (state: PassState, { order, failed }: EndedStep): boolean =>
   failed &&
   order.step === undefined &&
   state.records.some(({ id, standIn, movedTo }) => id === order.instance && standIn && movedTo) &&
@@ -30,7 +30,7 @@ export const failedDrainUndoesMove = (state: PassState, { order, failed }: Ended
  * Records the failures, closes the orders, and returns the members to service. The next plan gives them their places back.
  * @throws {ConflictError} when a user's command came in between.
  */
-export const undoFailedMoves = async (state: PassState, ends: readonly EndedStep[]): Promise<void> => {
+export const cancelFailedZoneMoves = async (state: PassState, ends: readonly EndedStep[]): Promise<void> => {
   if (ends.length === 0) return;
   const staying = ends.map(({ order: { id, instance }, how }) => ({
     id,
@@ -42,5 +42,5 @@ export const undoFailedMoves = async (state: PassState, ends: readonly EndedStep
     const why = staying.find(({ instance }) => instance === id)?.why;
     return why !== undefined && { kind: 'move-refused', why: truncateText(why, LONGEST_TEXT) };
   });
-  await returnToService(state, staying, state.group.status);
+  await cancelDrainsAndReregister(state, staying, state.group.status);
 };

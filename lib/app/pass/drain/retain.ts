@@ -28,7 +28,7 @@ const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainO
 };
 
 /** Marks an order whose hook has just failed, so that its instance is retained, or says why it is not. */
-export const afterFailedHook = (state: PassState, order: DrainOrder): DrainOrder => {
+export const markForRetentionAfterFailedHook = (state: PassState, order: DrainOrder): DrainOrder => {
   if (!mayRetain(state, order)) return order;
   const ahead = drainsThatMayRetain(state.group.orders).findIndex(({ id }) => id === order.id);
   return retainedMembersOf(state.group).length + ahead < MAX_RETAINED_INSTANCES
@@ -43,7 +43,7 @@ export const afterFailedHook = (state: PassState, order: DrainOrder): DrainOrder
 export const drainEndsInRetention = (state: PassState, order: DrainOrder): boolean =>
   order.retains !== undefined && mayRetain(state, order);
 
-export const retainedEvent = (state: PassState, { instance, id, reason }: DrainOrder): GroupEvent =>
+export const instanceRetainedEvent = (state: PassState, { instance, id, reason }: DrainOrder): GroupEvent =>
   groupEvent(
     state.runtime.clock.now(),
     'instance.retained',
@@ -53,7 +53,7 @@ export const retainedEvent = (state: PassState, { instance, id, reason }: DrainO
   );
 
 /** The change that sets these instances aside. It ends users' earlier requests about them, which would terminate them after all. */
-export const retentionChange = (
+export const changeToRetainInstances = (
   { group, records, runtime }: PassState,
   orders: readonly DrainOrder[],
 ): GroupChange => {

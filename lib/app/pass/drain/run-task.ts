@@ -1,9 +1,9 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { type InstanceRecord, isLiveMember, isPendingOrRunning } from '../../../core/member/instance.js';
 import type { NodeTask } from '../../../ports/flavor.js';
-import type { NodeAnswer } from '../../../ports/node-shell.js';
+import type { CommandStatusOnNode } from '../../../ports/node-shell.js';
 import type { PassState } from '../pass-state.js';
-import { partnersThatCanDrain } from './survivors.js';
+import { remainingNodesToRunDrain } from './survivors.js';
 
 type TaskNodeFacts = Pick<PassState, 'runtime' | 'records' | 'survivors'>;
 
@@ -50,7 +50,7 @@ export const runNodeTask = async (
   task: NodeTask,
   about: InstanceId | undefined,
   maxWaitMs: number,
-): Promise<NodeAnswer | undefined> => {
+): Promise<CommandStatusOnNode | undefined> => {
   const { shell, clock } = state.runtime;
   const node = await pickNodeForTask(state, task, about);
   if (node === undefined) return undefined;
@@ -70,7 +70,7 @@ const candidateNodesFor = async (
 ): Promise<readonly InstanceId[]> => {
   if (on === 'itself') return about === undefined ? [] : [about];
   const turn = Math.floor(runtime.clock.now() / TURN_MS);
-  if (survivors !== undefined) return inTurn(partnersThatCanDrain(survivors), turn);
+  if (survivors !== undefined) return inTurn(remainingNodesToRunDrain(survivors), turn);
   if (on !== 'others') {
     const speakers = await runtime.clusters.speakers(on.path);
     return inTurn(

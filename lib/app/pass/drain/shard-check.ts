@@ -2,24 +2,28 @@
 
 import {
   MAY_BE_LAST_SHARD_TEXT,
-  mayLoseShardsWith,
+  mayTerminationLoseShards,
   takesPartInCluster,
 } from '../../../core/cluster/shards.js';
-import { mayTerminateWithoutList } from '../../../core/cluster/without-list.js';
+import { mayTerminateWithoutMemberList } from '../../../core/cluster/without-list.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
 import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
-import { INTERRUPTED_WITHIN_MS } from '../../../core/member/standing.js';
+import { SPOT_INTERRUPTION_MAX_DELAY_MS } from '../../../core/member/standing.js';
 import type { DrainOrder } from '../../../core/order.js';
-import { checkAllHealth } from '../look/look-at-group.js';
+import { checkHealthOfAllMembers } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
 
 /** The drained member, if its termination could lose shards and Holdfast can prevent that. */
-export const memberWithShards = (state: PassState, { instance }: DrainOrder): InstanceRecord | undefined => {
+export const drainedMemberHoldingShards = (
+  state: PassState,
+  { instance }: DrainOrder,
+): InstanceRecord | undefined => {
   const member = state.records.find((it) => it.id === instance && isLiveMember(it));
   if (member === undefined || state.group.watch === 'destroying') return undefined;
-  if (!mayLoseShardsWith(state, member) || mayTerminateWithoutList(state, member)) return undefined;
+  if (!mayTerminationLoseShards(state, member) || mayTerminateWithoutMemberList(state, member))
+    return undefined;
   const takenAt = interruptionAt(member);
-  return takenAt !== undefined && state.runtime.clock.now() < takenAt + INTERRUPTED_WITHIN_MS
+  return takenAt !== undefined && state.runtime.clock.now() < takenAt + SPOT_INTERRUPTION_MAX_DELAY_MS
     ? undefined
     : member;
 };
@@ -33,10 +37,10 @@ export const whyShardsNeedMember = async (
   order: DrainOrder,
   failed: boolean,
 ): Promise<string | undefined> => {
-  const member = memberWithShards(state, order);
+  const member = drainedMemberHoldingShards(state, order);
   if (member === undefined) return undefined;
   if (!failed && order.commandId !== undefined && member.health !== 'unhealthy') return undefined;
-  await checkAllHealth(state, `after ${order.id}`);
+  await checkHealthOfAllMembers(state, `after ${order.id}`);
   const { cluster } = state;
   const isNamed = state.group.destroying.some(({ instance }) => instance === member.id);
   if (cluster?.kind !== 'read')

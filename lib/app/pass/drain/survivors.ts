@@ -7,32 +7,40 @@ import type { InstanceId } from '../../../core/base/ids.js';
 import type { VoterGroup } from '../../../core/cluster/shared-cluster.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import { STACK_TAG } from '../../../core/member/tags.js';
-import { joinAddresses } from '../../health/ended-cluster.js';
-import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
+import { clusterAddressesToJoin } from '../../health/ended-cluster.js';
+import {
+  groupsRunSameClusterSoftware,
+  mayGroupBeInMemberList,
+  otherVoterGroups,
+} from '../../other-groups.js';
 import type { Runtime } from '../../runtime.js';
-import type { PassState, RemainingPartnerMember } from '../pass-state.js';
+import type { PassState, RemainingClusterPeer } from '../pass-state.js';
 
 /**
  * Reads the running members of the cluster's other groups into `state.survivors`. Call it before a drain is ordered or polled: a
  * destroy can begin, in this group or in another, at any time of a pass.
  */
-export const readRemainingPartners = async (state: PassState): Promise<void> => {
+export const readMembersOfRemainingGroups = async (state: PassState): Promise<void> => {
   const { runtime, group, revision } = state;
   state.survivors = undefined;
   // A member that was removed from the list would clear its volume when it returns, and could found an empty cluster.
   if (group.watch !== 'destroying' || revision.quorum === undefined || revision.volumes?.length) return;
-  if (!mayBeInMemberList(runtime, state)) return;
-  const survivors: RemainingPartnerMember[] = [];
+  if (!mayGroupBeInMemberList(runtime, state)) return;
+  const survivors: RemainingClusterPeer[] = [];
   const own = new Set(state.records.filter(isLiveMember).flatMap(({ privateIp }) => privateIp ?? []));
   for (const other of await otherVoterGroups(runtime, revision)) {
-    if (other.group.watch === 'destroying' || !runSameSoftware(runtime, revision, other.revision)) continue;
-    if (!mayBeInMemberList(runtime, other)) continue;
+    if (
+      other.group.watch === 'destroying' ||
+      !groupsRunSameClusterSoftware(runtime, revision, other.revision)
+    )
+      continue;
+    if (!mayGroupBeInMemberList(runtime, other)) continue;
     const running = await runningIn(runtime, other);
     // A group with one of these addresses is in another network. ZooKeeper's drain would remove its servers, which it finds by address.
     if (!running.some(({ address }) => address !== undefined && own.has(address))) survivors.push(...running);
   }
   // With `Join`, the members leave through the old ones by themselves.
-  const isJoined = joinAddresses(runtime, revision.spec).some((old) =>
+  const isJoined = clusterAddressesToJoin(runtime, revision.spec).some((old) =>
     survivors.some((it) => it.address === old),
   );
   if (survivors.length > 0 && !isJoined) state.survivors = survivors;
@@ -42,7 +50,7 @@ export const readRemainingPartners = async (state: PassState): Promise<void> => 
 const runningIn = async (
   runtime: Runtime,
   { group, records }: VoterGroup,
-): Promise<readonly RemainingPartnerMember[]> => {
+): Promise<readonly RemainingClusterPeer[]> => {
   if (group.watch === 'watched')
     return records
       .filter((it) => isLiveMember(it) && it.state === 'running' && !it.untagged)
@@ -53,7 +61,9 @@ const runningIn = async (
 };
 
 /** Returns the remaining members that can best remove a member: the healthy ones, if there are any. */
-export const partnersThatCanDrain = (survivors: readonly RemainingPartnerMember[]): readonly InstanceId[] => {
+export const remainingNodesToRunDrain = (
+  survivors: readonly RemainingClusterPeer[],
+): readonly InstanceId[] => {
   const healthy = survivors.filter(({ isHealthy }) => isHealthy);
   return (healthy.length > 0 ? healthy : survivors).map(({ id }) => id).sort();
 };

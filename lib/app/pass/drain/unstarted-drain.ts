@@ -1,8 +1,8 @@
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import type { DrainOrder } from '../../../core/order.js';
-import type { NodeAnswer } from '../../../ports/node-shell.js';
+import type { CommandStatusOnNode } from '../../../ports/node-shell.js';
 import type { PassState } from '../pass-state.js';
-import { withFullDrainTimeout } from './drain-clock.js';
+import { renewDrainTimeout } from './drain-clock.js';
 import { memberDrainSteps } from './drain-task.js';
 
 /**
@@ -12,12 +12,12 @@ import { memberDrainSteps } from './drain-task.js';
 const RETRY_MS = 15_000;
 
 /** Notes that the order's command expired, or that the agent failed. The first retry is immediate, and gets its full time after a late command. */
-export const withUnstartedCommand = (
+export const recordUnstartedDrainCommand = (
   state: PassState,
   { commandId: _, node, ...order }: DrainOrder,
-  { reason, unstarted }: Extract<NodeAnswer, { kind: 'failed' }>,
+  { reason, unstarted }: Extract<CommandStatusOnNode, { kind: 'failed' }>,
 ): DrainOrder => ({
-  ...(unstarted === 'late' && order.unstarted === undefined ? withFullDrainTimeout(state, order) : order),
+  ...(unstarted === 'late' && order.unstarted === undefined ? renewDrainTimeout(state, order) : order),
   unstarted: {
     reason: node === undefined ? reason : `on ${node}, ${reason}`,
     retryAt: state.runtime.clock.now() + (order.unstarted === undefined ? 0 : RETRY_MS),
@@ -27,7 +27,11 @@ export const withUnstartedCommand = (
 });
 
 /** Notes why the order's command could not be sent. It is tried again until the order's deadline. */
-export const withDrainRetry = ({ runtime }: PassState, order: DrainOrder, reason: string): DrainOrder => ({
+export const scheduleDrainRetry = (
+  { runtime }: PassState,
+  order: DrainOrder,
+  reason: string,
+): DrainOrder => ({
   ...order,
   unstarted: { reason, retryAt: runtime.clock.now() + RETRY_MS },
 });
@@ -36,7 +40,7 @@ export const withDrainRetry = ({ runtime }: PassState, order: DrainOrder, reason
 const STARTED_MS = 60_000;
 
 /** The order of a command that still runs. Its agent is no longer to blame if it then takes too long. */
-export const orderWhileCommandRuns = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
+export const clearAgentErrorOnceDrainRuns = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
   const { unstarted, ...rest } = order;
   return unstarted?.agent !== undefined && runtime.clock.now() >= unstarted.retryAt + STARTED_MS
     ? rest
@@ -44,7 +48,7 @@ export const orderWhileCommandRuns = ({ runtime }: PassState, order: DrainOrder)
 };
 
 /** Whether a step that fails in the member's own agent must end, to leave half of the time to a later step that runs elsewhere. */
-export const yieldsToNextStep = (state: PassState, order: DrainOrder): boolean =>
+export const mustSkipToNextDrainStep = (state: PassState, order: DrainOrder): boolean =>
   order.node === undefined &&
   order.deadline - state.runtime.clock.now() <= state.revision.spec.updating.drainTimeoutSeconds * 500 &&
   memberDrainSteps(state, order)
@@ -70,7 +74,10 @@ export const drainRetryEvents = (
  * Whether a member stays although its drain is out of time. An expired command has not checked the quorum, so a quorum keeps the
  * member until a command starts in time. A member that has failed is replaced anyway, and a group can still be destroyed.
  */
-export const staysUndrained = ({ revision, group, records }: PassState, order: DrainOrder): boolean =>
+export const isMemberKeptAfterDrainTimeout = (
+  { revision, group, records }: PassState,
+  order: DrainOrder,
+): boolean =>
   order.unstarted?.expired === true &&
   revision.quorum !== undefined &&
   group.watch !== 'destroying' &&

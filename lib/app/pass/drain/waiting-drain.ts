@@ -8,7 +8,7 @@ import { lastHoldfastMessage } from '../../../core/text/last-line.js';
 import type { DrainDeadline, NodeCommand, NodeTask } from '../../../ports/flavor.js';
 import { publishEvents } from '../../publish-events.js';
 import type { PassState } from '../pass-state.js';
-import { withFullDrainTimeout } from './drain-clock.js';
+import { renewDrainTimeout } from './drain-clock.js';
 import { memberDrainSteps } from './drain-task.js';
 
 const mayWait = ({ group, records }: PassState, { instance }: DrainOrder): boolean => {
@@ -37,7 +37,7 @@ const lacksDocument = (error: unknown): error is Error =>
   error instanceof Error && /^InvalidDocument:|no node document/.test(error.message);
 
 /** Sends the command of the current step, in the form that waits if the flavor has one and the member can wait. */
-export const sendDrain = async (
+export const sendDrainCommand = async (
   state: PassState,
   { waits: _, ...order }: DrainOrder,
   task: NodeTask,
@@ -65,8 +65,8 @@ export const sendDrain = async (
  */
 const MIN_DRAIN_TIME_MS = 45_000;
 
-export const withTimeToFinish = (state: PassState, order: DrainOrder): DrainOrder =>
-  order.deadline - state.runtime.clock.now() < MIN_DRAIN_TIME_MS ? withFullDrainTimeout(state, order) : order;
+export const renewDrainTimeoutIfNearlyOver = (state: PassState, order: DrainOrder): DrainOrder =>
+  order.deadline - state.runtime.clock.now() < MIN_DRAIN_TIME_MS ? renewDrainTimeout(state, order) : order;
 
 /** Publishes the work that a successful drain could not move first, if there was any. */
 export const reportInterruptedWork = async (

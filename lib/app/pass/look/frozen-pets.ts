@@ -9,7 +9,10 @@ import type { PassState } from '../pass-state.js';
  * When to check a frozen rollout's booting pet again. The state machine sleeps for minutes, and the sweep sees no change in a pet that
  * is not registered yet. After `HealthTimeout`, the machine's steps suffice.
  */
-export const frozenPetCheckDueAt = ({ group, records, revision }: PassState, now: Instant): Instant => {
+export const nextCheckOfPetBootingInFreeze = (
+  { group, records, revision }: PassState,
+  now: Instant,
+): Instant => {
   if (freezeInForce(group, now) === undefined) return FAR_FUTURE;
   const bootMs = revision.spec.updating.healthTimeoutSeconds * 1000;
   const isBooting = records.some(

@@ -1,17 +1,17 @@
 import type { LaunchCheckVerdict } from '../../../core/group/launch-check.js';
 import { launchCheckAfterVerdict } from '../../../core/group/launch-check.js';
 import type { Plan } from '../../../core/plan.js';
-import { revisionToCheck } from '../../../core/revision/checked-revision.js';
+import { revisionForLaunchDryRun } from '../../../core/revision/checked-revision.js';
 import type { WaitingWork } from '../../../core/wait.js';
-import { checkLaunchesForPlaces } from '../../launch-check/check-places.js';
+import { checkReplacementLaunches } from '../../launch-check/check-places.js';
 import type { PassState } from '../pass-state.js';
-import { hasTimeFor, saveGroupRecord } from '../pass-state.js';
-import { loadSteadyRevision } from './observation-of.js';
+import { hasTimeBeforeDeadline, saveGroupRecord } from '../pass-state.js';
+import { loadLastConvergedRevision } from './observation-of.js';
 
 /** The time that a pass keeps for its orders. */
 const ORDERS_MS = 30_000;
 
-export const saveLaunchVerdict = async (
+export const saveLaunchCheckResult = async (
   state: PassState,
   verdict: LaunchCheckVerdict,
   isAwaited: boolean,
@@ -39,12 +39,16 @@ export const runAwaitedLaunchCheck = async (
 ): Promise<boolean> => {
   const awaited = state.launchChecked ? undefined : waits.find(needsCheck);
   if (awaited === undefined) return false;
-  if ((divergence > 0 && actions.length > 0) || !hasTimeFor(state, ORDERS_MS)) return false;
-  const revision = revisionToCheck(state.group, state.revision, await loadSteadyRevision(state));
+  if ((divergence > 0 && actions.length > 0) || !hasTimeBeforeDeadline(state, ORDERS_MS)) return false;
+  const revision = revisionForLaunchDryRun(
+    state.group,
+    state.revision,
+    await loadLastConvergedRevision(state),
+  );
   const slot = state.records.find(({ id }) => id === awaited.work.instances?.[0])?.logicalId;
-  await saveLaunchVerdict(
+  await saveLaunchCheckResult(
     state,
-    await checkLaunchesForPlaces(state, revision, state.invocation.deadline - ORDERS_MS, slot),
+    await checkReplacementLaunches(state, revision, state.invocation.deadline - ORDERS_MS, slot),
     true,
   );
   state.launchChecked = true;

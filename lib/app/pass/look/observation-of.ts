@@ -7,16 +7,16 @@ import { isOfDestroyedGroup } from '../../../core/revision/history.js';
 import { revisionOfHealthyMembers } from '../../../core/revision/running-revision.js';
 import { isRolloutRunning, isRolloutSuspended } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { withDeclaredInterfaces } from '../../../core/spec/interface-places.js';
+import { applyCurrentNetworkInterfaces } from '../../../core/spec/interface-places.js';
 import { canCheckLaunches } from '../../launch-check/check-launch.js';
 import { bootScriptRefusal } from '../../launch-check/script-refusal.js';
 import { loadRevision } from '../../load-revision.js';
 import { sizeLimitsInForce } from '../../window/limits-in-force.js';
 import { maintenanceWindowState } from '../../window/maintenance.js';
-import { readPartnerVoters } from '../cluster/partner-voters.js';
-import { blockedByTargetGroup } from '../drain/refused-deregistration.js';
-import { blockedByRefusedDrain } from '../drain/refused-drain.js';
-import { launchCreditOf } from '../orders/admit-launches.js';
+import { readVotersOfOtherGroups } from '../cluster/partner-voters.js';
+import { membersBlockedByDeregistration } from '../drain/refused-deregistration.js';
+import { membersBlockedByRefusedDrain } from '../drain/refused-drain.js';
+import { reservedLaunchesOfGroup } from '../orders/admit-launches.js';
 import type { PassState } from '../pass-state.js';
 
 /** The planner's input, from the current state of the pass. */
@@ -25,15 +25,15 @@ export const buildObservation = async (state: PassState): Promise<Observation> =
   const now = runtime.clock.now();
   const window = maintenanceWindowState(revision.spec.updating.maintenanceWindows, now);
   const limits = sizeLimitsInForce(revision.spec.scaling, now);
-  const steady = await loadSteadyRevision(state);
-  const earlier = await loadEarlierRevisions(state);
-  const partners = await readPartnerVoters(state);
+  const steady = await loadLastConvergedRevision(state);
+  const earlier = await loadOlderRevisionsOfMembers(state);
+  const partners = await readVotersOfOtherGroups(state);
   const staying = new Map([
-    ...blockedByTargetGroup(state),
-    ...blockedByRefusedDrain(state),
+    ...membersBlockedByDeregistration(state),
+    ...membersBlockedByRefusedDrain(state),
     ...(state.refusedMembers ?? []),
   ]);
-  const { from: launchTurn } = launchCreditOf(state);
+  const { from: launchTurn } = reservedLaunchesOfGroup(state);
   return {
     members: state.records,
     foreign: state.foreign,
@@ -87,13 +87,13 @@ type LoadedGroupState = Pick<PassState, 'runtime' | 'group' | 'revision'>;
  * Loads the revision that repairs launch from while a rollout is paused or stopped; `undefined` when it is the declared one, or
  * cannot be read any more.
  */
-export const loadSteadyRevision = async (state: LoadedGroupState): Promise<Revision | undefined> => {
+export const loadLastConvergedRevision = async (state: LoadedGroupState): Promise<Revision | undefined> => {
   const { steady, specHash } = state.group;
   return steady === undefined || steady.specHash === specHash ? undefined : loadFormerRevision(state, steady);
 };
 
 /** The revisions of terminated pets and of a cluster's healthy members, other than the declared and the steady one, as far as the history lists them. */
-export const loadEarlierRevisions = async (state: PassState): Promise<readonly Revision[]> => {
+export const loadOlderRevisionsOfMembers = async (state: PassState): Promise<readonly Revision[]> => {
   const { rollout, history, configHash, steady } = state.group;
   if (!isRolloutRunning(rollout) && !isRolloutSuspended(rollout)) return [];
   const ended = state.records.filter((record) => record.logicalId !== undefined && !isLiveMember(record));
@@ -127,7 +127,7 @@ export const loadFormerRevision = async (
 ): Promise<Revision | undefined> => {
   try {
     const former = await loadRevision(runtime, { id: group.id, specHash, revision: number });
-    return withDeclaredInterfaces(former, revision);
+    return applyCurrentNetworkInterfaces(former, revision);
   } catch (error) {
     if (!(error instanceof InvalidInputError || error instanceof NotFoundError)) throw error;
     runtime.log.warn('an earlier revision cannot be read', {

@@ -1,5 +1,5 @@
 import { groupEvent } from '../../../core/group/group-event.js';
-import { markProvedMembers } from '../../../core/rollout/prove.js';
+import { markVerifiedMembersHealthy } from '../../../core/rollout/prove.js';
 import type { MetricDatum } from '../../../ports/outbox.js';
 import { publishEvents } from '../../publish-events.js';
 import { type PassState, runningRolloutOf, saveMemberRecords } from '../pass-state.js';
@@ -9,7 +9,7 @@ export const recordVerifiedInstances = async (state: PassState): Promise<void> =
   const rollout = runningRolloutOf(state);
   if (rollout === undefined) return;
   const now = state.runtime.clock.now();
-  const proved = markProvedMembers(state.records, rollout, state.revision.spec.updating, now);
+  const proved = markVerifiedMembersHealthy(state.records, rollout, state.revision.spec.updating, now);
   state.records = proved.records;
   if (proved.changed.length === 0) return;
   if (proved.boot !== undefined) state.group = { ...state.group, rollout: { ...rollout, boot: proved.boot } };

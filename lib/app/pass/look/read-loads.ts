@@ -1,5 +1,5 @@
 import { isTransientError } from '../../../core/base/errors.js';
-import { withCpuSample } from '../../../core/scaling/cpu-load.js';
+import { fillInCpuSamples } from '../../../core/scaling/cpu-load.js';
 import { forecastGroupLoad } from '../../load/forecast-group.js';
 import { readLoad, readRuleAlarms } from '../../load/read-load.js';
 import type { PassState } from '../pass-state.js';
@@ -15,7 +15,7 @@ export const readScalingInputs = async (state: PassState): Promise<void> => {
       : undefined;
   state.learned = forecast?.learned;
   state.load =
-    forecast?.totals ?? (await readLoad(runtime, withCpuSample(track, records, runtime.clock.now())));
+    forecast?.totals ?? (await readLoad(runtime, fillInCpuSamples(track, records, runtime.clock.now())));
   state.ruleAlarms = await readRuleAlarms(runtime, rules);
 };
 

@@ -1,6 +1,6 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupChange } from '../../../core/group/group-change.js';
-import type { LaunchCredit } from '../../../core/group/group-record.js';
+import type { LaunchRateReservation } from '../../../core/group/group-record.js';
 import type { Plan, PlanAction } from '../../../core/plan.js';
 import type { LaunchPacer } from '../../../ports/instance-provider.js';
 import type { PassState } from '../pass-state.js';
@@ -12,7 +12,7 @@ const MAX_RESERVED = 100;
 /** Credit that its group has not tried to use for this long lapses, so that groups cannot save it up for one burst. */
 const CREDIT_LASTS_MS = 600_000;
 
-export interface AdmittedLaunches {
+export interface RateLimitedLaunchPlan {
   /** The plan without the launches that have to wait. */
   readonly plan: Plan;
   /** When each remaining launch may call, in the plan's order; empty where launches are not paced. */
@@ -23,7 +23,7 @@ export interface AdmittedLaunches {
  * Takes a turn for each launch of a plan, before its order is written. An order is sent as it is stored, so one that waited in the
  * ledger would miss what becomes known meanwhile, such as a zone without capacity (docs/internals/protocol/orders.md#launches).
  */
-export const admitLaunches = async (state: PassState, plan: Plan): Promise<AdmittedLaunches> => {
+export const applyLaunchRateLimit = async (state: PassState, plan: Plan): Promise<RateLimitedLaunchPlan> => {
   const { pacer } = state.runtime.instances;
   if (pacer === undefined) return { plan, turns: [] };
   const launches = plan.actions.filter((action) => action.kind === 'launch');
@@ -34,13 +34,13 @@ export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admit
     const queues = turns.length === 0 && launch.slot === undefined;
     // A launch of one instance takes its turn first, because the limit on calls is the tighter one. Groups that queued with a
     // reservation would withhold it from groups that have a turn.
-    const isTurnFirst = queues && wanted === 1 && launchCreditOf(state).instances === 0;
+    const isTurnFirst = queues && wanted === 1 && reservedLaunchesOfGroup(state).instances === 0;
     const early = isTurnFirst ? await takeTurn(state, pacer, queues) : undefined;
     if (isTurnFirst && early === undefined) break;
     const count = await reserveLaunchCredit(state, pacer, launch, wanted);
     const turn = count === 0 ? undefined : (early ?? (await takeTurn(state, pacer, queues)));
     if (turn === undefined) {
-      returnLaunchCredit(state, count);
+      refundReservedLaunches(state, count);
       break;
     }
     admitted.set(launch, { ...launch, count });
@@ -65,7 +65,7 @@ const takeTurn = async (
   queues: boolean,
 ): Promise<Instant | undefined> => {
   const turn = await pacer.turn();
-  const credit = launchCreditOf(state);
+  const credit = reservedLaunchesOfGroup(state);
   const joins = turn === undefined && queues && credit.from <= state.runtime.clock.now();
   const from = joins ? await pacer.queue() : undefined;
   if (from !== undefined) state.credit = { ...credit, from, queuedUntil: from };
@@ -83,7 +83,7 @@ const reserveLaunchCredit = async (
   wanted: number,
 ): Promise<number> => {
   const { clock } = state.runtime;
-  const before = launchCreditOf(state);
+  const before = reservedLaunchesOfGroup(state);
   const missing =
     before.instances < count ? Math.max(count, Math.min(MAX_RESERVED, wanted)) - before.instances : 0;
   const from = missing === 0 ? before.from : await pacer.reserve(missing);
@@ -96,7 +96,7 @@ const reserveLaunchCredit = async (
   return taken;
 };
 
-export const launchCreditOf = ({ credit, group, runtime }: PassState): LaunchCredit => {
+export const reservedLaunchesOfGroup = ({ credit, group, runtime }: PassState): LaunchRateReservation => {
   const now = runtime.clock.now();
   const known = credit ?? group.launchCredit;
   const since = known?.instances === 0 ? known.queuedUntil : known?.from;
@@ -106,15 +106,15 @@ export const launchCreditOf = ({ credit, group, runtime }: PassState): LaunchCre
 };
 
 /** Returns the credit of instances that EC2 did not launch to the group's next order. They have not used EC2's rate limit. */
-export const returnLaunchCredit = (state: PassState, instances: number): void => {
+export const refundReservedLaunches = (state: PassState, instances: number): void => {
   if (instances <= 0 || state.runtime.instances.pacer === undefined) return;
-  const credit = launchCreditOf(state);
+  const credit = reservedLaunchesOfGroup(state);
   state.credit = { ...credit, instances: credit.instances + instances };
 };
 
 /** The group's credit as a change; empty for a group that has none and had none. */
-export const launchCreditChange = (state: PassState): GroupChange => {
-  const credit = launchCreditOf(state);
+export const changeToStoreReservedLaunches = (state: PassState): GroupChange => {
+  const credit = reservedLaunchesOfGroup(state);
   if (credit.instances > 0 || credit.queuedUntil !== undefined) return { launchCredit: credit };
   return state.group.launchCredit === undefined ? {} : { launchCredit: undefined };
 };

@@ -4,7 +4,7 @@ import { groupEvent } from '../../../core/group/group-event.js';
 import { type ForcedShutdownMode, forcedShutdownFor } from '../../../core/member/overdue-shutdown.js';
 import { publishEvents } from '../../publish-events.js';
 import { memberDrainSteps } from '../drain/drain-task.js';
-import { applyMemberEvents, hasTimeFor, type PassState } from '../pass-state.js';
+import { applyMemberEvents, hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
 import { TERMINATE_CALL_MS } from './terminate.js';
 
 const FORCED_TERMINATION_REASONS: Readonly<Record<ForcedShutdownMode, string>> = {
@@ -13,7 +13,7 @@ const FORCED_TERMINATION_REASONS: Readonly<Record<ForcedShutdownMode, string>> =
 };
 
 /** Ends the overdue shutdowns of failed pets. The calls need no order: they are idempotent, and follow from the stored records. */
-export const forceTerminations = async (state: PassState): Promise<void> => {
+export const forceOverdueTerminations = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   const now = runtime.clock.now();
   if (group.watch !== 'watched' || freezeInForce(group, now) !== undefined) return;
@@ -41,7 +41,7 @@ const terminateAgain = async (
   ids: readonly InstanceId[],
   haste: ForcedShutdownMode,
 ): Promise<readonly InstanceId[]> => {
-  if (ids.length === 0 || !hasTimeFor(state, TERMINATE_CALL_MS)) return [];
+  if (ids.length === 0 || !hasTimeBeforeDeadline(state, TERMINATE_CALL_MS)) return [];
   const { runtime, group } = state;
   const outcomes = await runtime.instances.terminate(ids, undefined, haste);
   const accepted = outcomes.flatMap(({ id, kind }) => (kind === 'ending' ? id : []));

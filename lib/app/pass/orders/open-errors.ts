@@ -16,7 +16,7 @@ const CALL_BY_ORDER_KIND = {
  * Logs the provider's answer that leaves an order open, and keeps it for this pass's status. It is not stored with the order:
  * each pass sends the open orders again, and gets a current answer.
  */
-export const noteOpenOrderError = (
+export const recordPendingOrderError = (
   state: PassState,
   order: OrderId,
   action: keyof typeof CALL_BY_ORDER_KIND,
@@ -31,7 +31,7 @@ export const noteOpenOrderError = (
  * Returns the status's lines with one more for the orders that an error keeps open. That line comes first, because short views show
  * only one.
  */
-export const withOpenOrderErrors = (
+export const prependPendingOrderErrors = (
   { group, openErrors }: Pick<PassState, 'group' | 'openErrors'>,
   { reasons, reasonTags = [] }: StatusReport,
 ): Partial<StatusReport> => {
@@ -43,7 +43,7 @@ export const withOpenOrderErrors = (
 };
 
 /** The cause of a divergence whose orders stay open because their calls fail. */
-export const openOrderCause = ({ openErrors }: Pick<PassState, 'openErrors'>): Cause | undefined =>
+export const causeOfFailingOrderCalls = ({ openErrors }: Pick<PassState, 'openErrors'>): Cause | undefined =>
   openErrors && {
     kind: 'unknown',
     calls: [...new Set([...openErrors.values()].map(({ call }) => call))].join(' '),

@@ -5,7 +5,7 @@ import { memberIdOfOrderToken } from '../../../core/member/plugin-listing.js';
 import type { DestroyContext, DestroyOrder } from '../../../core/order.js';
 import type { PluginCapabilities } from '../../../core/spec/capabilities.js';
 import type { TerminateOutcome } from '../../../ports/instance-provider.js';
-import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 /** The time that a pass needs for `Destroy` calls: they start within four seconds, and each may take twenty. */
 const DESTROY_CALLS_MS = 25_000;
@@ -84,7 +84,7 @@ const terminateByPlugin = async (
   ids: readonly InstanceId[],
   context: DestroyContext,
 ): Promise<readonly TerminateOutcome[]> => {
-  if (!hasTimeFor(state, DESTROY_CALLS_MS)) return [];
+  if (!hasTimeBeforeDeadline(state, DESTROY_CALLS_MS)) return [];
   return state.runtime.instances.terminate(ids, context).catch((error: unknown) => {
     if (isTransientError(error)) return [];
     throw error;

@@ -1,41 +1,41 @@
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import { type LaunchOrder, type LedgerOrder, terminatesInstance } from '../../../core/order.js';
-import { pollDrains } from '../drain/drain.js';
-import { requireNoNewCommand } from '../follow-commands.js';
+import { advancePendingDrains } from '../drain/drain.js';
+import { requireNoNewUserCommand } from '../follow-commands.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 import { retryLaterIfCallFails } from '../unless-call-fails.js';
-import { settleVolumeOrders } from '../volumes/create-volumes.js';
-import { preserveVolumes } from '../volumes/preserve-volumes.js';
-import { type IssuedOrders, issueLaunches, recordAlreadyLaunched } from './launch.js';
+import { resumePendingVolumeWork } from '../volumes/create-volumes.js';
+import { disableDeleteOnTermination } from '../volumes/preserve-volumes.js';
+import { type LaunchOrdersSendResult, recordInstancesFoundByToken, sendLaunchOrders } from './launch.js';
 import { destroyReappearedInstances } from './plugin-destroys.js';
 import { startWarmInstances } from './start-warm.js';
-import { issueDestroys } from './terminate.js';
+import { sendTerminationOrders } from './terminate.js';
 import { publishOrderEvents } from './write-orders.js';
 
-const NO_ORDERS_ISSUED: IssuedOrders = { anyOpen: false, throttled: false };
+const NO_ORDERS_ISSUED: LaunchOrdersSendResult = { anyOpen: false, throttled: false };
 
 /**
  * Settles the orders that an earlier pass left open, as stored, whatever the current revision. Under a freeze nothing is sent:
  * instances that were already launched are found by client token.
  */
-export const settleOrders = async (state: PassState): Promise<IssuedOrders> => {
-  if (state.volumes !== undefined) await settleVolumeOrders(state);
-  await preserveVolumes(state);
+export const resumePendingOrders = async (state: PassState): Promise<LaunchOrdersSendResult> => {
+  if (state.volumes !== undefined) await resumePendingVolumeWork(state);
+  await disableDeleteOnTermination(state);
   await destroyReappearedInstances(state);
   if (state.group.orders.length === 0) return NO_ORDERS_ISSUED;
   await publishOrderEvents(state);
-  await requireNoNewCommand(state);
+  await requireNoNewUserCommand(state);
   await closeEnded(state);
   const launches = state.group.orders.filter((order): order is LaunchOrder => order.kind === 'launch');
   if (freezeInForce(state.group, state.runtime.clock.now())) {
-    await recordAlreadyLaunched(state, launches);
+    await recordInstancesFoundByToken(state, launches);
     return { anyOpen: state.group.orders.length > 0, throttled: false };
   }
   await retryLaterIfCallFails(state, startWarmInstances(state));
-  const issued = launches.length > 0 ? await issueLaunches(state, launches, false) : NO_ORDERS_ISSUED;
-  await pollDrains(state);
-  await issueDestroys(
+  const issued = launches.length > 0 ? await sendLaunchOrders(state, launches, false) : NO_ORDERS_ISSUED;
+  await advancePendingDrains(state);
+  await sendTerminationOrders(
     state,
     state.group.orders.filter((order) => order.kind === 'destroy'),
   );

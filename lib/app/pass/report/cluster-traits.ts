@@ -1,8 +1,12 @@
-import { type ClusterTraits, findRestoringMember, silentRestorer } from '../../../core/cluster/recovery.js';
+import {
+  type ClusterTraits,
+  findRestoringMember,
+  unresponsiveRestoringMember,
+} from '../../../core/cluster/recovery.js';
 import { dataRecencyOf } from '../../../core/volumes/newest-data.js';
 import { type LogArchive, recoveryMethodOf } from '../../../ports/flavor.js';
-import { clusterPlaceOf } from '../../health/ended-cluster.js';
-import { restoreSecondsIn } from '../../health/restore-notes.js';
+import { clusterLocationOfRevision } from '../../health/ended-cluster.js';
+import { remainingRestoreSecondsByNode } from '../../health/restore-notes.js';
 import type { PassState } from '../pass-state.js';
 import { membersMovingShards } from './shard-problems.js';
 
@@ -22,16 +26,16 @@ const stageOf = (
 };
 
 /** Returns the cluster's properties that advice depends on; `undefined` if the members form no cluster. */
-export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
+export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefined => {
   const { runtime, revision } = state;
   const { plugin, properties } = revision.spec.flavor;
   const flavor = runtime.flavors.find(plugin);
-  const place = clusterPlaceOf(runtime, revision);
+  const place = clusterLocationOfRevision(runtime, revision);
   const archive = flavor?.archive?.(properties);
   const known = state.group.status.cluster?.restoring;
-  const secondsLeft = restoreSecondsIn(state.probed?.notes);
+  const secondsLeft = remainingRestoreSecondsByNode(state.probed?.notes);
   const restoring = findRestoringMember(state, secondsLeft, known, runtime.clock.now());
-  const silent = silentRestorer(state.records, state.group.refounding, secondsLeft);
+  const silent = unresponsiveRestoringMember(state.records, state.group.refounding, secondsLeft);
   return (
     place && {
       path: place.path,

@@ -1,19 +1,19 @@
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { isLiveMember, wasEverHealthy } from '../../../core/member/instance.js';
 import { differsFromDeclared } from '../../../core/member/outdated.js';
-import { gaveNoAnswer } from '../../../core/member/unreached.js';
+import { nodeGaveNoAnswer } from '../../../core/member/unreached.js';
 import type { Cause } from '../../../core/problem/cause.js';
 import { isRolloutRunning, isRolloutSuspended } from '../../../core/rollout.js';
 import { truncatedListText } from '../../../core/text/first-of.js';
-import { volumeNameOf } from '../../../core/volumes/newest-data.js';
+import { nameOfVolumeHoldingFolder } from '../../../core/volumes/newest-data.js';
 import { petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { PassState } from '../pass-state.js';
-import { serversMayRunUnseen } from './cluster-down.js';
+import { mayServersRunDespiteFailedCheck } from './cluster-down.js';
 
 /** Adds to a lost quorum's cause which members are silent, and whether the termination of the dead servers would lose no write. */
-export const withFailedMembers = (state: PassState, cause: Cause): Cause => {
+export const addFailedMembersToQuorumCause = (state: PassState, cause: Cause): Cause => {
   if (cause.kind !== 'quorum-lost' || state.revision.quorum?.leader) return cause;
-  const silent = state.records.filter((it) => isLiveMember(it) && wasEverHealthy(it) && gaveNoAnswer(it));
+  const silent = state.records.filter((it) => isLiveMember(it) && wasEverHealthy(it) && nodeGaveNoAnswer(it));
   return {
     ...cause,
     ...(silent.length > 0 && { unreached: truncatedListText(silent.map(({ id }) => id).sort(), 5) }),
@@ -29,7 +29,11 @@ const canResume = (state: PassState, dead: readonly string[]): boolean => {
   const { runtime, group, revision, records, volumes } = state;
   const { plugin, properties } = revision.spec.flavor;
   const folder = runtime.flavors.find(plugin)?.dataFolder?.(properties);
-  if (folder === undefined || volumeNameOf(revision, folder) === undefined || serversMayRunUnseen(state))
+  if (
+    folder === undefined ||
+    nameOfVolumeHoldingFolder(revision, folder) === undefined ||
+    mayServersRunDespiteFailedCheck(state)
+  )
     return false;
   if (freezeInForce(group, runtime.clock.now()) !== undefined) return false;
   if (isRolloutRunning(group.rollout) || isRolloutSuspended(group.rollout) || state.identity?.conflict)

@@ -5,7 +5,7 @@ import { readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
 
 /** The target group that keeps a member from being healthy without failing it; `undefined` if none does. */
-export const targetGroupCause = async (
+export const diagnoseBlockingTargetGroup = async (
   state: PassState,
   member: InstanceRecord | undefined,
 ): Promise<Cause | undefined> => {

@@ -4,7 +4,7 @@ import { instancePluginOf } from '../../../core/spec/instance-plugin.js';
 import { truncatedListText } from '../../../core/text/first-of.js';
 import type { StatusChecks } from '../../../ports/instance-provider.js';
 import type { PassState } from '../pass-state.js';
-import { unlessCallFails } from '../unless-call-fails.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 
 /** The maximum number of instances that one call reads (EC2 API Reference, "DescribeInstanceStatus"). */
 const MAX_STATUS_CHECK_IDS = 100;
@@ -20,7 +20,9 @@ export const membersFailingStatusChecks = async (
     .sort()
     .slice(0, MAX_STATUS_CHECK_IDS);
   const found: ReadonlyMap<InstanceId, StatusChecks> | undefined =
-    ids.length === 0 ? undefined : await unlessCallFails(state, state.runtime.instances.statusChecks(ids));
+    ids.length === 0
+      ? undefined
+      : await undefinedIfAwsCallFails(state, state.runtime.instances.statusChecks(ids));
   return ids.filter((id) => checks.some((check) => found?.get(id)?.[check] === 'impaired'));
 };
 

@@ -13,17 +13,17 @@ import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { hasHealthyTarget, readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
 import { unconfirmedLeaderProblem } from './failed-beside-leader.js';
-import { memberWaitingProblem } from './stale-problems.js';
+import { staleDataWaitProblem } from './stale-problems.js';
 
 /** The problems of a cluster's leader and replicas. */
-export const leaderProblems = async (
+export const leaderAndReplicaProblems = async (
   state: PassState,
   now: Instant,
 ): Promise<readonly (Problem | undefined)[]> => [
   twoLeadersProblem(state.cluster),
   await unconfirmedLeaderProblem(state),
   ...failoverProblems(state),
-  memberWaitingProblem(state, now),
+  staleDataWaitProblem(state, now),
   ...dataCopyProblems(state.records, state.revision, now).map((it) => withSharedCause(state, it)),
   await noHealthyTarget(state),
 ];

@@ -7,7 +7,7 @@ import type { PassState } from '../pass-state.js';
  * An earlier group may have left the volumes empty, if its first attachment failed. Lost data looks the same, so only a user may
  * replace them.
  */
-export const neverFormattedCause = ({ group, revision, records }: PassState): Cause | undefined => {
+export const diagnoseUnformattedVolumes = ({ group, revision, records }: PassState): Cause | undefined => {
   const declared = (group.volumes ?? []).filter(({ name }) =>
     revision.volumes?.some((it) => it.name === name),
   );

@@ -1,5 +1,5 @@
 import type { Instant } from '../../../core/base/ids.js';
-import { formerMemberFinding, isUnknownDeadVoter } from '../../../core/cluster/former-members.js';
+import { formerMemberListedProblem, isUnknownDeadVoter } from '../../../core/cluster/former-members.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { FAR_FUTURE } from '../../../core/group/group-record.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
@@ -22,7 +22,7 @@ export const clusterRecheckDueAt = (state: PassState, status: GroupStatus, now: 
   const { group, revision, records, cluster, unchecked } = state;
   if (group.watch !== 'watched') return FAR_FUTURE;
   // A failed call must not add to throttling. The sweep wakes a quorum when its own calls work, but does not compare the list of workers.
-  if (formerMemberFinding(status) !== undefined)
+  if (formerMemberListedProblem(status) !== undefined)
     return now + (unchecked ? SLOW_RECHECK_MS : CLUSTER_RECHECK_MS);
   if (revision.quorum === undefined || unchecked !== undefined) return FAR_FUTURE;
   const present = records.filter(isLiveMember);

@@ -2,8 +2,8 @@ import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import {
   isDeclaredPet,
   isMovingShardsAway,
-  mayLoseShardsWith,
-  removedInterfaceKey,
+  mayTerminationLoseShards,
+  removedInterfaceConfigKey,
   takesPartInCluster,
 } from '../../../core/cluster/shards.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
@@ -23,7 +23,7 @@ const leavingMembers = (state: PassState): readonly InstanceRecord[] =>
   state.records.filter(
     (member) =>
       (state.refusedMembers?.has(member.id) || isDraining(state, member)) &&
-      mayLoseShardsWith(state, member) &&
+      mayTerminationLoseShards(state, member) &&
       takesPartInCluster(state.cluster, member),
   );
 
@@ -57,12 +57,12 @@ export const shardMoveStuckProblem = (state: PassState): Problem | undefined => 
     name: 'move stuck',
     why: `${stuck.id} has to leave, and is not listed as Copying: ${refusedMembers?.get(stuck.id)}`,
     instance: stuck.id,
-    cause: { kind: 'move-stuck', ...removedInterfaceKey(revision, stuck) },
+    cause: { kind: 'move-stuck', ...removedInterfaceConfigKey(revision, stuck) },
   };
 };
 
 /** The outdated member whose `Leave` has refused in this pass. It is declared, so the member list need not show its move. */
-export const memberMovingInRollout = (state: PassState): InstanceRecord | undefined =>
+export const memberMovingShardsForRollout = (state: PassState): InstanceRecord | undefined =>
   leavingMembers(state).find(
     (member) =>
       state.refusedDrains?.has(member.id) &&
@@ -79,7 +79,7 @@ export const slowShardMoveProblem = (state: PassState, now: Instant): Problem | 
   if (!isRolloutRunning(group.rollout)) return undefined;
   const known = findingByName(group.status, 'copy slow');
   const member =
-    memberMovingInRollout(state) ??
+    memberMovingShardsForRollout(state) ??
     leavingMembers(state).find((it) => it.id === known?.instance && isDraining(state, it));
   if (member === undefined || isMovingShardsAway(revision, member)) return undefined;
   const { progressedAt, resumedAt, waitUntil = 0 } = group.rollout;

@@ -1,5 +1,5 @@
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
-import { staleMembersStart, staleMembersStartAt } from '../../../core/cluster/stale-members.js';
+import { decideStaleMemberStart, staleMembersStartAt } from '../../../core/cluster/stale-members.js';
 import { leastStaleMember } from '../../../core/cluster/survivors.js';
 import { type Cause, causeResource } from '../../../core/problem/cause.js';
 import type { Problem } from '../../../core/problem/problem.js';
@@ -12,17 +12,17 @@ import {
 } from '../../../core/volumes/newest-data.js';
 import { petsWithData } from '../../../core/volumes/returning.js';
 import { volumesWithPetsText } from '../../../core/volumes/stale-loss.js';
-import { flavorContext } from '../../health/ask-flavor.js';
-import { memberDataIn, membersHeldForStaleData } from '../../health/node-notes.js';
+import { buildFlavorContext } from '../../health/ask-flavor.js';
+import { membersHeldForStaleData, parseMemberDataReports } from '../../health/node-notes.js';
 import type { PassState } from '../pass-state.js';
 
 const waitingIn = ({ cluster, quorum, group, revision, probed }: PassState, now: Instant) =>
-  staleMembersStart(cluster, quorum, volumesWithNewestData(group, revision), now) === undefined
+  decideStaleMemberStart(cluster, quorum, volumesWithNewestData(group, revision), now) === undefined
     ? membersHeldForStaleData(probed?.notes)
     : [];
 
 /** Names the members that may not start yet, and the volumes that they wait for. */
-export const memberWaitingProblem = (state: PassState, now: Instant): Problem | undefined => {
+export const staleDataWaitProblem = (state: PassState, now: Instant): Problem | undefined => {
   const ids = waitingIn(state, now);
   if (ids.length === 0) return undefined;
   const names = ids.map((id) => `${id} (${state.records.find((it) => it.id === id)?.logicalId})`);
@@ -38,20 +38,22 @@ export const memberWaitingProblem = (state: PassState, now: Instant): Problem | 
 export const staleDataCause = (state: PassState, id: InstanceId | undefined): Cause | undefined => {
   if (id === undefined || !waitingIn(state, state.runtime.clock.now()).includes(id)) return undefined;
   const retryAt = staleMembersStartAt(state.quorum);
-  return withRecoverableOldCopies(state, { kind: 'stale-data', ...(retryAt && { retryAt }) });
+  return addRecoverableCopiesToCause(state, { kind: 'stale-data', ...(retryAt && { retryAt }) });
 };
 
 /** Adds the old copies from which a cluster can be recovered, unless a member has started with a complete one. */
-export const withRecoverableOldCopies = <Given extends QuorumLossCause | Cause<'stale-data' | 'volume-lost'>>(
+export const addRecoverableCopiesToCause = <
+  Given extends QuorumLossCause | Cause<'stale-data' | 'volume-lost'>,
+>(
   state: PassState,
   cause: Given,
 ): Given => {
   const { group, revision, runtime, records, cluster, probed } = state;
-  const data = memberDataIn(probed?.notes ?? new Map());
+  const data = parseMemberDataReports(probed?.notes ?? new Map());
   if (cluster?.kind === 'read' || [...data.values()].some(({ role }) => role === 'voter')) return cause;
   // Only a flavor whose members wait before they start keeps the data of a removed member usable.
   const { plugin, properties } = revision.spec.flavor;
-  if (!runtime.flavors.find(plugin)?.admit?.(properties, flavorContext(runtime, revision))) return cause;
+  if (!runtime.flavors.find(plugin)?.admit?.(properties, buildFlavorContext(runtime, revision))) return cause;
   const { volumes = [] } = group;
   const best = leastStaleMember(data, records, volumes);
   const removed = newestUndeclaredVolume(group, revision);
@@ -67,9 +69,9 @@ export const withRecoverableOldCopies = <Given extends QuorumLossCause | Cause<'
 /** The cause of a lost quorum. Waiting cannot help once every member with data has answered that it is old. */
 export const lostQuorumCauseOf = (state: PassState): Cause => {
   const { group, revision, records, probed } = state;
-  const cause = withRecoverableOldCopies(state, quorumLossCause(state));
+  const cause = addRecoverableCopiesToCause(state, quorumLossCause(state));
   const { survivor } = cause;
-  const data = memberDataIn(probed?.notes ?? new Map());
+  const data = parseMemberDataReports(probed?.notes ?? new Map());
   const stale = records.filter(({ id }) => data.get(id)?.role === 'stale');
   const newest = volumesWithNewestData(group, revision).map(({ slot }) => slot);
   const awaited = (newest.length > 0 ? newest : [...petsWithData(group, revision)]).filter(

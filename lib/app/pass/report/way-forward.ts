@@ -5,36 +5,42 @@
 
 import type { Instant } from '../../../core/base/ids.js';
 import { mayClusterBeDown } from '../../../core/cluster/servers-down.js';
-import type { OutageRevision, QuorumReturnByFix } from '../../../core/cluster/way-back.js';
+import type { OutageRevision, QuorumRecoveryByFix } from '../../../core/cluster/way-back.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import { type InstanceRecord, isLiveMember } from '../../../core/member/instance.js';
 import { differsFromDeclared } from '../../../core/member/outdated.js';
 import { hasAnsweredLastCheck } from '../../../core/member/unreached.js';
 import { currentRollback, rollbackTarget } from '../../../core/revision/rollback-target.js';
-import { fallbackRevisionOf, launchesLikeSteady } from '../../../core/revision/untried.js';
-import { isConfirmedFix, isRolloutRunning, isRolloutSuspended, type Rollout } from '../../../core/rollout.js';
+import { fallbackRevisionOf, launchesSameAsSteadyRevision } from '../../../core/revision/untried.js';
+import {
+  isConfirmedOutageFix,
+  isRolloutRunning,
+  isRolloutSuspended,
+  type Rollout,
+} from '../../../core/rollout.js';
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
 import { petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { WaitReason } from '../../../core/wait.js';
-import { loadSteadyRevision } from '../look/observation-of.js';
+import { loadLastConvergedRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
-import { unlessCallFails } from '../unless-call-fails.js';
-import { serversMayRunUnseen } from './cluster-down.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
+import { mayServersRunDespiteFailedCheck } from './cluster-down.js';
 import {
+  hasHadTimeToStartServer,
   hasItsVolumesAttached,
-  mayHaveStartedServer,
   revisionOfMember,
   revisionsShareData,
 } from './way-back.js';
 
-export const diagnoseOutageFix = async (
+export const diagnoseFixForDownCluster = async (
   state: PassState,
   status: GroupStatus,
   now: Instant,
 ): Promise<Pick<GroupStatus, 'wayForward' | 'downRevision'>> => {
   if (state.group.watch !== 'watched' || state.revision.quorum === undefined) return {};
-  const way = await unlessCallFails(state, wayForward(state, status, now));
-  const dead = way?.instances?.split(' ') ?? (await unlessCallFails(state, deadWithoutRollout(state, now)));
+  const way = await undefinedIfAwsCallFails(state, wayForward(state, status, now));
+  const dead =
+    way?.instances?.split(' ') ?? (await undefinedIfAwsCallFails(state, deadWithoutRollout(state, now)));
   const down = downRevision(state, status, dead ?? []);
   return { ...(way && { wayForward: way }), ...(down && { downRevision: down }) };
 };
@@ -43,7 +49,7 @@ const wayForward = async (
   state: PassState,
   status: GroupStatus,
   now: Instant,
-): Promise<QuorumReturnByFix | undefined> => {
+): Promise<QuorumRecoveryByFix | undefined> => {
   const { group, revision, cluster } = state;
   const { rollout } = group;
   const isDown = mayClusterBeDown(state);
@@ -51,13 +57,13 @@ const wayForward = async (
     return undefined;
   if (!(isRolloutRunning(rollout) || isRolloutSuspended(rollout)) || currentRollback(group) !== undefined)
     return undefined;
-  const steady = await loadSteadyRevision(state);
+  const steady = await loadLastConvergedRevision(state);
   if (steady !== undefined && !revisionsShareData(state, revision, steady)) return undefined;
-  const isConfirmed = isConfirmedFix(rollout);
+  const isConfirmed = isConfirmedOutageFix(rollout);
   const needsConsent = !isConfirmed && isLimited(state, rollout, steady);
   const dead = await deadMembers(
     state,
-    isConfirmed ? hasItsVolumesAttached : mayHaveStartedServer(state, now),
+    isConfirmed ? hasItsVolumesAttached : hasHadTimeToStartServer(state, now),
   );
   if (dead.length === 0 && !(needsConsent && lacksFallback(state, status))) return undefined;
   return {
@@ -65,7 +71,7 @@ const wayForward = async (
     ...(isConfirmed && { consent: 'given' }),
     ...(needsConsent && { consent: 'needed' }),
     ...(dead.length > 0 && { instances: dead.sort().join(' ') }),
-    ...(isDown && serversMayRunUnseen(state) && { mayRun: true }),
+    ...(isDown && mayServersRunDespiteFailedCheck(state) && { mayRun: true }),
   };
 };
 
@@ -76,7 +82,8 @@ const isLimited = (
   steady: Revision | undefined,
 ): boolean => {
   const { allocation, updating } = revision.spec;
-  if (launchesLikeSteady(group, revision.spec, fallbackRevisionOf(group, revision, steady))) return false;
+  if (launchesSameAsSteadyRevision(group, revision.spec, fallbackRevisionOf(group, revision, steady)))
+    return false;
   if (rollout.status !== 'running') return true;
   const hasLimit = rollout.phase.startsWith('canary') || rollout.checkpoints < updating.checkpoints.length;
   return hasLimit && declaredSize(allocation) > 1;
@@ -112,7 +119,7 @@ const deadWithoutRollout = async (state: PassState, now: Instant): Promise<strin
   const { rollout } = state.group;
   const isDown = mayClusterBeDown(state) || state.cluster?.kind === 'lost';
   return isDown && !isRolloutRunning(rollout) && !isRolloutSuspended(rollout)
-    ? deadMembers(state, mayHaveStartedServer(state, now))
+    ? deadMembers(state, hasHadTimeToStartServer(state, now))
     : [];
 };
 
@@ -151,7 +158,7 @@ const downRevision = (
   const target = rollbackTarget(group);
   if ('why' in target) return undefined;
   const found = { revision: target.number, configHash };
-  if (isConfirmedFix(rollout)) return { ...found, isConfirmed: true };
+  if (isConfirmedOutageFix(rollout)) return { ...found, isConfirmed: true };
   const own = records.filter((it) => isLiveMember(it) && it.configHash === target.configHash);
   const { downRevision: known } = status;
   if (known?.revision === target.number && known.configHash === configHash)

@@ -8,7 +8,7 @@ import { publishEvents } from '../../publish-events.js';
 import type { Runtime } from '../../runtime.js';
 
 /** The state machine step that requested this pass. */
-export interface MachineStep {
+export interface RolloutExecutionStep {
   readonly execution: number;
   /** Counts the steps of this execution, from 1. */
   readonly turn: number;
@@ -22,7 +22,7 @@ const MARGIN_MS = 30_000;
 /** An execution that sleeps longer than this is replaced when new instances need health checks. */
 const ASLEEP_MS = 60_000;
 
-export interface MachinePacing {
+export interface RolloutExecutionDecision {
   readonly rollout: Rollout;
   /** An execution with the rollout's number is to be started once the rollout is written. */
   readonly starts: boolean;
@@ -32,12 +32,12 @@ export interface MachinePacing {
  * Decides when the state machine's next heartbeat is due, and whether a new execution must take over: none was started, or the
  * last one is dead, has reached its last step, or sleeps for long while new instances await health checks.
  */
-export const paceRolloutMachine = (
+export const scheduleRolloutStateMachine = (
   group: GroupRecord,
   plan: Plan,
-  step: MachineStep | undefined,
+  step: RolloutExecutionStep | undefined,
   { clock, mostTurns }: Pick<Runtime, 'clock' | 'mostTurns'>,
-): MachinePacing | undefined => {
+): RolloutExecutionDecision | undefined => {
   const now = clock.now();
   const { rollout, pace } = plan;
   if (rollout === undefined || pace === undefined) return undefined;
@@ -59,7 +59,7 @@ export const paceRolloutMachine = (
 };
 
 /** Whether the state machine returned from its health check too early to have checked any instance. */
-export const didCheckReturnEarly = ({ told, beatBy }: Rollout, now: number): boolean =>
+export const didRolloutCheckReturnEarly = ({ told, beatBy }: Rollout, now: number): boolean =>
   told === 'check' && now < beatBy - MARGIN_MS - MAX_CHECK_LOOP_MS;
 
 /**

@@ -2,12 +2,12 @@ import { contentHash } from '../../../core/base/content-hash.js';
 import { specHash } from '../../../core/base/ids.js';
 import type { InputIssue } from '../../../core/base/issue.js';
 import type { Json } from '../../../core/base/json.js';
-import { admissionOf } from '../../../core/revision/history.js';
+import { signatureInfoOfRevision } from '../../../core/revision/history.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import {
+  planLinesOfRollbackSpec,
   type RollbackSpec,
   rollbackSpecCandidates,
-  rollbackSpecPlanLines,
 } from '../../commit/restorations.js';
 import { loadSignatureCheck } from '../../shared-trust.js';
 import type { PassState } from '../pass-state.js';
@@ -36,12 +36,12 @@ export const revisionOfRollback = async (
     }
     const stored = { id: record.id, properties, pins };
     const revision = parser.revision(stored, specHash(contentHash(stored as unknown as Json)), good.number);
-    return { ...rest, revision, says: rollbackSpecPlanLines(candidate, issues) };
+    return { ...rest, revision, says: planLinesOfRollbackSpec(candidate, issues) };
   }
   // Not even the current allocation fits the target. A stored spec that cannot be parsed would stop every later pass.
   return {
     revision: good,
-    admission: admissionOf(record, good.number),
-    says: rollbackSpecPlanLines({ says: [], isFallback: true }, issues),
+    admission: signatureInfoOfRevision(record, good.number),
+    says: planLinesOfRollbackSpec({ says: [], isFallback: true }, issues),
   };
 };

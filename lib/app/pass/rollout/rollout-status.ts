@@ -8,7 +8,7 @@ import { isRolloutRunning, type Rollout } from '../../../core/rollout.js';
 import { nextRolloutProgress, type RolloutObstacle } from '../../../core/state/rollout-progress.js';
 import { rolloutStatusFields } from '../../../core/state/rollout-state.js';
 import type { PassState } from '../pass-state.js';
-import { memberMovingInRollout } from '../report/shard-problems.js';
+import { memberMovingShardsForRollout } from '../report/shard-problems.js';
 
 /** The part of the status that describes the rollout, with its progress and its obstacle. */
 export const rolloutStatus = (
@@ -20,7 +20,7 @@ export const rolloutStatus = (
   const { rollout } = plan;
   if (!isRolloutRunning(rollout)) return rolloutStatusFields(group, rollout, undefined, now);
   const alarm = rolloutAlarmObstacle(rollout, revision.spec.updating.alarms, state.alarms);
-  const isMoving = alarm === undefined && memberMovingInRollout(state) !== undefined;
+  const isMoving = alarm === undefined && memberMovingShardsForRollout(state) !== undefined;
   const { obstacle: known, ...reached } = nextRolloutProgress(
     group,
     rollout,

@@ -4,21 +4,21 @@ import type { Plan } from '../../../core/plan.js';
 import {
   bootSucceededInTime,
   hasSilentSuccessor,
-  nextRolloutWatchesBoot,
+  nextRolloutAwaitsBootScripts,
 } from '../../../core/rollout/boot-watch.js';
 import { isRolloutRunning, type Rollout } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { isMemberRunning } from '../../health/ask-health.js';
-import { firstBootCommand, readBootScriptResults } from '../../health/boot-scripts.js';
+import { bootScriptResultCommand, readBootScriptResults } from '../../health/boot-scripts.js';
 import { MAX_QUERIED_NODES } from '../../health/run-probe.js';
 import type { PassState } from '../pass-state.js';
 
 /** Returns the plan with its rollout's `watchesBoot`, which is decided when the rollout begins, before it terminates a member. */
-export const withBootScriptWatch = async (state: PassState, plan: Plan): Promise<Plan> => {
+export const decideRolloutBootScriptCheck = async (state: PassState, plan: Plan): Promise<Plan> => {
   const { rollout } = plan;
   if (!isRolloutRunning(rollout)) return plan;
   if (rollout.id !== state.group.rollout?.id) {
-    const watches = nextRolloutWatchesBoot(state.group) || (await hasWorkingScript(state, rollout));
+    const watches = nextRolloutAwaitsBootScripts(state.group) || (await hasWorkingScript(state, rollout));
     return watches ? { ...plan, rollout: { ...rollout, watchesBoot: true } } : plan;
   }
   const { watchesBoot, ...unwatched } = rollout;
@@ -31,7 +31,7 @@ export const withBootScriptWatch = async (state: PassState, plan: Plan): Promise
  */
 const hasWorkingScript = async (state: PassState, rollout: Rollout): Promise<boolean> => {
   const { runtime, revision, records, group } = state;
-  const command = firstBootCommand(runtime, revision);
+  const command = bootScriptResultCommand(runtime, revision);
   if (command === undefined || rollout.isRollback || !mayHaveScript(revision)) return false;
   const old = records
     .filter((it) => isMemberRunning(it) && it.warm === undefined && !it.untagged && isOutdated(it, group))

@@ -1,11 +1,11 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { canSnapshot } from '../../../core/volumes/snapshot-schedule.js';
-import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent } from '../pass-state.js';
 import {
   markSnapshotCoverage,
   requestSnapshotSet,
   SNAPSHOT_CALL_MS,
-  saveMemberSnapshots,
+  saveMemberSnapshotState,
 } from './member-sets.js';
 
 /**
@@ -20,7 +20,7 @@ const RETAKEN_AFTER_MS = 3_600_000;
  * @param reserveMs the time that the terminations need.
  * @returns the members that may be terminated now. The next pass has time for the others.
  */
-export const takeLastSnapshots = async (
+export const snapshotBeforeTermination = async (
   state: PassState,
   ids: readonly InstanceId[],
   reserveMs: number,
@@ -34,14 +34,14 @@ export const takeLastSnapshots = async (
   });
   let unavailable: Awaited<ReturnType<typeof requestSnapshotSet>> | undefined;
   for (const [index, member] of members.entries()) {
-    if (unavailable === undefined && !hasTimeFor(state, SNAPSHOT_CALL_MS + reserveMs)) {
+    if (unavailable === undefined && !hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS + reserveMs)) {
       state.retryAt = now;
       const later = new Set(members.slice(index).map(({ id }) => id));
       return ids.filter((id) => !later.has(id));
     }
     const answer = unavailable ?? (await requestSnapshotSet(state, member, 'replacement'));
     if (answer.kind === 'later') unavailable = answer;
-    await saveMemberSnapshots(state, member.id, { lastAt: state.runtime.clock.now() });
+    await saveMemberSnapshotState(state, member.id, { lastAt: state.runtime.clock.now() });
     const [event, outcome] =
       answer.kind === 'taken'
         ? (['snapshot.taken', answer.ids.join(', ')] as const)

@@ -9,7 +9,7 @@ import {
   canSnapshot,
   disksToSnapshot,
   firstSnapshotDueAt,
-  hasYoungDisks,
+  hasDisksUnderOneHourOld,
 } from '../../../core/volumes/snapshot-schedule.js';
 import { type SnapshotPolicy, snapshotSetName } from '../../../core/volumes/snapshots.js';
 import type { SnapshotProvider } from '../../../ports/snapshots.js';
@@ -22,7 +22,7 @@ const LONGEST_FAILURE = 300;
 export const activeSnapshotPolicy = ({ runtime, revision }: PassState): SnapshotPolicy | undefined =>
   runtime.observes ? undefined : revision.spec.snapshots;
 
-export const saveMemberSnapshots = (
+export const saveMemberSnapshotState = (
   state: PassState,
   id: InstanceId,
   change: MemberSnapshots,
@@ -72,7 +72,7 @@ export const requestSnapshotSet = async (
     name: name ?? snapshotSetName(reason, contentHash([instance, now]).slice(0, 12)),
     hasVolumes,
     others,
-    isYoung: hasYoungDisks(member, now),
+    isYoung: hasDisksUnderOneHourOld(member, now),
   });
   if (answer.kind !== 'taken') return { ...answer, reason: truncateText(answer.reason, LONGEST_FAILURE) };
   return answer.ids.length > 0 ? answer : { kind: 'refused', reason: 'EC2 found no disk for a set' };

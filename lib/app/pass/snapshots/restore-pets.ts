@@ -13,11 +13,11 @@ import {
   nextRestoreRank,
   type PetRestore,
   type RestorePart,
-  rankTag,
   restoreRankOf,
+  restoreRankTagValue,
 } from '../../../core/volumes/pet-restore.js';
 import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../../../core/volumes/volume.js';
-import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 const CALL_MS = 15_000;
 /** The shortest interval at which a restored volume is polled. No event reports that a volume is available. */
@@ -38,7 +38,8 @@ export const advancePetRestores = async (state: PassState): Promise<void> => {
         true,
       );
   } else if (group.watch === 'watched')
-    for (const restore of restores) if (hasTimeFor(state, CALL_MS)) await advancePetRestore(state, restore);
+    for (const restore of restores)
+      if (hasTimeBeforeDeadline(state, CALL_MS)) await advancePetRestore(state, restore);
   await rankVolumes(state);
 };
 
@@ -119,7 +120,7 @@ const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartSta
   if ('volume' in part) return { why: `${part.volume} has lost its tags or no longer exists` };
   const request = await runtime.store.launch(group.id, part.request);
   if (request === undefined) return { why: 'its stored request is gone', isFinal: true };
-  if (!hasTimeFor(state, CALL_MS)) return { why: 'no pass had time to create its volumes' };
+  if (!hasTimeBeforeDeadline(state, CALL_MS)) return { why: 'no pass had time to create its volumes' };
   const answer = await runtime.volumes.create(part.token, request);
   if (answer.kind === 'made') return described(answer.volume);
   return answer.isSpent
@@ -166,7 +167,7 @@ const rankVolumes = async (state: PassState): Promise<void> => {
   const unranked = (state.group.volumes ?? []).filter((it) => it.unranked);
   for (const slot of new Set(unranked.map((it) => it.slot))) {
     const own = unranked.filter((it) => it.slot === slot);
-    if (!hasTimeFor(state, CALL_MS)) return;
+    if (!hasTimeBeforeDeadline(state, CALL_MS)) return;
     const claims = own.map(({ id, name }) => {
       const all = volumesTaggedFor(state.volumes ?? [], slot, name);
       return { seen: all.find((it) => it.id === id), namesakes: all.filter((it) => it.id !== id) };
@@ -179,7 +180,7 @@ const rankVolumes = async (state: PassState): Promise<void> => {
     const { kind } = await state.runtime.instances.changeTags(ids, {
       kind: 'set',
       tags: {
-        [RESTORED_VOLUME_TAG]: rankTag(
+        [RESTORED_VOLUME_TAG]: restoreRankTagValue(
           rank,
           own.map(({ name }) => name),
         ),

@@ -1,12 +1,12 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import { LOGICAL_ID_TAG } from '../../../core/member/tags.js';
-import { canSnapshot, snapshotsLateAt } from '../../../core/volumes/snapshot-schedule.js';
+import { canSnapshot, snapshotsOverdueAt } from '../../../core/volumes/snapshot-schedule.js';
 import type { PassState } from '../pass-state.js';
 import { activeSnapshotPolicy } from './member-sets.js';
 
 /** Adds the pet whose snapshots are late first to the status of a group's other backups. The sweep raises the alarm by it. */
-export const withSnapshotStatus = (
+export const addSnapshotsToBackupStatus = (
   state: PassState,
   backups: Pick<GroupStatus, 'backupLateAt'>,
 ): Pick<GroupStatus, 'backupLateAt' | 'snapshots'> => {
@@ -18,7 +18,7 @@ export const withSnapshotStatus = (
   const [first] = records
     .filter(canSnapshot)
     .flatMap(({ logicalId = '', snapshots = {} }) => {
-      const lateAt: Instant | undefined = policy && snapshotsLateAt(policy, snapshots);
+      const lateAt: Instant | undefined = policy && snapshotsOverdueAt(policy, snapshots);
       return lateAt === undefined ? [] : { lateAt, pet: logicalId, why: snapshots.failure };
     })
     .sort((a, b) => a.lateAt - b.lateAt);

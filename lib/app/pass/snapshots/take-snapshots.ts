@@ -14,13 +14,13 @@ import {
   snapshotsAfterListing,
 } from '../../../core/volumes/snapshot-schedule.js';
 import { expiredSnapshots, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
-import { hasTimeFor, type PassState, publishPassEvent } from '../pass-state.js';
-import { unlessCallFails } from '../unless-call-fails.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent } from '../pass-state.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 import {
   activeSnapshotPolicy,
   requestSnapshotSet,
   SNAPSHOT_CALL_MS,
-  saveMemberSnapshots,
+  saveMemberSnapshotState,
 } from './member-sets.js';
 
 const MAX_SETS = 20;
@@ -66,13 +66,13 @@ const nextSets = (
  * Follows the pending snapshot sets, takes the sets that are due, and expires old ones. It runs after the plan, so a call that
  * hangs delays no repair.
  */
-export const takeSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
+export const takeAndExpireSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
   if (!takesSets(state)) return;
-  const listing = await unlessCallFails(state, followPending(state));
+  const listing = await undefinedIfAwsCallFails(state, followPending(state));
   const now = state.runtime.clock.now();
   const due = nextSets(state, plan).filter(({ at }) => at <= now);
   for (const { member, ...set } of due.slice(0, MAX_SETS))
-    if (!hasTimeFor(state, SNAPSHOT_CALL_MS) || !(await takeSet(state, member, set))) return;
+    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS) || !(await takeSet(state, member, set))) return;
   if (listing !== undefined) await expireSets(state, listing);
 };
 
@@ -87,11 +87,11 @@ const takeSet = async (
 ): Promise<boolean> => {
   const { id, logicalId, snapshots: { pending = [], failure: known } = {} } = member;
   const at = state.runtime.clock.now();
-  await saveMemberSnapshots(state, id, { triedAt: at });
+  await saveMemberSnapshotState(state, id, { triedAt: at });
   const answer = await requestSnapshotSet(state, member, reason, request?.set);
   if (answer.kind === 'taken') {
     const { ids } = answer;
-    await saveMemberSnapshots(state, id, {
+    await saveMemberSnapshotState(state, id, {
       pending: [...pending, { at, reason, ids }],
       isDenied: undefined,
       ...(request && { manual: { at: request.at } }),
@@ -105,7 +105,7 @@ const takeSet = async (
   const failure = answer.reason;
   const isTransient = answer.kind === 'later' || undefined;
   const isDenied = (!isTransient && wasDenied(state, 'ec2:CreateSnapshots')) || undefined;
-  await saveMemberSnapshots(
+  await saveMemberSnapshotState(
     state,
     id,
     request ? { manual: { at: request.at, failure } } : { failure, isTransient, isDenied },
@@ -131,7 +131,7 @@ const followPending = async (state: PassState): Promise<Listing | undefined> => 
     (it) => (it.snapshots?.expiryAt ?? FAR_FUTURE) <= runtime.clock.now(),
   );
   const open = state.records.filter((it) => it.snapshots?.pending?.some(isOld) || repeated.includes(it));
-  if (open.length === 0 || !hasTimeFor(state, SNAPSHOT_CALL_MS)) return undefined;
+  if (open.length === 0 || !hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return undefined;
   const slots = [...new Set(open.map(({ logicalId = '' }) => logicalId))];
   const listed = await runtime.snapshots.ofSets(group.id, { slots });
   const now = runtime.clock.now();
@@ -139,7 +139,7 @@ const followPending = async (state: PassState): Promise<Listing | undefined> => 
   for (const member of open) {
     const { id, logicalId = '', snapshots: before = {} } = member;
     const after = snapshotsAfterListing(before, listed, now);
-    await saveMemberSnapshots(state, id, after);
+    await saveMemberSnapshotState(state, id, after);
     if (after.readyAt !== before.readyAt) state.retryAt = now;
     if (after.scheduledAt !== before.scheduledAt || repeated.includes(member)) expiring.push(member);
     if (after.failure !== undefined && before.failure === undefined)
@@ -163,7 +163,7 @@ const expireSets = async (state: PassState, { listed, expiring }: Listing): Prom
   const expiryAt = state.runtime.clock.now() + EXPIRY_RETRY_MS;
   for (const { id, snapshots } of state.records)
     if (id === failed?.id || snapshots?.expiryAt !== undefined)
-      await saveMemberSnapshots(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
+      await saveMemberSnapshotState(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
 };
 
 /** A user's command ends the deletions at once. */
@@ -184,7 +184,7 @@ const deleteExpired = async (
     const expired = expiredSnapshots(policy, slot, listed, staying);
     const id = expired.find((it) => !deleted.has(it.id))?.id;
     if (id === undefined) break;
-    if (!hasTimeFor(state, SNAPSHOT_CALL_MS)) return 'stopped';
+    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return 'stopped';
     if ((await runtime.store.read(group.id))?.intent !== group.intent) return 'stopped';
     const answer = await runtime.snapshots.remove(id);
     if (answer.kind === 'taken') {
@@ -205,7 +205,7 @@ const deleteExpired = async (
 };
 
 /** Returns when a snapshot set is due, or a pending one has to be listed again. */
-export const snapshotPassDueAt = (state: PassState, plan: Plan, now: Instant): Instant => {
+export const nextReconcileTimeForSnapshots = (state: PassState, plan: Plan, now: Instant): Instant => {
   if (!takesSets(state)) return FAR_FUTURE;
   const awaited = awaitedBy(plan);
   const firsts = activeSnapshotPolicy(state)

@@ -4,13 +4,13 @@ import type { Revision } from '../../../core/spec/group-spec.js';
 import {
   EMPTY_TAG_SET,
   isTagSetRefusedAtLaunch,
+  recordTagSetAccepted,
+  recordTagSetInUse,
+  recordTagSetRefused,
   type TaggingState,
-  taggingAfterLaunch,
-  taggingAfterLaunchRefusal,
-  taggingBeforeLaunch,
   taggingStateFor,
 } from '../../../core/tags/tagging.js';
-import { revisionsWithTagSets } from '../../tag-sets.js';
+import { revisionVariantsByTagSet } from '../../tag-sets.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /** The part of a launch order or a volume order that names its `Tags`. */
@@ -21,7 +21,7 @@ interface TaggedOrder {
 const taggingFingerprint = (tagging: TaggingState | undefined): string =>
   contentHash((tagging ?? null) as Json);
 
-export const saveTagging = async (
+export const saveTaggingState = async (
   state: PassState,
   tagging: TaggingState | undefined,
   asIntended: boolean,
@@ -42,11 +42,12 @@ export const chooseLaunchTags = async (
 ): Promise<{ readonly tagged: Revision; readonly ofOrder: TaggedOrder }> => {
   const { runtime, group } = state;
   const tagging = taggingStateFor(group, state.revision, runtime.clock.now());
-  const usable = tagging === undefined ? [] : await revisionsWithTagSets(runtime, group, tagging, revision);
+  const usable =
+    tagging === undefined ? [] : await revisionVariantsByTagSet(runtime, group, tagging, revision);
   const chosen = tagging && (usable.find(({ set }) => !isTagSetRefusedAtLaunch(tagging, set)) ?? usable[0]);
   if (tagging === undefined || chosen === undefined)
     return { tagged: { ...revision, spec: { ...revision.spec, tags: undefined } }, ofOrder: {} };
-  await saveTagging(state, taggingBeforeLaunch(tagging, chosen.set), true);
+  await saveTaggingState(state, recordTagSetInUse(tagging, chosen.set), true);
   return { tagged: chosen.revision, ofOrder: chosen.set.source === undefined ? {} : { tags: chosen.set.id } };
 };
 
@@ -57,7 +58,8 @@ export const recordAcceptedTags = async (
   created: 'instance' | 'volume',
 ): Promise<void> => {
   const { tagging } = state.group;
-  if (tagging !== undefined) await saveTagging(state, taggingAfterLaunch(tagging, tags, created), false);
+  if (tagging !== undefined)
+    await saveTaggingState(state, recordTagSetAccepted(tagging, tags, created), false);
 };
 
 /**
@@ -74,8 +76,8 @@ export const attributeRefusalToTags = async (
   const now = runtime.clock.now();
   const before = group.tagging && taggingStateFor(group, state.revision, now);
   if (before === undefined) return false;
-  const usable = (await revisionsWithTagSets(runtime, group, before, revision)).map(({ set }) => set);
-  const { tagging, blamed } = taggingAfterLaunchRefusal(before, usable, { id, why, now });
-  await saveTagging(state, tagging, false);
+  const usable = (await revisionVariantsByTagSet(runtime, group, before, revision)).map(({ set }) => set);
+  const { tagging, blamed } = recordTagSetRefused(before, usable, { id, why, now });
+  await saveTaggingState(state, tagging, false);
   return blamed;
 };

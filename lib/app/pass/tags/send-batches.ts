@@ -1,7 +1,7 @@
 import { splitIntoChunks } from '../../../core/base/in-flight.js';
 import type { TagBatch, TagChange } from '../../../core/tags/tag-changes.js';
 import type { TagOutcome } from '../../../ports/instance-provider.js';
-import { hasTimeFor, type PassState } from '../pass-state.js';
+import { hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
 
 /**
  * The number of resources in one call: half the limit. AWS recommends smaller batches than the limit (EC2 API Reference,
@@ -46,7 +46,7 @@ export const sendTagBatches = async (
   let searches = SEARCH_CALLS;
 
   const call = async (ids: readonly string[], change: TagChange): Promise<TagOutcome> => {
-    const canCall = !sent.isCutOff && hasTimeFor(state, CALL_MS);
+    const canCall = !sent.isCutOff && hasTimeBeforeDeadline(state, CALL_MS);
     const outcome = canCall ? await instances.changeTags(ids, change) : NO_TIME;
     const [only = '', other] = ids;
     if (outcome.kind === 'done') {

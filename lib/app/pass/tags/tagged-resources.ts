@@ -9,7 +9,7 @@ import type { PassState } from '../pass-state.js';
  * The members and the volumes on record that this pass's reads show, and how many they miss. `needsBase`: a key may have left `Tags`;
  * otherwise no `base` is computed.
  */
-export const taggedResources = async (
+export const collectResourcesToTag = async (
   state: PassState,
   needsBase: boolean,
 ): Promise<{ readonly resources: readonly TaggedResource[]; readonly missed: readonly string[] }> => {

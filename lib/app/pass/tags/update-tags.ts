@@ -2,26 +2,26 @@ import type { Instant } from '../../../core/base/ids.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import { FAR_FUTURE, type GroupRecord } from '../../../core/group/group-record.js';
 import { isLiveMember, MAX_READ_LAG_MS } from '../../../core/member/instance.js';
-import { CLOSED_TOKEN_TTL_MS } from '../../../core/order.js';
+import { PARTIAL_LAUNCH_TOKEN_TTL_MS } from '../../../core/order.js';
 import type { Problem } from '../../../core/problem/problem.js';
 import { type PlannedTagChanges, planTagChanges } from '../../../core/tags/tag-changes.js';
 import { EC2_MAX_TAGS } from '../../../core/tags/tag-limits.js';
 import {
   EMPTY_TAG_SET,
+  recordTagUpdateResult,
   type TaggingState,
   type TagUpdateResult,
-  taggingAfterUpdate,
   taggingStateFor,
   tagRefusalOf,
 } from '../../../core/tags/tagging.js';
 import { truncatedListText } from '../../../core/text/first-of.js';
 import { plural } from '../../../core/text/plural.js';
-import { loadTagSetTags } from '../../tag-sets.js';
-import { requireNoNewCommand } from '../follow-commands.js';
+import { loadTagsOfTagSet } from '../../tag-sets.js';
+import { requireNoNewUserCommand } from '../follow-commands.js';
 import { type PassState, publishPassEvent } from '../pass-state.js';
-import { saveTagging } from './launch-tags.js';
+import { saveTaggingState } from './launch-tags.js';
 import { sendTagBatches, type TagBatchResult } from './send-batches.js';
-import { taggedResources } from './tagged-resources.js';
+import { collectResourcesToTag } from './tagged-resources.js';
 
 /** The delay after a call that EC2 did not answer, or a read that missed a member. */
 const TAG_RETRY_MS = 30_000;
@@ -36,19 +36,19 @@ export const updateMemberTags = async (state: PassState): Promise<void> => {
   state.tagsDueAt = undefined;
   const tagging = isTaggingActive(state, now) ? taggingStateFor(group, revision, now) : undefined;
   if (tagging === undefined) return;
-  await saveTagging(state, tagging, true);
+  await saveTaggingState(state, tagging, true);
   if (now < (tagging.refusal?.retryAt ?? 0)) return;
   const sets = tagging.sets.slice(1).filter(({ removed, source }) => !removed && source !== undefined);
   const earlier = await Promise.all(
     sets.map(async (set) => ({
-      tags: await loadTagSetTags(runtime, group.id, set),
+      tags: await loadTagsOfTagSet(runtime, group.id, set),
       wasAccepted: set.accepted !== undefined,
     })),
   );
-  const { resources, missed } = await taggedResources(state, earlier.length > 0);
+  const { resources, missed } = await collectResourcesToTag(state, earlier.length > 0);
   const isNew = tagging.sentAt === undefined;
   const changes = planTagChanges(resources, { declared: revision.spec.tags ?? {}, earlier, isNew });
-  if (changes.batches.length > 0) await requireNoNewCommand(state);
+  if (changes.batches.length > 0) await requireNoNewUserCommand(state);
   const sent = await sendTagBatches(state, changes.batches);
   const isDone = !sent.isCutOff && !sent.isPartial && sent.refused.size + changes.full.length === 0;
   // Where a read decided which keys to remove, it must be newer than the change.
@@ -64,7 +64,7 @@ export const updateMemberTags = async (state: PassState): Promise<void> => {
   };
   if (sent.changed.size > 0 && (isNew || tagging.refusal !== undefined))
     await publishPassEvent(state, 'group.tagged', `updated the tags of ${resourcesText([...sent.changed])}`);
-  await saveTagging(state, taggingAfterUpdate(tagging, update, now), false);
+  await saveTaggingState(state, recordTagUpdateResult(tagging, update, now), false);
   const awaitsRead = state.records.some((it) => missed.includes(it.id) && !it.untagged && !it.unlisted);
   if (sent.isCutOff || sent.isPartial || awaitsRead) state.tagsDueAt = runtime.clock.now() + TAG_RETRY_MS;
   else if (!update.isClean && (isNew || !isCertain) && (earlier.length > 0 || !isDone))
@@ -87,7 +87,7 @@ const expectsEarlierTags = (group: GroupRecord, { sets: [declared] }: TaggingSta
     ({ tags = EMPTY_TAG_SET.id }) => tags !== declared?.id,
   ) ||
   group.adopting.length > 0 ||
-  group.closedTokens.some(({ at }) => now - at < CLOSED_TOKEN_TTL_MS) ||
+  group.closedTokens.some(({ at }) => now - at < PARTIAL_LAUNCH_TOKEN_TTL_MS) ||
   (group.aside ?? []).some(({ left }) => left);
 
 /** Returns EC2's refusal to change tags. A refusal is no problem for a resource that has the right tags anyway. */
@@ -111,7 +111,7 @@ const resourcesText = (ids: readonly string[]): string => {
 };
 
 /** Returns when a pass has to check the tags again. */
-export const tagUpdateDueAt = (state: PassState, now: Instant): Instant => {
+export const nextTagUpdateTime = (state: PassState, now: Instant): Instant => {
   const { refusal, launchRefusal } = (isTaggingActive(state, now) && state.group.tagging) || {};
   const due = Math.min(
     ...[state.tagsDueAt, refusal?.retryAt, launchRefusal?.until].map((at) => at ?? FAR_FUTURE),

@@ -1,29 +1,29 @@
 import type { LogicalId } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';
 import {
+  findPartialRestore,
   highestRankedVolumes,
   isPendingVolume,
-  openRestoreOf,
-  unfinishedRestore,
+  restoreInProgressOf,
 } from '../../../core/volumes/pet-restore.js';
 import { isSeedVolume } from '../../../core/volumes/restore.js';
-import { companionVolumes, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
+import { type SnapshotDescription, volumesSnapshottedTogether } from '../../../core/volumes/snapshots.js';
 import { isTaggedBlank, type VolumeRecord, volumesTaggedFor } from '../../../core/volumes/volume.js';
 import { publishEvents } from '../../publish-events.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
-import { unlessCallFails } from '../unless-call-fails.js';
-import { fallbackVolumes } from './fallback-volumes.js';
-import { blankMarks, recordOf } from './volume-records.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
+import { volumesOfFallbackRevisions } from './fallback-volumes.js';
+import { blankVolumeFlags, newVolumeRecord } from './volume-records.js';
 
 /** Adopts the volumes whose tags name a declared pet that has none on record, as after the loss of the table. */
-export const adoptTagged = async (state: PassState): Promise<void> => {
+export const adoptTaggedVolumes = async (state: PassState): Promise<void> => {
   const { group, revision, volumes: seen = [], runtime } = state;
   const { allocation } = revision.spec;
   if (allocation.kind === 'size') return;
-  const needed = [...(revision.volumes ?? []), ...(await fallbackVolumes(state))];
+  const needed = [...(revision.volumes ?? []), ...(await volumesOfFallbackRevisions(state))];
   const names = [...new Set(needed.map(({ name }) => name))];
   const pets = allocation.logicalIds
-    .filter((slot) => !openRestoreOf(group, slot) && !unfinishedRestore(group, revision, seen, slot))
+    .filter((slot) => !restoreInProgressOf(group, slot) && !findPartialRestore(group, revision, seen, slot))
     .map((slot) => ({ slot, ...claimedBy(state, slot, names) }))
     .filter(({ claimed }) => claimed.length > 0);
   const doubtful = pets.filter(({ lacking }) => lacking.length > 0).map(({ slot }) => slot);
@@ -36,15 +36,15 @@ export const adoptTagged = async (state: PassState): Promise<void> => {
     const before = volumes.length;
     for (const { name, volume } of claimed)
       volumes.push({
-        ...recordOf(soFar, slot, name, volume),
+        ...newVolumeRecord(soFar, slot, name, volume),
         ...(isSeedVolume(revision, name, volume.snapshot) && { restored: true }),
-        ...(isTaggedBlank(volume) && blankMarks(state)),
+        ...(isTaggedBlank(volume) && blankVolumeFlags(state)),
       });
     found.push(...volumes.slice(before));
     // On record, a volume that is gone blocks its pet. Otherwise an empty one would be created beside the others.
     const own = claimed.map(({ volume }) => volume);
-    for (const { name, at, ...volume } of companionVolumes(snapshots ?? [], slot, own))
-      if (lacking.includes(name)) volumes.push({ ...recordOf(soFar, slot, name, volume), at });
+    for (const { name, at, ...volume } of volumesSnapshottedTogether(snapshots ?? [], slot, own))
+      if (lacking.includes(name)) volumes.push({ ...newVolumeRecord(soFar, slot, name, volume), at });
   }
   if (found.length === 0) return;
   await saveGroupRecord(state, { volumes }, true);
@@ -86,5 +86,5 @@ const snapshotsOf = async (
   const listing = snapshots
     .ofSets(state.group.id, { slots })
     .catch((error: unknown) => (failures.callOf(error)?.kind === 'denied' ? [] : Promise.reject(error)));
-  return unlessCallFails(state, listing);
+  return undefinedIfAwsCallFails(state, listing);
 };

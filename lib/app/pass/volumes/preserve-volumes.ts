@@ -6,8 +6,8 @@ import {
   deletedOnTerminationText,
   mappingsDeletedOnTermination,
 } from '../../../core/volumes/delete-on-termination.js';
-import { hasTimeFor, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
-import { unlessCallFails } from '../unless-call-fails.js';
+import { hasTimeBeforeDeadline, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 
 const PRESERVE_CALL_MS = 15_000;
 const LONGEST_ERROR = 300;
@@ -16,20 +16,20 @@ const LONGEST_ERROR = 300;
  * The group's volumes that EC2 would delete with this instance. The record covers a volume that has lost its tags, and the tags cover
  * one that is not on record yet.
  */
-export const volumesAtRisk = (
+export const volumesDeletedWithInstance = (
   { attached, group, volumes = [] }: PassState,
   instance: InstanceId,
 ): readonly DiskMapping[] =>
   mappingsDeletedOnTermination(attached?.get(instance), [...(group.volumes ?? []), ...volumes]);
 
 /** Clears `DeleteOnTermination` of the members' volumes, also under a freeze, because EC2 or a user may terminate an instance at any time. */
-export const preserveVolumes = async (state: PassState): Promise<void> => {
+export const disableDeleteOnTermination = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   if (runtime.observes || (group.watch !== 'watched' && group.watch !== 'destroying')) return;
   for (const { id } of records.filter((it) => isLiveMember(it) && !it.untagged))
-    for (const mapping of volumesAtRisk(state, id))
-      if (hasTimeFor(state, PRESERVE_CALL_MS))
-        await unlessCallFails(state, clearDeleteOnTermination(state, id, mapping));
+    for (const mapping of volumesDeletedWithInstance(state, id))
+      if (hasTimeBeforeDeadline(state, PRESERVE_CALL_MS))
+        await undefinedIfAwsCallFails(state, clearDeleteOnTermination(state, id, mapping));
 };
 
 const clearDeleteOnTermination = async (
@@ -60,7 +60,7 @@ const blockTermination = async (
   const order = orders.find((it) => it.kind === 'destroy' && it.instance === instance);
   if (
     order?.kind !== 'destroy' ||
-    volumesAtRisk(state, instance).some((it) => it.device === order.deletesDevice)
+    volumesDeletedWithInstance(state, instance).some((it) => it.device === order.deletesDevice)
   )
     return;
   const blocked = `${deletedOnTerminationText(instance, mapping)}, and Holdfast cannot clear that: ${truncateText(error, LONGEST_ERROR)}`;

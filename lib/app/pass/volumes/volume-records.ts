@@ -4,12 +4,12 @@ import { freeDeviceLetters } from '../../../core/volumes/device-letters.js';
 import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
 
-export const blankMarks = ({ revision }: PassState): Pick<VolumeRecord, 'blank' | 'neverAttached'> => ({
+export const blankVolumeFlags = ({ revision }: PassState): Pick<VolumeRecord, 'blank' | 'neverAttached'> => ({
   blank: true,
   ...(revision.quorum && { neverAttached: true }),
 });
 
-export const recordOf = (
+export const newVolumeRecord = (
   { group, revision, runtime }: PassState,
   slot: VolumeRecord['slot'],
   name: string,

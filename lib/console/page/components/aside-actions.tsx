@@ -1,11 +1,11 @@
-import type { GroupDetail, InstanceCell, SetAsideMode } from '../../protocol.js';
+import type { GroupDetail, InstanceCell, InstanceExemptionMode } from '../../protocol.js';
 import { isActionOffered } from '../format/offers.js';
 import { runActionAndReport } from '../state/act.js';
 import { openConfirmation } from '../state/dialogs.js';
 import { readOnlyReason } from '../state/store.js';
 
 interface Way {
-  readonly as: SetAsideMode;
+  readonly as: InstanceExemptionMode;
   readonly verb: string;
   readonly title: (instance: string) => string;
   readonly lines: readonly string[];
@@ -56,7 +56,7 @@ interface AsideActionsProps {
 }
 
 /** Protect, standby and detach, or the buttons that end them. */
-export const SetAsideButtons = ({ group, instance, cell }: AsideActionsProps) => {
+export const ProtectStandbyDetachButtons = ({ group, instance, cell }: AsideActionsProps) => {
   if (['leaving', 'terminating', 'warm'].includes(cell.bucket)) return null;
   // The control plane also refuses to detach a declared pet, and to protect a retained instance or take it back.
   const isDeclaredPet = cell.logicalId !== undefined && cell.bucket !== 'surplus';

@@ -13,7 +13,7 @@ import { StatusLabel } from './status.js';
 import { PendingWorkList } from './waits.js';
 
 /** The top of a group's page: its problems, evacuations, its freeze, and how it differs from its spec. */
-export const GroupAttention = ({ group }: { readonly group: GroupDetail }) => (
+export const GroupProblemsSection = ({ group }: { readonly group: GroupDetail }) => (
   <>
     {group.problems
       .filter(({ name }) => name !== 'frozen' || group.freeze === undefined)

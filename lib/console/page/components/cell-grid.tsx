@@ -10,7 +10,7 @@ import {
   zoneFlexGrow,
   zoneLabel,
 } from '../format/zones.js';
-import { openCellKey } from '../state/store.js';
+import { selectedCellKey } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 import { hideTooltip, showTooltip } from './tip.js';
 
@@ -92,7 +92,7 @@ interface CellButtonProps {
 
 /** The button of one square. It reads a signal, so it is drawn again only when that signal or one of its props changes. */
 const CellButton = ({ name, cell, beside, isStop }: CellButtonProps) => {
-  const isOpen = openCellKey.value === name;
+  const isOpen = selectedCellKey.value === name;
   const marks = `${cell.spot ? ' is-spot' : ''}${cell.leader ? ' leads' : ''}${cell.proving ? ' is-proving' : ''}${beside === undefined ? '' : ` is-shared with-${beside.bucket}`}`;
   return (
     <button
@@ -104,7 +104,7 @@ const CellButton = ({ name, cell, beside, isStop }: CellButtonProps) => {
       tabIndex={isStop ? 0 : -1}
       onClick={() => {
         hideTooltip();
-        openCellKey.value = isOpen ? undefined : name;
+        selectedCellKey.value = isOpen ? undefined : name;
       }}
     >
       <CellMark bucket={cell.bucket} isLeader={cell.leader === true} />

@@ -1,9 +1,9 @@
-import type { CellBucket } from '../../protocol.js';
+import type { InstanceCellStatus } from '../../protocol.js';
 import type { IconName } from '../format/group-status.js';
 import { Glyph } from './glyph.js';
 
 /** The icon of each bucket. Healthy cells have none, so that the others stand out. The leader has a star. */
-const SIGNS: Readonly<Partial<Record<CellBucket, IconName>>> = {
+const SIGNS: Readonly<Partial<Record<InstanceCellStatus, IconName>>> = {
   surplus: 'plus',
   unhealthy: 'cross',
   'no-quorum': 'alert',
@@ -18,7 +18,7 @@ const SIGNS: Readonly<Partial<Record<CellBucket, IconName>>> = {
 };
 
 interface CellMarkProps {
-  readonly bucket: CellBucket;
+  readonly bucket: InstanceCellStatus;
   readonly isLeader?: boolean;
 }
 

@@ -4,7 +4,7 @@ import { diffLines } from '../../../cli/diff-lines.js';
 import type { ActionResponse } from '../../protocol.js';
 import { dateAndTimeText } from '../format/time.js';
 import { postAction } from '../state/act.js';
-import { openGroupDetail } from '../state/store.js';
+import { selectedGroupDetail } from '../state/store.js';
 import { Dialog } from './dialog.js';
 import { LineDiff } from './plan.js';
 import { StatusLabel } from './status.js';
@@ -42,7 +42,7 @@ const Choice = ({ label, value, onChange }: ChoiceProps) => (
   <label class="labelled">
     <span>{label}</span>
     <select class="field" onChange={({ currentTarget }) => onChange(Number(currentTarget.value))}>
-      {openGroupDetail.value?.revisions.map(({ revision, at, current }) => (
+      {selectedGroupDetail.value?.revisions.map(({ revision, at, current }) => (
         <option key={revision} value={revision} selected={revision === value}>
           {revision}, {dateAndTimeText(at)}
           {current ? ', current' : ''}

@@ -7,8 +7,8 @@ import {
   activeFaults,
   controlPlaneTime,
   isFaultPanelShown,
-  openGroupDetail,
   receivedState,
+  selectedGroupDetail,
 } from '../state/store.js';
 
 const SPEEDS = [
@@ -116,7 +116,7 @@ const WAYS = [
 
 /** Injects a fault into a random healthy instance of the open group. */
 const AnyInstance = ({ cutOff }: { readonly cutOff: readonly string[] }) => {
-  const group = openGroupDetail.value;
+  const group = selectedGroupDetail.value;
   if (group === undefined) return null;
   const healthy = group.cells.flatMap(({ instance, bucket }) =>
     instance !== undefined && bucket === 'healthy' && !cutOff.includes(instance) ? [instance] : [],

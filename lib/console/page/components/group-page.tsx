@@ -1,7 +1,7 @@
 import type { GroupDetail } from '../../protocol.js';
-import { bucketCountsText } from '../format/bucket.js';
-import { openGroupDetail, receivedState, selectedGroupId } from '../state/store.js';
-import { GroupAttention } from './attention.js';
+import { formatCellStatusCounts } from '../format/bucket.js';
+import { receivedState, selectedGroupDetail, selectedGroupId } from '../state/store.js';
+import { GroupProblemsSection } from './attention.js';
 import { BackupPanel } from './backup-panel.js';
 import { CellGrid } from './cell-grid.js';
 import { ClusterPanel } from './cluster-panel.js';
@@ -20,7 +20,7 @@ import { VolumesPanel } from './volumes-panel.js';
 
 /** One group: its problems, its instances, then its limits and history. */
 export const GroupPage = () => {
-  const group = openGroupDetail.value;
+  const group = selectedGroupDetail.value;
   const { unknown } = receivedState.value;
   if (group === undefined && unknown !== undefined && unknown.id === selectedGroupId.value)
     return <UnknownGroup message={unknown.message} />;
@@ -30,10 +30,10 @@ export const GroupPage = () => {
       <div class="group-main">
         <Head group={group} />
         {rolloutNeedsDecision(group) && isWorst(group) ? <RolloutPanel group={group} /> : null}
-        <GroupAttention group={group} />
+        <GroupProblemsSection group={group} />
         {rolloutNeedsDecision(group) && !isWorst(group) ? <RolloutPanel group={group} /> : null}
         <CellGrid group={group} />
-        <p class="soft counts">{bucketCountsText(group.counts)}</p>
+        <p class="soft counts">{formatCellStatusCounts(group.counts)}</p>
         <InstancePanel group={group} />
         {rolloutNeedsDecision(group) ? null : <RolloutPanel group={group} />}
         <SizeHistoryChart group={group} />

@@ -1,8 +1,8 @@
-import { BUCKET_STYLES } from '../format/bucket.js';
+import { CELL_STATUS_STYLES } from '../format/bucket.js';
 import { healthSpans } from '../format/health-spans.js';
 import { timeOrDateText, twoUnitDurationText } from '../format/time.js';
 import { groupsWithAllEvents, loadOlderEvents } from '../state/older-events.js';
-import { controlPlaneTime, openGroupEvents, selectedGroupId } from '../state/store.js';
+import { controlPlaneTime, selectedGroupEvents, selectedGroupId } from '../state/store.js';
 import { MessageText } from './message-text.js';
 import { TimeAxis } from './time-axis.js';
 
@@ -16,10 +16,10 @@ interface HealthHistoryProps {
 
 /** A member's health over time, from the group's loaded events. */
 export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) => {
-  const spans = healthSpans(openGroupEvents.value, instance, controlPlaneTime.value);
+  const spans = healthSpans(selectedGroupEvents.value, instance, controlPlaneTime.value);
   const [first] = spans;
   const isPartial =
-    launchedAt < (openGroupEvents.value[0]?.time ?? 0) &&
+    launchedAt < (selectedGroupEvents.value[0]?.time ?? 0) &&
     !groupsWithAllEvents.value.has(selectedGroupId.value ?? '');
   return (
     <section class="health-history" aria-label="Health over time">
@@ -32,9 +32,9 @@ export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) 
             {spans.map(({ bucket, from, until }) => (
               <i
                 key={`${from} ${bucket}`}
-                class={BUCKET_STYLES[bucket].tone}
+                class={CELL_STATUS_STYLES[bucket].tone}
                 style={{ flexGrow: Math.max(1, until - from) }}
-                title={`${BUCKET_STYLES[bucket].word} from ${timeOrDateText(from, controlPlaneTime.value)}`}
+                title={`${CELL_STATUS_STYLES[bucket].word} from ${timeOrDateText(from, controlPlaneTime.value)}`}
               />
             ))}
           </div>
@@ -46,8 +46,8 @@ export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) 
               .map(({ bucket, from, until, reason }) => (
                 <li key={`${from} ${bucket}`}>
                   <span class="soft">{timeOrDateText(from, controlPlaneTime.value)}</span>{' '}
-                  <strong class={BUCKET_STYLES[bucket].tone}>{BUCKET_STYLES[bucket].word}</strong> for{' '}
-                  {twoUnitDurationText(until - from)}: <MessageText text={reason} />
+                  <strong class={CELL_STATUS_STYLES[bucket].tone}>{CELL_STATUS_STYLES[bucket].word}</strong>{' '}
+                  for {twoUnitDurationText(until - from)}: <MessageText text={reason} />
                 </li>
               ))}
           </ol>

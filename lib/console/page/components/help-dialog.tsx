@@ -1,10 +1,10 @@
-import type { CellBucket } from '../../protocol.js';
-import { BUCKET_STYLES } from '../format/bucket.js';
+import type { InstanceCellStatus } from '../../protocol.js';
+import { CELL_STATUS_STYLES } from '../format/bucket.js';
 import { KEYBOARD_SHORTCUTS } from '../state/shortcuts.js';
 import { CellMark } from './cell-mark.js';
 import { Dialog } from './dialog.js';
 
-const MEANINGS: Readonly<Record<CellBucket, string>> = {
+const MEANINGS: Readonly<Record<InstanceCellStatus, string>> = {
   healthy: 'Passes its health checks and has the current config.',
   outdated: 'Healthy, with an older config. A rollout replaces it.',
   surplus: 'Healthy, but its logical ID is no longer declared.',
@@ -39,13 +39,13 @@ export const HelpDialog = () => (
       <section>
         <h3>Squares</h3>
         <dl class="picture large meanings">
-          {(Object.entries(MEANINGS) as [CellBucket, string][]).map(([bucket, meaning]) => (
+          {(Object.entries(MEANINGS) as [InstanceCellStatus, string][]).map(([bucket, meaning]) => (
             <div key={bucket}>
               <dt>
                 <span class={`cell is-${bucket}`}>
                   <CellMark bucket={bucket} />
                 </span>
-                {BUCKET_STYLES[bucket].word}
+                {CELL_STATUS_STYLES[bucket].word}
               </dt>
               <dd class="soft">{meaning}</dd>
             </div>

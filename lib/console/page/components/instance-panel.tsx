@@ -1,13 +1,13 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { containsMessage } from '../../../core/text/repeats.js';
-import type { GroupDetail, InstanceCell, SetAsideMode } from '../../protocol.js';
+import type { GroupDetail, InstanceCell, InstanceExemptionMode } from '../../protocol.js';
 import { awsLinks } from '../format/aws-links.js';
-import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
+import { CELL_STATUS_STYLES, cellStatusLabel } from '../format/bucket.js';
 import { leaderRoleText } from '../format/cluster.js';
 import { marketLabelOf } from '../format/instance-order.js';
 import { isActionOffered } from '../format/offers.js';
 import { timeAgoText, timeOrDateText, timeUntilText } from '../format/time.js';
-import { findSquareByKey, sharingInstanceText } from '../format/zones.js';
+import { describeSecondInstanceInSquare, findSquareByKey } from '../format/zones.js';
 import { runActionAndReport } from '../state/act.js';
 import { confirmPlannedAction } from '../state/planned.js';
 import {
@@ -15,15 +15,15 @@ import {
   controlPlaneTime,
   eventFilter,
   isLocalCloud,
-  openCellKey,
   readOnlyReason,
+  selectedCellKey,
   sideTab,
 } from '../state/store.js';
-import { SetAsideButtons } from './aside-actions.js';
+import { ProtectStandbyDetachButtons } from './aside-actions.js';
 import { HealthHistory } from './health-history.js';
 import { MessageText } from './message-text.js';
 
-const ASIDE_WORDS: Readonly<Record<SetAsideMode, string>> = {
+const ASIDE_WORDS: Readonly<Record<InstanceExemptionMode, string>> = {
   protected: 'Protected until',
   standby: 'In standby until',
   detached: 'Being detached; first reminder at',
@@ -31,7 +31,7 @@ const ASIDE_WORDS: Readonly<Record<SetAsideMode, string>> = {
 
 /** The selected instance, and its actions. */
 export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
-  const key = openCellKey.value;
+  const key = selectedCellKey.value;
   const panel = useRef<HTMLElement>(null);
   // Scrolls the panel into view, because the table row that opened it can be far below.
   useEffect(() => {
@@ -44,14 +44,14 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
     <section ref={panel} class="instance" aria-label="Instance">
       <header>
         <h2 class="code">{cell.instance ?? 'no instance'}</h2>
-        <span class={BUCKET_STYLES[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
+        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell.bucket)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         <button
           type="button"
           class="button plain"
           aria-label="Close instance"
           onClick={() => {
-            openCellKey.value = undefined;
+            selectedCellKey.value = undefined;
           }}
         >
           Close
@@ -91,16 +91,16 @@ const Beside = ({ cell }: { readonly cell: InstanceCell }) => (
   <p class="soft">
     Shares its square with{' '}
     {cell.instance === undefined ? (
-      sharingInstanceText(cell)
+      describeSecondInstanceInSquare(cell)
     ) : (
       <button
         type="button"
         class="link"
         onClick={() => {
-          openCellKey.value = cell.instance;
+          selectedCellKey.value = cell.instance;
         }}
       >
-        {sharingInstanceText(cell)}
+        {describeSecondInstanceInSquare(cell)}
       </button>
     )}
   </p>
@@ -164,7 +164,7 @@ const Actions = ({ group, instance, cell }: ActionsProps) => (
     >
       Show events
     </button>
-    <SetAsideButtons group={group} instance={instance} cell={cell} />
+    <ProtectStandbyDetachButtons group={group} instance={instance} cell={cell} />
     {isActionOffered(group, 'replace') && cell.bucket !== 'terminating' ? (
       <button
         type="button"

@@ -1,6 +1,6 @@
 import { signal, useComputed, useSignal } from '@preact/signals';
 import type { GroupDetail } from '../../protocol.js';
-import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
+import { CELL_STATUS_STYLES, cellStatusLabel } from '../format/bucket.js';
 import {
   type InstanceOrder,
   type InstanceSortColumn,
@@ -9,7 +9,7 @@ import {
   sortedInstances,
 } from '../format/instance-order.js';
 import { dateAndTimeText, oneUnitDurationText } from '../format/time.js';
-import { controlPlaneTime, openCellKey } from '../state/store.js';
+import { controlPlaneTime, selectedCellKey } from '../state/store.js';
 
 const HEADINGS: readonly (readonly [InstanceSortColumn, string])[] = [
   ['id', 'Instance'],
@@ -86,14 +86,14 @@ const Heading = ({ column, label }: { readonly column: InstanceSortColumn; reado
 const Row = ({ cell, hasNames }: { readonly cell: OccupiedCell; readonly hasNames: boolean }) => {
   const { instance, bucket, aside = [] } = cell;
   return (
-    <tr class={openCellKey.value === instance ? 'is-open' : undefined}>
+    <tr class={selectedCellKey.value === instance ? 'is-open' : undefined}>
       <th scope="row">
-        <button type="button" class="link code" onClick={() => (openCellKey.value = instance)}>
+        <button type="button" class="link code" onClick={() => (selectedCellKey.value = instance)}>
           {instance}
         </button>
       </th>
       <td title={cell.reason}>
-        <span class={BUCKET_STYLES[bucket].tone}>{bucketText(bucket)}</span>
+        <span class={CELL_STATUS_STYLES[bucket].tone}>{cellStatusLabel(bucket)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         {aside.some(({ as }) => as === 'protected') ? <span class="chip still">protected</span> : null}
       </td>

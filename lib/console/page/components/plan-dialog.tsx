@@ -4,7 +4,7 @@ import type { ActionResponse, PlanView } from '../../protocol.js';
 import { planSummaryText } from '../format/plans.js';
 import { plansInAnswer, postAction } from '../state/act.js';
 import { closeDialog, closeDialogOnSuccess } from '../state/dialogs.js';
-import { draftStack, draftSubject, draftText, dropDraft, openPlanDialog } from '../state/draft.js';
+import { draftSubject, draftText, dropDraft, openPlanDialog, stackSelectedForDraft } from '../state/draft.js';
 import { runPlannedAction } from '../state/planned.js';
 import { readOnlyReason, serverHello } from '../state/store.js';
 import { Dialog } from './dialog.js';
@@ -14,11 +14,11 @@ import { PlanSection } from './plan.js';
 /** Shows a config's changes and plan before it is committed. */
 export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) => {
   const answer = useSignal<ActionResponse | undefined>(undefined);
-  const planned = useSignal({ text: '', stack: draftStack.value });
+  const planned = useSignal({ text: '', stack: stackSelectedForDraft.value });
   const work = useSignal<'Planning…' | 'Committing…' | undefined>(undefined);
   const buttons = useRef<HTMLDivElement>(null);
   const plan = async () => {
-    const asked = { text: draftText.value, stack: draftStack.value };
+    const asked = { text: draftText.value, stack: stackSelectedForDraft.value };
     if (asked.text.trim() === '' || work.value || !isStackChosen()) return;
     work.value = 'Planning…';
     answer.value = await postAction({ kind: 'plan', ...documentOf(asked) });
@@ -35,7 +35,9 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
     if (answer.value !== undefined && isEdited) buttons.current?.scrollIntoView({ block: 'start' });
   }, [answer.value]);
   const isCurrent =
-    plans !== undefined && planned.value.text === draftText.value && planned.value.stack === draftStack.value;
+    plans !== undefined &&
+    planned.value.text === draftText.value &&
+    planned.value.stack === stackSelectedForDraft.value;
   const canCommit = isCurrent && plans.some(({ changed }) => changed) && readOnlyReason.value === undefined;
   const statusText = () => {
     if (work.value !== undefined) return work.value;
@@ -112,7 +114,7 @@ const documentOf = ({ text, stack: of }: Asked) => ({
 });
 
 const isStackChosen = (): boolean =>
-  serverHello.value?.stacks === undefined || draftStack.value !== undefined;
+  serverHello.value?.stacks === undefined || stackSelectedForDraft.value !== undefined;
 
 /** Lets the user choose which of several stacks the document is for. */
 const StackChoice = ({ onChoose }: { readonly onChoose: () => Promise<void> }) => {
@@ -123,9 +125,9 @@ const StackChoice = ({ onChoose }: { readonly onChoose: () => Promise<void> }) =
       <span>Stack</span>
       <select
         class="field"
-        value={draftStack.value ?? ''}
+        value={stackSelectedForDraft.value ?? ''}
         onChange={({ currentTarget }) => {
-          draftStack.value = currentTarget.value;
+          stackSelectedForDraft.value = currentTarget.value;
           onChoose();
         }}
       >

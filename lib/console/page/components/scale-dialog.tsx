@@ -4,7 +4,7 @@ import type { ActionResponse } from '../../protocol.js';
 import { plansInAnswer, postAction } from '../state/act.js';
 import { closeDialogOnSuccess, openDialog } from '../state/dialogs.js';
 import { runPlannedAction } from '../state/planned.js';
-import { openGroupDetail } from '../state/store.js';
+import { selectedGroupDetail } from '../state/store.js';
 import { Dialog } from './dialog.js';
 import { DialogFooter } from './dialog-foot.js';
 import { PlanSection } from './plan.js';
@@ -15,7 +15,7 @@ const TYPING_MS = 250;
 
 /** Asks for a size, and shows the plan before it can be submitted. */
 export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given: number | undefined }) => {
-  const declared = openGroupDetail.value?.id === id ? openGroupDetail.value.declared : undefined;
+  const declared = selectedGroupDetail.value?.id === id ? selectedGroupDetail.value.declared : undefined;
   const text = useSignal(String(given ?? declared ?? ''));
   const isBusy = useSignal(false);
   const planned = useSignal<{ readonly size: string; readonly answer: ActionResponse } | undefined>(

@@ -1,5 +1,5 @@
 import { plural } from '../../../core/text/plural.js';
-import type { GroupDetail, PlannedGrowth, SizesView } from '../../protocol.js';
+import type { GroupDetail, GroupSizeHistoryView, PlannedGrowth } from '../../protocol.js';
 import { buildSizeChart, CHART_VIEW_BOX, sizesSinceCreation } from '../format/size-chart.js';
 import { timeOrDateText } from '../format/time.js';
 import { TimeAxis } from './time-axis.js';
@@ -15,7 +15,7 @@ export const SizeHistoryChart = ({ group }: { readonly group: GroupDetail }) =>
   );
 
 interface DrawnProps {
-  readonly sizes: SizesView;
+  readonly sizes: GroupSizeHistoryView;
   readonly hasLoad: boolean;
   readonly nextGrowth: PlannedGrowth | undefined;
 }
@@ -112,5 +112,5 @@ const AxisAhead = ({
 };
 
 /** The desired sizes as text, for screen readers. */
-const changesText = ({ sizes, until }: SizesView): string =>
+const changesText = ({ sizes, until }: GroupSizeHistoryView): string =>
   sizes.map(({ at, size }) => `${plural(size, 'instance')} from ${timeOrDateText(at, until)}`).join(', ');

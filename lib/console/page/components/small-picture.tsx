@@ -1,13 +1,13 @@
 import { computed } from '@preact/signals';
-import type { CellBucket, ZoneCellBuckets } from '../../protocol.js';
-import { bucketCountsText, countBuckets, nonEmptyBuckets } from '../format/bucket.js';
+import type { CellStatusesInZone, InstanceCellStatus } from '../../protocol.js';
+import { formatCellStatusCounts, nonZeroStatusCounts, tallyCellStatuses } from '../format/bucket.js';
 import { cellSize, zoneLabel } from '../format/zones.js';
 import { attentionItems, sortedGroups, stackOfGroup } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 
 interface SmallPictureProps {
   readonly group: string;
-  readonly zones: readonly ZoneCellBuckets[];
+  readonly zones: readonly CellStatusesInZone[];
   /** In a narrow list cells are small and zones have no names. */
   readonly isTight?: boolean;
 }
@@ -22,7 +22,7 @@ export const CompactCellGrid = ({ group, zones, isTight = false }: SmallPictureP
   const isEvacuated = (name: string) =>
     attentionItems.value.some(({ zone, stack }) => zone === name && stack === stackOfGroup(group));
   return (
-    <div class={`picture ${size}`} role="img" aria-label={bucketCountsText(countBuckets(cells))}>
+    <div class={`picture ${size}`} role="img" aria-label={formatCellStatusCounts(tallyCellStatuses(cells))}>
       {zones.map(({ zone, cells: inZone, spot }) => (
         <div
           key={zone}
@@ -67,11 +67,11 @@ const FEWEST_SHOWN = 13;
 const MAX_COMPACT_CELLS = 64;
 
 /** A bar that shows each bucket's share of a group. */
-const Shares = ({ cells }: { readonly cells: readonly CellBucket[] }) => {
-  const counts = countBuckets(cells);
+const Shares = ({ cells }: { readonly cells: readonly InstanceCellStatus[] }) => {
+  const counts = tallyCellStatuses(cells);
   return (
-    <div class="shares" role="img" aria-label={bucketCountsText(counts)}>
-      {nonEmptyBuckets(counts).map(([bucket, count]) => (
+    <div class="shares" role="img" aria-label={formatCellStatusCounts(counts)}>
+      {nonZeroStatusCounts(counts).map(([bucket, count]) => (
         <span key={bucket} class={`cell is-${bucket}`} style={{ flexGrow: count }} />
       ))}
     </div>
@@ -79,5 +79,5 @@ const Shares = ({ cells }: { readonly cells: readonly CellBucket[] }) => {
 };
 
 /** Gives each cell its position, which is its key, because these cells have no IDs. */
-const placed = (cells: readonly CellBucket[], spot: ReadonlySet<number>) =>
+const placed = (cells: readonly InstanceCellStatus[], spot: ReadonlySet<number>) =>
   cells.map((bucket, position) => ({ bucket, position, isSpot: spot.has(position) }));

@@ -7,14 +7,14 @@ import { summarizeFoldedEvents } from '../format/fold-summary.js';
 import { matchingEvents } from '../format/matching-events.js';
 import { timeAgoText, timeOfDayText, timeOrDateText } from '../format/time.js';
 import { groupsWithAllEvents, loadOlderEvents } from '../state/older-events.js';
-import { controlPlaneTime, eventFilter, openGroupEvents, selectedGroupId } from '../state/store.js';
+import { controlPlaneTime, eventFilter, selectedGroupEvents, selectedGroupId } from '../state/store.js';
 import { ChangeAuthor } from './by.js';
 import { Glyph } from './glyph.js';
 import { MessageText } from './message-text.js';
 
 /** A group's events, newest first. */
 export const EventTimeline = () => {
-  const matching = matchingEvents(openGroupEvents.value, eventFilter.value);
+  const matching = matchingEvents(selectedGroupEvents.value, eventFilter.value);
   // A search must also find events within a rollout.
   const shown = eventFilter.value.trim() === '' ? foldRollouts(matching) : foldEvents(matching);
   return (
@@ -43,7 +43,7 @@ export const EventTimeline = () => {
           ))}
         </ol>
       )}
-      {openGroupEvents.value.length === 0 ||
+      {selectedGroupEvents.value.length === 0 ||
       groupsWithAllEvents.value.has(selectedGroupId.value ?? '') ? null : (
         <button type="button" class="button older" onClick={loadOlderEvents}>
           Show older events

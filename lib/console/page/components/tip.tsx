@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { GridSquare } from '../../places.js';
-import { BUCKET_STYLES, bucketText } from '../format/bucket.js';
+import { CELL_STATUS_STYLES, cellStatusLabel } from '../format/bucket.js';
 import { leaderLabel } from '../format/cluster.js';
-import { sharingInstanceText } from '../format/zones.js';
+import { describeSecondInstanceInSquare } from '../format/zones.js';
 import { MessageText } from './message-text.js';
 
 const tip = signal<{ readonly at: DOMRect; readonly place: GridSquare } | undefined>(undefined);
@@ -36,7 +36,7 @@ export const CellTooltip = () => {
     <div ref={box} class="tip" aria-hidden="true">
       <p class="tip-head">
         <span class="code">{cell.instance ?? cell.logicalId ?? 'no instance'}</span>
-        <span class={BUCKET_STYLES[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
+        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell.bucket)}</span>
         {cell.spot ? <span>Spot</span> : null}
         {cell.leader ? (
           <span>{leaderLabel(cell.role)}</span>
@@ -49,7 +49,7 @@ export const CellTooltip = () => {
       </p>
       {beside === undefined ? null : (
         <p class="soft">
-          Shares its square with <MessageText text={sharingInstanceText(beside)} />
+          Shares its square with <MessageText text={describeSecondInstanceInSquare(beside)} />
         </p>
       )}
     </div>

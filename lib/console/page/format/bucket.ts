@@ -1,4 +1,4 @@
-import type { BucketCounts, CellBucket } from '../../protocol.js';
+import type { CellCountsByStatus, InstanceCellStatus } from '../../protocol.js';
 
 /** A colour by meaning: `busy` is in progress, `bad` needs a person, `doubt` may need one, `still` is inactive. */
 export type ColorTone = 'good' | 'busy' | 'bad' | 'doubt' | 'leave' | 'still';
@@ -7,11 +7,11 @@ interface BucketLook {
   readonly word: string;
   readonly tone: ColorTone;
   /** The bucket that this one is a part of, and is counted with. */
-  readonly partOf?: CellBucket;
+  readonly partOf?: InstanceCellStatus;
 }
 
 /** The label and colour of each bucket, in the order in which they are listed: from the least to the most severe. */
-export const BUCKET_STYLES: Readonly<Record<CellBucket, BucketLook>> = {
+export const CELL_STATUS_STYLES: Readonly<Record<InstanceCellStatus, BucketLook>> = {
   healthy: { word: 'healthy', tone: 'good' },
   outdated: { word: 'outdated', tone: 'good', partOf: 'healthy' },
   surplus: { word: 'surplus', tone: 'leave', partOf: 'healthy' },
@@ -32,40 +32,44 @@ export const BUCKET_STYLES: Readonly<Record<CellBucket, BucketLook>> = {
   later: { word: 'after rollout', tone: 'still' },
 };
 
-const ORDER = Object.keys(BUCKET_STYLES) as readonly CellBucket[];
+const ORDER = Object.keys(CELL_STATUS_STYLES) as readonly InstanceCellStatus[];
 
 /** Returns a bucket's severity, which is higher the sooner an operator should look at its instances. */
-export const bucketSeverityOf = (bucket: CellBucket): number => ORDER.indexOf(bucket);
+export const cellStatusSeverity = (bucket: InstanceCellStatus): number => ORDER.indexOf(bucket);
 
 /** Returns a bucket's label, such as `booting`, or `healthy, outdated` for a part of another bucket. */
-export const bucketText = (bucket: CellBucket): string => {
-  const { word, partOf } = BUCKET_STYLES[bucket];
-  return partOf === undefined ? word : `${BUCKET_STYLES[partOf].word}, ${word}`;
+export const cellStatusLabel = (bucket: InstanceCellStatus): string => {
+  const { word, partOf } = CELL_STATUS_STYLES[bucket];
+  return partOf === undefined ? word : `${CELL_STATUS_STYLES[partOf].word}, ${word}`;
 };
 
 /** The buckets that are not empty, in order, with their counts. */
-export const nonEmptyBuckets = (counts: BucketCounts): readonly (readonly [CellBucket, number])[] =>
+export const nonZeroStatusCounts = (
+  counts: CellCountsByStatus,
+): readonly (readonly [InstanceCellStatus, number])[] =>
   ORDER.flatMap((bucket) => {
     const count = counts[bucket] ?? 0;
     return count === 0 ? [] : [[bucket, count] as const];
   });
 
 /** Formats counts as `3 healthy (2 outdated), 1 booting`, with the totals that `group describe` shows. */
-export const bucketCountsText = (counts: BucketCounts): string => {
-  const filled = nonEmptyBuckets(counts);
+export const formatCellStatusCounts = (counts: CellCountsByStatus): string => {
+  const filled = nonZeroStatusCounts(counts);
   const texts = ORDER.flatMap((bucket) => {
-    if (BUCKET_STYLES[bucket].partOf !== undefined) return [];
-    const parts = filled.filter(([part]) => BUCKET_STYLES[part].partOf === bucket);
+    if (CELL_STATUS_STYLES[bucket].partOf !== undefined) return [];
+    const parts = filled.filter(([part]) => CELL_STATUS_STYLES[part].partOf === bucket);
     const total = parts.reduce((sum, [, count]) => sum + count, counts[bucket] ?? 0);
-    const detail = parts.map(([part, count]) => `${count} ${BUCKET_STYLES[part].word}`).join(', ');
-    return total === 0 ? [] : `${total} ${BUCKET_STYLES[bucket].word}${detail === '' ? '' : ` (${detail})`}`;
+    const detail = parts.map(([part, count]) => `${count} ${CELL_STATUS_STYLES[part].word}`).join(', ');
+    return total === 0
+      ? []
+      : `${total} ${CELL_STATUS_STYLES[bucket].word}${detail === '' ? '' : ` (${detail})`}`;
   });
   return texts.join(', ') || 'no instances';
 };
 
 /** How many cells are in each bucket. */
-export const countBuckets = (cells: readonly CellBucket[]): BucketCounts => {
-  const counts: Partial<Record<CellBucket, number>> = {};
+export const tallyCellStatuses = (cells: readonly InstanceCellStatus[]): CellCountsByStatus => {
+  const counts: Partial<Record<InstanceCellStatus, number>> = {};
   for (const bucket of cells) counts[bucket] = (counts[bucket] ?? 0) + 1;
   return counts;
 };

@@ -1,15 +1,15 @@
-import type { CellBucket, TimelineEvent } from '../../protocol.js';
+import type { InstanceCellStatus, TimelineEvent } from '../../protocol.js';
 
 /** A time in which a member's health stayed the same. */
 export interface HealthSpan {
-  readonly bucket: CellBucket;
+  readonly bucket: InstanceCellStatus;
   readonly from: number;
   readonly until: number;
   readonly reason: string;
 }
 
 /** The bucket that a member is in after each event. */
-const BUCKET_AFTER: ReadonlyMap<string, CellBucket> = new Map([
+const BUCKET_AFTER: ReadonlyMap<string, InstanceCellStatus> = new Map([
   ['instance.launched', 'booting'],
   ['instance.started', 'booting'],
   ['instance.prepared', 'warm'],
@@ -30,7 +30,7 @@ export const healthSpans = (
   now: number,
 ): readonly HealthSpan[] => {
   const changes: Omit<HealthSpan, 'until'>[] = [];
-  let beforeDrain: CellBucket | undefined;
+  let beforeDrain: InstanceCellStatus | undefined;
   for (const { event, instance, instances, time, reason } of events) {
     if (instance !== member && !instances?.includes(member)) continue;
     const bucket = event === 'instance.kept' ? beforeDrain : BUCKET_AFTER.get(event);

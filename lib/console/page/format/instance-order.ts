@@ -1,5 +1,5 @@
 import type { InstanceCell } from '../../protocol.js';
-import { bucketSeverityOf } from './bucket.js';
+import { cellStatusSeverity } from './bucket.js';
 
 /** A cell that has an instance. */
 export type OccupiedCell = InstanceCell & { readonly instance: string };
@@ -15,7 +15,7 @@ const VALUES = {
   address: ({ privateIp }) => privateIp,
   market: marketLabelOf,
   age: ({ launchedAt }) => (launchedAt === undefined ? undefined : -launchedAt),
-  health: ({ bucket }) => -bucketSeverityOf(bucket),
+  health: ({ bucket }) => -cellStatusSeverity(bucket),
 } as const satisfies Readonly<Record<string, (cell: OccupiedCell) => string | number | undefined>>;
 
 export type InstanceSortColumn = keyof typeof VALUES;

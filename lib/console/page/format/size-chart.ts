@@ -1,4 +1,4 @@
-import type { PlannedGrowth, SizesView } from '../../protocol.js';
+import type { GroupSizeHistoryView, PlannedGrowth } from '../../protocol.js';
 
 /** The size of the SVG's view box, which is stretched to fit. */
 export const CHART_VIEW_BOX = { width: 288, height: 60 };
@@ -20,7 +20,7 @@ export interface SizeChart {
 }
 
 /** Drops the time before the group existed, which would squeeze a young group into a corner. */
-export const sizesSinceCreation = (view: SizesView): SizesView => {
+export const sizesSinceCreation = (view: GroupSizeHistoryView): GroupSizeHistoryView => {
   const first = view.sizes[0]?.at ?? view.from;
   const { needs, expected } = view;
   if (needs === undefined) return { ...view, from: first };
@@ -34,7 +34,10 @@ export const sizesSinceCreation = (view: SizesView): SizesView => {
 };
 
 /** Returns the time at the chart's right edge. The future gets a quarter of the chart, or more to show the next growth. */
-const endOf = ({ from, until, expected }: SizesView, growth: PlannedGrowth | undefined): number => {
+const endOf = (
+  { from, until, expected }: GroupSizeHistoryView,
+  growth: PlannedGrowth | undefined,
+): number => {
   if (expected === undefined) return until;
   const known = from + expected.instances.length * expected.everyMs;
   const wanted = Math.max((until - from) / 3, 1.5 * ((growth?.at ?? until) - until));
@@ -45,7 +48,7 @@ const endOf = ({ from, until, expected }: SizesView, growth: PlannedGrowth | und
  * Computes the chart's SVG paths. The scale fits the sizes and needs. Limits far above them are cut off, because they would flatten
  * the lines.
  */
-export const buildSizeChart = (view: SizesView, growth?: PlannedGrowth): SizeChart => {
+export const buildSizeChart = (view: GroupSizeHistoryView, growth?: PlannedGrowth): SizeChart => {
   const { from, until, sizes, running = [], limits, needs } = view;
   const end = endOf(view, growth);
   const expected = view.expected && {
@@ -92,7 +95,7 @@ interface Scale {
 }
 
 /** Returns the SVG path of the needed sizes, with a gap where there is no data. */
-const needPath = (needs: SizesView['needs'], { x, y, from, until }: Scale): string =>
+const needPath = (needs: GroupSizeHistoryView['needs'], { x, y, from, until }: Scale): string =>
   (needs?.instances ?? [])
     .map((need, index, all) => {
       if (need === null || needs === undefined) return '';

@@ -1,6 +1,6 @@
 import { assignCellsToSquares, type GridSquare } from '../../places.js';
-import type { CellBucket, InstanceCell } from '../../protocol.js';
-import { bucketText } from './bucket.js';
+import type { InstanceCell, InstanceCellStatus } from '../../protocol.js';
+import { cellStatusLabel } from './bucket.js';
 import { leaderLabel } from './cluster.js';
 
 export interface ZoneCells {
@@ -47,7 +47,7 @@ export const zoneFlexGrow = (inZone: number, inAll: number): number =>
 export const cellKey = ({ instance, logicalId, zone = '' }: InstanceCell, index: number): string =>
   instance ?? (logicalId === undefined ? `${zone}/${index}` : `slot ${logicalId}`);
 
-const NAMELESS: Readonly<Partial<Record<CellBucket, string>>> = {
+const NAMELESS: Readonly<Partial<Record<InstanceCellStatus, string>>> = {
   missing: 'missing instance',
   later: 'planned instance',
 };
@@ -59,7 +59,7 @@ export const cellAriaLabel = (cell: InstanceCell): string =>
     ...(cell.logicalId === undefined ? [] : [cell.logicalId]),
     ...(cell.spot ? ['Spot'] : []),
     ...(cell.leader ? [leaderLabel(cell.role)] : cell.role === undefined ? [] : [cell.role]),
-    bucketText(cell.bucket),
+    cellStatusLabel(cell.bucket),
     cell.reason,
   ].join(', ');
 
@@ -67,11 +67,11 @@ export const cellAriaLabel = (cell: InstanceCell): string =>
 export const squareAriaLabel = ({ cell, beside }: GridSquare): string =>
   beside === undefined
     ? cellAriaLabel(cell)
-    : `${cellAriaLabel(cell)}; shares its square with ${sharingInstanceText(beside)}`;
+    : `${cellAriaLabel(cell)}; shares its square with ${describeSecondInstanceInSquare(beside)}`;
 
 /** Describes the other instance of a square, such as `i-0a1b2c3d, leaving`. */
-export const sharingInstanceText = (cell: InstanceCell): string =>
-  `${cell.instance ?? 'an ordered instance'}, ${bucketText(cell.bucket)}`;
+export const describeSecondInstanceInSquare = (cell: InstanceCell): string =>
+  `${cell.instance ?? 'an ordered instance'}, ${cellStatusLabel(cell.bucket)}`;
 
 /** Returns the cell that this key names, with the cell that shares its square, if any. */
 export const findSquareByKey = (

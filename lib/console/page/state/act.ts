@@ -7,7 +7,7 @@ import {
   TOKEN_HEADER,
 } from '../../protocol.js';
 import { parseJsonEscapingBidi } from '../format/parse-visible.js';
-import { showNotification, showPendingDuring } from './notes.js';
+import { showNotification, showProgressUntilSettled } from './notes.js';
 import { serverHello } from './store.js';
 
 const TIMEOUT_SECONDS = 90;
@@ -56,11 +56,11 @@ export const showActionOutcome = (answer: ActionResponse): boolean => {
 
 /** Runs an action, and shows that it is pending and then its outcome. @returns whether it succeeded. */
 export const runActionAndReport = async (action: ConsoleAction): Promise<boolean> =>
-  showActionOutcome(await showPendingDuring(postAction(action)));
+  showActionOutcome(await showProgressUntilSettled(postAction(action)));
 
 /** Reads something for the user, who sees that it is pending, and any error. */
 export const readWithProgress = async (action: ConsoleAction): Promise<ActionResult | undefined> => {
-  const answer = await showPendingDuring(postAction(action));
+  const answer = await showProgressUntilSettled(postAction(action));
   if (answer.ok) return answer.result;
   showActionOutcome(answer);
   return undefined;

@@ -3,7 +3,7 @@ import { HEARTBEAT_MS, type StreamMessage } from '../../protocol.js';
 import { parseJsonEscapingBidi } from '../format/parse-visible.js';
 import { joinSharedStream } from './shared-stream.js';
 import { pageTime, receivedState, selectedGroupId, streamConnection } from './store.js';
-import { applyServerMessage, withoutOpenGroup } from './world.js';
+import { applyServerMessage, clearOpenGroupData } from './world.js';
 
 /** The silence after which the connection counts as lost: two missed heartbeats, and a margin for a slow network. */
 const SILENT_MS = 2 * HEARTBEAT_MS + 2_000;
@@ -15,7 +15,7 @@ export const connectToServer = (): void => {
   }, 1_000);
   effect(() => {
     const group = selectedGroupId.value;
-    receivedState.value = withoutOpenGroup(receivedState.peek());
+    receivedState.value = clearOpenGroupData(receivedState.peek());
     return listen(group);
   });
 };

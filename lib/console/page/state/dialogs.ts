@@ -28,7 +28,7 @@ export interface PromptField {
   readonly hint: string;
 }
 
-export type OpenDialog =
+export type ActiveDialogState =
   | 'help'
   /** The editor of a config. With `plansAtOnce`, it opens with the plan. */
   | { readonly editor: { readonly plansAtOnce: boolean } }
@@ -39,12 +39,12 @@ export type OpenDialog =
   | { readonly compare: { readonly group: string; readonly from: number; readonly to: number } };
 
 /** The dialog that is open; one at a time. */
-export const currentDialog = signal<OpenDialog | undefined>(undefined);
+export const currentDialog = signal<ActiveDialogState | undefined>(undefined);
 
 /** Counts the openings, so that a dialog which is opened again begins without its earlier input. */
 export const dialogOpenCount = signal(0);
 
-export const openDialog = (next: OpenDialog): void =>
+export const openDialog = (next: ActiveDialogState): void =>
   batch(() => {
     dismissFinishedNotifications();
     dialogOpenCount.value += 1;

@@ -19,7 +19,7 @@ const ANY: Subject = { key: '', base: '' };
 export const draftText = signal('');
 export const draftSubject = signal<Subject>(ANY);
 /** The stack that the document is for, if there are several. It has no default. */
-export const draftStack = signal<string | undefined>(undefined);
+export const stackSelectedForDraft = signal<string | undefined>(undefined);
 let typedTexts = new Map<string, string>();
 
 const keepTyped = (): void => {
@@ -43,7 +43,7 @@ export const openPlanDialog = (next: Subject = ANY, text?: string): void => {
 export const editSpec = async (group: string): Promise<void> => {
   const result = await readWithProgress({ kind: 'spec', group });
   if (result?.kind !== 'spec') return;
-  draftStack.value = stackOfGroup(group);
+  stackSelectedForDraft.value = stackOfGroup(group);
   openPlanDialog({ key: `group ${group}`, base: result.text, edited: true });
 };
 
@@ -63,7 +63,7 @@ export const persistDrafts = (): void => {
   const { texts = [], open }: Saved = JSON.parse(saved.read() ?? '{}');
   typedTexts = new Map(texts);
   if (open !== undefined && typedTexts.has(open.subject.key)) {
-    draftStack.value = open.stack;
+    stackSelectedForDraft.value = open.stack;
     openPlanDialog(open.subject);
   } else draftText.value = typedTexts.get(ANY.key) ?? '';
   effect(() => {
@@ -71,7 +71,7 @@ export const persistDrafts = (): void => {
     const isOpen = typeof currentDialog.value === 'object' && 'editor' in currentDialog.value;
     const now: Saved = {
       texts: [...typedTexts],
-      ...(isOpen && { open: { subject: draftSubject.value, stack: draftStack.value } }),
+      ...(isOpen && { open: { subject: draftSubject.value, stack: stackSelectedForDraft.value } }),
     };
     saved.keep(JSON.stringify(now));
   });

@@ -38,7 +38,7 @@ export const dismissFinishedNotifications = (): void => {
 };
 
 /** Shows that the work is under way, until it ends. */
-export const showPendingDuring = async <T>(work: Promise<T>): Promise<T> => {
+export const showProgressUntilSettled = async <T>(work: Promise<T>): Promise<T> => {
   dismissFinishedNotifications();
   const id = show('pending', 'Waiting for the control plane…');
   try {

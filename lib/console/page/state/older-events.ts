@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { readWithProgress } from './act.js';
 import { receivedState } from './store.js';
-import { withOlderEvents } from './world.js';
+import { prependOlderEvents } from './world.js';
 
 /** The groups whose events are fully loaded. */
 export const groupsWithAllEvents = signal<ReadonlySet<string>>(new Set());
@@ -16,6 +16,6 @@ export const loadOlderEvents = async (): Promise<void> => {
   const result = await readWithProgress({ kind: 'events', group, before });
   isAsking.value = false;
   if (result?.kind !== 'events') return;
-  receivedState.value = withOlderEvents(receivedState.peek(), group, result.events);
+  receivedState.value = prependOlderEvents(receivedState.peek(), group, result.events);
   if (result.all) groupsWithAllEvents.value = new Set([...groupsWithAllEvents.peek(), group]);
 };

@@ -1,7 +1,7 @@
 import type { ActionConsent, ConsoleAction, PlanView } from '../../protocol.js';
 import { postAction, readWithProgress, showActionOutcome } from './act.js';
 import { type ConfirmationPrompt, openConfirmation } from './dialogs.js';
-import { showNotification, showPendingDuring } from './notes.js';
+import { showNotification, showProgressUntilSettled } from './notes.js';
 
 type Confirmable = Extract<
   ConsoleAction,
@@ -36,7 +36,7 @@ const namesToType = (plans: readonly PlanView[]): string => {
  */
 export const runPlannedAction = async (action: Confirmable, running: Running): Promise<boolean> => {
   const { plans, verb, isTyped, planAgain, onDone, onCancel } = running;
-  const answer = await showPendingDuring(postAction({ ...action, basedOn: basedOnPlans(plans) }));
+  const answer = await showProgressUntilSettled(postAction({ ...action, basedOn: basedOnPlans(plans) }));
   if (!answer.ok && answer.error.isStale) {
     await planAgain();
     showNotification(

@@ -1,7 +1,7 @@
 import { currentDialog, openDialog } from './dialogs.js';
 import { openPlanDialog } from './draft.js';
 import { hashOfRoute } from './place.js';
-import { isFaultPanelShown, isLocalCloud, openCellKey, selectedGroupId, shownGroups } from './store.js';
+import { isFaultPanelShown, isLocalCloud, selectedCellKey, selectedGroupId, shownGroups } from './store.js';
 import { switchTheme } from './theme.js';
 import { toggleUtcDisplay } from './zone.js';
 
@@ -52,7 +52,7 @@ export const listenForShortcuts = (): void => {
     if (event.key === 'Escape' && currentDialog.value === undefined) {
       // The browser would empty a search field.
       if (isTyping(event.target)) event.preventDefault();
-      else openCellKey.value = undefined;
+      else selectedCellKey.value = undefined;
       return;
     }
     if (currentDialog.value !== undefined || isTyping(event.target)) return;

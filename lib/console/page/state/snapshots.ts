@@ -2,7 +2,7 @@ import { plural } from '../../../core/text/plural.js';
 import type { ActionResponse } from '../../protocol.js';
 import { postAction, showActionOutcome } from './act.js';
 import { openConfirmation } from './dialogs.js';
-import { showPendingDuring } from './notes.js';
+import { showProgressUntilSettled } from './notes.js';
 import { confirmPlannedAction } from './planned.js';
 
 const POLL_MS = 2_000;
@@ -33,7 +33,7 @@ export const confirmSnapshot = (group: string): void =>
     title: `Take a snapshot of ${group}?`,
     lines: ["Takes a snapshot of each pet's disks, which stays, and is billed, until you delete it."],
     verb: 'Take snapshot',
-    run: async () => showActionOutcome(await showPendingDuring(takeSnapshot(group))),
+    run: async () => showActionOutcome(await showProgressUntilSettled(takeSnapshot(group))),
   });
 
 export const confirmRestore = (

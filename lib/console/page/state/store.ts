@@ -43,19 +43,19 @@ export const shownGroups = computed(() =>
 );
 export const selectedGroupId = computed(() => currentRoute.value.group);
 /** The open group, once it has been received. */
-export const openGroupDetail = computed(() => {
+export const selectedGroupDetail = computed(() => {
   const { detail: told } = receivedState.value;
   return told?.id === selectedGroupId.value ? told : undefined;
 });
 /** The title of the browser's tab: the state of the open group, or of the fleet. */
 export const pageTitle = computed(() => {
   const of = selectedGroupId.value;
-  const group = of === undefined ? undefined : (openGroupDetail.value ?? groupSummaries.value?.get(of));
+  const group = of === undefined ? undefined : (selectedGroupDetail.value ?? groupSummaries.value?.get(of));
   if (group !== undefined) return `${group.id}: ${groupStatusBadge(group).word} · Holdfast`;
   if (of !== undefined || groupSummaries.value === undefined) return 'Holdfast';
   return `${fleetHeadlineOf([...groupSummaries.value.values()]).title} · Holdfast`;
 });
-export const openGroupEvents = computed(() =>
+export const selectedGroupEvents = computed(() =>
   receivedState.value.eventsOf === selectedGroupId.value ? receivedState.value.events : [],
 );
 export const activeFaults = computed(() => receivedState.value.faults);
@@ -80,7 +80,7 @@ export const isDataStale = computed(
 );
 
 /** The instance whose panel is open, by the cell's key. */
-export const openCellKey = signal<string | undefined>(undefined);
+export const selectedCellKey = signal<string | undefined>(undefined);
 /** The text of the event filter. Only events that contain it are shown. */
 export const eventFilter = signal('');
 /** The selected tab of the side panel. */

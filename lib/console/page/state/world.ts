@@ -96,7 +96,7 @@ const afterEvents = (
 };
 
 /** Prepends older events of the open group. */
-export const withOlderEvents = (
+export const prependOlderEvents = (
   world: ReceivedState,
   group: string,
   older: readonly TimelineEvent[],
@@ -127,7 +127,7 @@ const isSame = (a: InstanceCell, b: InstanceCell): boolean => {
 };
 
 /** Drops the open group's data, when another group is opened. */
-export const withoutOpenGroup = (world: ReceivedState): ReceivedState => {
+export const clearOpenGroupData = (world: ReceivedState): ReceivedState => {
   const { detail: _, unknown: __, eventsOf: ___, ...rest } = world;
   return { ...rest, events: [] };
 };

@@ -6,11 +6,15 @@ import { DIVERGED_AFTER_MS } from '../../group/group-status.js';
 import { type InstanceRecord, isLiveMember, isStoppingOrStopped, stopCause } from '../../member/instance.js';
 import { isEarlyStandIn } from '../../member/stand-in.js';
 import type { Plan } from '../../plan.js';
-import { launchCandidatesOf, launchFailureKey, runInstancesInputOf } from '../../revision/candidate.js';
-import { fallbackLimitOfConfig } from '../../revision/fallback-limit.js';
+import {
+  hashOfLaunchSettings,
+  launchPoolsInAllMarkets,
+  runInstancesInputOf,
+} from '../../revision/candidate.js';
+import { maxInstancesOfEarlierConfig } from '../../revision/fallback-limit.js';
 import { isRolloutSuspended } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
-import { holdCoversPool, poolsWithoutHold } from './holds.js';
+import { holdCoversPool, poolsNotExcluded } from './holds.js';
 import { backoffOfRevision } from './launch-backoff.js';
 import { poolsForPet } from './successors.js';
 
@@ -51,11 +55,11 @@ export const needsWithdrawnRelease = (
   );
   const canLaunch = (revision: Revision, closed = holds) =>
     [revision.pools, ...empty.map((slot) => poolsForPet(slot, revision, group.volumes ?? []))].every(
-      (pools) => poolsWithoutHold(launchCandidatesOf(revision, pools), closed, now, revision).length > 0,
+      (pools) => poolsNotExcluded(launchPoolsInAllMarkets(revision, pools), closed, now, revision).length > 0,
     );
   const isAtLimit = (revision: Revision) =>
     membersOf(revision).length >=
-    (fallbackLimitOfConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
+    (maxInstancesOfEarlierConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
   // Like a lost member, one that a user has stopped says nothing against its release.
   const left = membersOf(withdrawn).filter(
     (it) => it.everHealthy && !(isStoppingOrStopped(it.state) && stopCause(it) === 'user'),
@@ -79,13 +83,13 @@ export const needsWithdrawnRelease = (
 };
 
 /** Whether the target can be launched, but the withdrawn release cannot. A user may have deregistered its image, for example. */
-export const canLaunchOnlyTarget = (
+export const canLaunchOnlyRollbackTarget = (
   group: GroupRecord,
   { target, withdrawn }: Readonly<Record<'target' | 'withdrawn', Revision>>,
   now: Instant,
 ): boolean => {
   const canLaunch = (revision: Revision) =>
-    poolsWithoutHold(launchCandidatesOf(revision), group.noRoom, now, revision).length > 0;
+    poolsNotExcluded(launchPoolsInAllMarkets(revision), group.noRoom, now, revision).length > 0;
   return (!canLaunch(withdrawn) || haveStandInsFailed(group, withdrawn)) && canLaunch(target);
 };
 
@@ -94,7 +98,7 @@ export const canLaunchOnlyTarget = (
  * hold. With one failure, a brief outage would undo the rollback.
  */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
-  backoff?.of === launchFailureKey(revision) && backoff.failures > 1;
+  backoff?.of === hashOfLaunchSettings(revision) && backoff.failures > 1;
 
 /**
  * Whether the next empty place tries the target again: the group is full, a member shows that the target works, and it has failed only
@@ -122,7 +126,7 @@ export const shouldRetryRollbackTarget: typeof needsWithdrawnRelease = (
       : group.noRoom.some(
           (hold) =>
             hold.failure?.stage !== 'boot' &&
-            launchCandidatesOf(target).some((pool) => holdCoversPool(hold, target, pool)),
+            launchPoolsInAllMarkets(target).some((pool) => holdCoversPool(hold, target, pool)),
         );
   return mayBeOver && !needsWithdrawnRelease(group, revisions, records, plan, now);
 };

@@ -7,9 +7,9 @@ import type { Instant } from '../../base/ids.js';
 import { type ClockOrInstant, hasReached } from '../../base/plan-clock.js';
 import type { LaunchFailure, LaunchHold } from '../../group/launch-hold.js';
 import {
+  hashOfLaunchSettings,
   imageForPool,
   instanceTypeForPool,
-  launchFailureKey,
   marketForPool,
 } from '../../revision/candidate.js';
 import type { LaunchPool, Revision } from '../../spec/group-spec.js';
@@ -38,7 +38,7 @@ export const holdCoversPool = (hold: LaunchHold, revision: Revision, pool: Launc
       (subnet ?? pool.subnet) === pool.subnet &&
       (instanceType ?? pool.instanceType) === pool.instanceType &&
       (image === undefined || image === imageForPool(revision, pool)) &&
-      failure.of === launchFailureKey(revision)
+      failure.of === hashOfLaunchSettings(revision)
     );
   if (configHash !== undefined && configHash !== revision.spec.configHash) return false;
   if (!quota) return market === pool.market && subnet === pool.subnet && instanceType === pool.instanceType;
@@ -56,7 +56,7 @@ export const isHoldActive = ({ evacuated, until }: LaunchHold, now: ClockOrInsta
   evacuated === true || !hasReached(now, until);
 
 /** The holds that close any of these candidates now. The one that lasts longest comes first. */
-export const activeHoldsOnPools = (
+export const activeHoldsOfPools = (
   pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
   now: ClockOrInstant,
@@ -67,7 +67,7 @@ export const activeHoldsOnPools = (
     .sort((a, b) => b.until - a.until || (a.reason < b.reason ? -1 : 1));
 
 /** The candidates that may be tried now. */
-export const poolsWithoutHold = (
+export const poolsNotExcluded = (
   pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
   now: ClockOrInstant,
@@ -86,7 +86,7 @@ export const rememberedLaunchFailures = (
   holds.filter(
     (hold): hold is FailureHold =>
       hold.failure !== undefined &&
-      hold.failure.of === launchFailureKey(revision) &&
+      hold.failure.of === hashOfLaunchSettings(revision) &&
       !hasReached(now, forgottenAt(hold)),
   );
 
@@ -105,7 +105,7 @@ export const poolsWithFewestFailures = (
   now: ClockOrInstant,
   revision: Revision,
 ): readonly LaunchPool[] => {
-  const open = poolsWithoutHold(pools, holds, now, revision);
+  const open = poolsNotExcluded(pools, holds, now, revision);
   const failures = rememberedLaunchFailures(holds, now, revision);
   if (failures.length === 0) return open;
   const counts = open.map((pool) => poolFailureCount(failures, revision, pool));
@@ -114,7 +114,7 @@ export const poolsWithFewestFailures = (
 };
 
 /** The refusal of a revision that is being retried because it may be transient. */
-export const transientRefusal = (
+export const findTransientLaunchRefusal = (
   holds: readonly LaunchHold[],
   now: ClockOrInstant,
   revision: Revision,
@@ -123,7 +123,7 @@ export const transientRefusal = (
     (hold): hold is FailureHold =>
       hold.failure?.stage === 'launch' &&
       hold.failure.count === 0 &&
-      hold.failure.of === launchFailureKey(revision) &&
+      hold.failure.of === hashOfLaunchSettings(revision) &&
       !hasReached(now, refusalRetriedUntil(hold.failure)),
   );
 
@@ -194,7 +194,7 @@ export const holdsAfterSuccess = (
 ): readonly LaunchHold[] => {
   const earlier = holds.filter(
     ({ failure }) =>
-      failure?.stage === stage && failure.at < launchedAt && failure.of === launchFailureKey(revision),
+      failure?.stage === stage && failure.at < launchedAt && failure.of === hashOfLaunchSettings(revision),
   );
   const wasWidespread = stage === 'boot' && earlier.filter(({ subnet }) => subnet !== undefined).length > 1;
   return wasWidespread || earlier.some((hold) => holdCoversPool(hold, revision, pool))

@@ -4,7 +4,7 @@ import type { Observation } from '../../group/observation.js';
 import { type InstanceDescription, type InstanceRecord, providerNameOf } from '../../member/instance.js';
 import { isNeverListed } from '../../member/standing.js';
 import { truncatedListText } from '../../text/first-of.js';
-import { operatorBlocker, type WorkBlocker } from '../../wait.js';
+import { blockerNeedingOperator, type WorkBlocker } from '../../wait.js';
 
 /**
  * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run
@@ -46,7 +46,7 @@ const whyBlockedBriefly = (observed: Observation): string =>
     ? 'a member has a duplicate'
     : 'an earlier instance has never been listed';
 
-export const launchesBlocker = (observed: Observation): WorkBlocker =>
-  operatorBlocker('unlisted', whyBlockedBriefly(observed), {
+export const blockerOfAllLaunches = (observed: Observation): WorkBlocker =>
+  blockerNeedingOperator('unlisted', whyBlockedBriefly(observed), {
     kind: duplicateInstancesIn(observed).length > 0 ? 'duplicate-instance' : 'instance-missing',
   });

@@ -12,7 +12,7 @@ import type { LaunchPool, Revision } from '../../spec/group-spec.js';
 import { architectureOf } from '../../spec/instance-types.js';
 
 /** The resource that EC2 has refused for a launch into this pool, and the key of the document that names it. */
-export const refusalCause = (
+export const launchRefusalCause = (
   { subject, class: known }: LaunchRefusalDetails,
   revision: Revision,
   pool: LaunchPool,

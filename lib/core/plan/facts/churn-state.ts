@@ -1,5 +1,5 @@
 import type { Instant } from '../../base/ids.js';
-import type { ChurnMemory } from '../../group/group-status.js';
+import type { ChurnHistory } from '../../group/group-status.js';
 import type { InstanceRecord } from '../../member/instance.js';
 
 /** A terminated instance that failed or was terminated soon after its launch. */
@@ -12,7 +12,7 @@ export interface EarlyTermination {
 }
 
 export interface ChurnState {
-  readonly stored: ChurnMemory;
+  readonly stored: ChurnHistory;
   /** The early terminations of a group that is churning, the latest last; otherwise empty. */
   readonly ends: readonly EarlyTermination[];
 }

@@ -1,7 +1,7 @@
 import { type ClockOrInstant, hasReached } from '../../base/plan-clock.js';
 import type { ClassifiedMember } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
-import { holdsPlaceInGroup, runningSince, wasStartedAgain } from '../../member/standing.js';
+import { countsTowardsGroupSize, runningSince, wasStartedAgain } from '../../member/standing.js';
 
 /** A silent member counts as failed after this time. One lost command makes a member unknown, so two more sweeps have to confirm it. */
 const SILENT_MS = 120_000;
@@ -38,7 +38,7 @@ export const findFailingZone = (
     (entry) => (isFailingUnexplained(entry) && didHealthCheckRun(entry)) || wasRepaired(entry),
   );
   if (suspects.length < 2) return undefined;
-  const live = suspects.filter(holdsPlaceInGroup);
+  const live = suspects.filter(countsTowardsGroupSize);
   const zone = (live[0] ?? suspects.at(-1))?.member.zone;
   const isThere = ({ member }: ClassifiedMember) => member.zone === zone;
   if (zone === undefined || !live.every(isThere)) return undefined;
@@ -54,7 +54,7 @@ export const findFailingZone = (
     (entry) =>
       isThere(entry) &&
       hasPeer(entry, peers, zone === known) &&
-      (holdsPlaceInGroup(entry) || lastBoot < entry.member.healthSince),
+      (countsTowardsGroupSize(entry) || lastBoot < entry.member.healthSince),
   );
   if (candidates.length < 2) return undefined;
   const failed = candidates.filter((entry) => countsAsZoneFailure(entry, now));

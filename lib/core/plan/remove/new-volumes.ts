@@ -1,13 +1,13 @@
 import type { ClassifiedMember } from '../../member/classify.js';
 import { isRolloutSuspended } from '../../rollout.js';
-import { openRestoreOf } from '../../volumes/pet-restore.js';
-import { seedLogicalId } from '../../volumes/restore.js';
-import { deferredBlocker, type WorkBlocker } from '../../wait.js';
+import { restoreInProgressOf } from '../../volumes/pet-restore.js';
+import { petThatStartsFromSnapshot } from '../../volumes/restore.js';
+import { temporaryBlocker, type WorkBlocker } from '../../wait.js';
 import { checkPetVolumes } from '../capacity/disks-for-slot.js';
 import type { PlanSituation } from '../facts/situation.js';
 
 export const asNewVolumeBlocker = ({ why, ends, problem, cause }: WorkBlocker): WorkBlocker =>
-  deferredBlocker('new-volume', why, {
+  temporaryBlocker('new-volume', why, {
     until: ends.at,
     ...(problem && { problem }),
     ...(cause && { cause }),
@@ -25,12 +25,12 @@ export const newVolumesBlocker = (
   // The successor comes from another revision while the rollout is held, and an evacuation is urgent.
   if (isRolloutSuspended(roll?.rollout) || zones.leaving.has(member.id)) return undefined;
   // The volumes that a restore brings are not on record until the pet is gone.
-  if (openRestoreOf(group, slot)) return undefined;
+  if (restoreInProgressOf(group, slot)) return undefined;
   // A seed founds a cluster, so none is created while a member may still lead.
-  if (seedLogicalId(group, revision) !== undefined) return undefined;
+  if (petThatStartsFromSnapshot(group, revision) !== undefined) return undefined;
   const disks = checkPetVolumes(situation, slot, revision);
   if (disks.kind === 'deferred') return asNewVolumeBlocker(disks);
   return disks.kind === 'ready' && disks.missing.length > 0
-    ? deferredBlocker('new-volume', 'its new volumes are created first')
+    ? temporaryBlocker('new-volume', 'its new volumes are created first')
     : undefined;
 };

@@ -1,13 +1,13 @@
 /** The cause and the guards that concern a pet's data (docs/internals/protocol/snapshots.md). */
 
 import type { ClassifiedMember } from '../../member/classify.js';
-import { openRestoreOf } from '../../volumes/pet-restore.js';
+import { restoreInProgressOf } from '../../volumes/pet-restore.js';
 import { SNAPSHOT_FRESH_MS } from '../../volumes/snapshot-schedule.js';
-import { deferredBlocker, type WorkBlocker } from '../../wait.js';
+import { temporaryBlocker, type WorkBlocker } from '../../wait.js';
 import type { PlanSituation } from '../facts/situation.js';
 
 export const isDueForRestore = ({ group }: PlanSituation, { member }: ClassifiedMember): boolean =>
-  openRestoreOf(group, member.logicalId)?.isReady === true;
+  restoreInProgressOf(group, member.logicalId)?.isReady === true;
 
 /**
  * Blocks a pet's termination while its restore is open. A restore that fails leaves the pet untouched, and one that works replaces
@@ -17,7 +17,7 @@ export const openRestoreBlocker = (
   { group }: PlanSituation,
   { member }: ClassifiedMember,
 ): WorkBlocker | undefined =>
-  openRestoreOf(group, member.logicalId) && deferredBlocker('restore', 'its restore comes first');
+  restoreInProgressOf(group, member.logicalId) && temporaryBlocker('restore', 'its restore comes first');
 
 /**
  * Blocks a termination that deletes a disk until a snapshot set has completed. AWS does not promise that a pending snapshot
@@ -43,7 +43,7 @@ export const pendingSnapshotBlocker = (
   const [oldest] = pending;
   // A set of a disk in a failed zone may stay pending for as long as the zone fails.
   const isOutage = service === 'no' && oldest !== undefined && now.reached(oldest.at + SNAPSHOT_FRESH_MS);
-  if (failure === undefined && !isOutage) return deferredBlocker('snapshot', why);
+  if (failure === undefined && !isOutage) return temporaryBlocker('snapshot', why);
   const failed = failure === undefined ? '' : `; the last one failed: ${failure}`;
   const wayOut =
     service === 'no'
@@ -54,7 +54,7 @@ export const pendingSnapshotBlocker = (
     instances: member.id,
     ...(isDenied && { calls: 'ec2:CreateSnapshots' }),
   } as const;
-  return deferredBlocker(
+  return temporaryBlocker(
     'snapshot',
     `${why}${failed}${wayOut}`,
     failure !== undefined && isTransient && !isOutage ? {} : { problem: 'action refused', cause },

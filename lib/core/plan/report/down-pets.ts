@@ -4,7 +4,7 @@ import type { LogicalId } from '../../base/ids.js';
 import { DIVERGED_AFTER_MS, type DownPet, type ServiceShortfall } from '../../group/group-status.js';
 import type { ClassifiedMember } from '../../member/classify.js';
 import { wasEverHealthy } from '../../member/instance.js';
-import { holdsPlaceInGroup, isStoppedOrStandby } from '../../member/standing.js';
+import { countsTowardsGroupSize, isStoppedOrStandby } from '../../member/standing.js';
 import type { Problem } from '../../problem/problem.js';
 import { rollbackTarget } from '../../revision/rollback-target.js';
 import { isRolloutRunning } from '../../rollout.js';
@@ -35,7 +35,7 @@ export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
   if (down.length === 0) return [];
   const served = placesOf(({ member }) => wasEverHealthy(member));
   // A rollout's budget does not excuse a failed member that is still in its place.
-  const unreplaced = placesOf((it) => holdsPlaceInGroup(it) && it.member.everHealthy && !it.proving);
+  const unreplaced = placesOf((it) => countsTowardsGroupSize(it) && it.member.everHealthy && !it.proving);
   const stored = new Map(group.status.downPets?.map((pet) => [pet.name, pet]));
   return down
     .flatMap(
@@ -80,7 +80,7 @@ const maxPetDownMs = ({ spec: { updating, hooks }, revision }: PlanSituation): n
 };
 
 /** Marks the shortfall as overdue if a pet is. No budget excuses an overdue pet. */
-export const shortfallWithDownPets = (
+export const markShortfallOverdueForPets = (
   shortfall: ServiceShortfall | undefined,
   pets: readonly DownPet[],
 ): ServiceShortfall | undefined => {
@@ -107,7 +107,9 @@ export const petDownProblem = (situation: PlanSituation): Problem | undefined =>
   const pets = findDownPets(situation);
   const pet = pets.find(({ rolloutAt }) => rolloutAt !== undefined);
   if (pet?.rolloutAt === undefined || !now.reached(pet.since + DIVERGED_AFTER_MS)) return undefined;
-  const successor = members.find((it) => it.member.logicalId === pet.name && holdsPlaceInGroup(it))?.member;
+  const successor = members.find(
+    (it) => it.member.logicalId === pet.name && countsTowardsGroupSize(it),
+  )?.member;
   const state =
     successor === undefined
       ? 'it has no successor yet'

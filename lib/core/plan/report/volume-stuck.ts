@@ -8,7 +8,7 @@ import {
   volumeWaitReason,
 } from '../../member/instance.js';
 
-import { holdsPlaceInGroup } from '../../member/standing.js';
+import { countsTowardsGroupSize } from '../../member/standing.js';
 import type { Cause } from '../../problem/cause.js';
 import { findingByName } from '../../problem/lasting-problems.js';
 import type { Problem } from '../../problem/problem.js';
@@ -19,9 +19,9 @@ import type { PlanSituation } from '../facts/situation.js';
 const MAX_NAMED_VOLUMES = 5;
 
 /** Returns the problem of new members that have been running without their volumes for longer than any read lags. */
-export const volumeStuckProblem = (situation: PlanSituation): Problem | undefined => {
+export const stuckVolumeProblem = (situation: PlanSituation): Problem | undefined => {
   const waiting = situation.members
-    .filter((entry) => holdsPlaceInGroup(entry) && volumeWaitReason(entry.member) !== undefined)
+    .filter((entry) => countsTowardsGroupSize(entry) && volumeWaitReason(entry.member) !== undefined)
     .map(({ member }) => ({ member, volumes: awaitedBy(situation, member) }))
     .filter(({ member, volumes }) => volumes.length > 0 && isDue(situation, member))
     .sort((one, other) => (one.member.id < other.member.id ? -1 : 1));

@@ -1,9 +1,9 @@
-import type { LoneMemberReplacement } from '../../cluster/lone-member.js';
-import type { SetAsideData } from '../../cluster/old-data.js';
-import type { NoFacts, OldCopyFacts, OutageFacts } from './shared-facts.js';
+import type { OnlyMemberReplacementMethod } from '../../cluster/lone-member.js';
+import type { OldNodeData } from '../../cluster/old-data.js';
+import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
 /** The facts that each cause of a lost quorum may have. */
-export type QuorumLossFacts = OldCopyFacts & OutageFacts;
+export type QuorumLossDetails = OldDataCopyDetails & OutageDetails;
 
 interface StoppedMembersFacts {
   /** The stopped members, separated by spaces. */
@@ -34,13 +34,13 @@ interface DiskSpaceFacts extends FailingDiskFacts {
   /** The key that makes the disk larger; absent if a larger size would have no effect now. */
   readonly key?: string;
   /** The data that the node has set aside on this disk. */
-  readonly oldData?: SetAsideData;
+  readonly oldData?: OldNodeData;
 }
 
 /** The causes that concern a cluster's quorum, member list, certificates, backups or disks, each with its facts. */
-export interface ClusterCauseFacts {
+export interface ClusterCauseDetails {
   /** The quorum is lost, and a majority of the members may still run. */
-  'quorum-lost': QuorumLossFacts &
+  'quorum-lost': QuorumLossDetails &
     ServerUnitFacts & {
       /** The number of members that still run; absent if the cause is that of a blocked termination. */
       readonly count?: number;
@@ -51,23 +51,23 @@ export interface ClusterCauseFacts {
       /** The members that did not answer their check, in words. */
       readonly unreached?: string;
     };
-  'majority-stopped': QuorumLossFacts & StoppedMembersFacts;
+  'majority-stopped': QuorumLossDetails & StoppedMembersFacts;
   /** A majority is terminated, and the successors get their volumes. */
-  'majority-returning': QuorumLossFacts & {
+  'majority-returning': QuorumLossDetails & {
     /** The number of members that still run; absent if no server runs, so that none can recover the cluster. */
     readonly count?: number;
   };
-  'majority-terminated': QuorumLossFacts & {
+  'majority-terminated': QuorumLossDetails & {
     /** The number of members that still run. */
     readonly count: number;
   };
-  'all-terminated': QuorumLossFacts & {
+  'all-terminated': QuorumLossDetails & {
     /** The URL of the newest backup, if there is one. */
     readonly resource?: string;
   };
-  'cluster-stopped': OutageFacts & StoppedMembersFacts;
+  'cluster-stopped': OutageDetails & StoppedMembersFacts;
   /** No server gives a member list. With both `unreached` and `instances`, a successor in a rollback is silent. */
-  'servers-down': OutageFacts &
+  'servers-down': OutageDetails &
     ServerUnitFacts & {
       /** The members whose nodes do not answer, in words. */
       readonly unreached?: string;
@@ -82,14 +82,14 @@ export interface ClusterCauseFacts {
     readonly instances?: string;
   };
   /** The volumes have the marks of an attempt that formed no cluster, so no member founds one. */
-  'never-founded': OutageFacts & {
+  'never-founded': OutageDetails & {
     /** The name of the volume with the marks. */
     readonly resource: string;
     /** The key of the command that lists the members, if it is the user's. */
     readonly key?: string;
   };
   /** The members of a cluster that has never worked turn themselves off, on volumes that they may not format. */
-  'never-formatted': OutageFacts & {
+  'never-formatted': OutageDetails & {
     /** The names of these volumes, quoted and separated by commas. */
     readonly resource: string;
     /** The last instance that has turned itself off; absent while no check confirms the outage. */
@@ -106,13 +106,13 @@ export interface ClusterCauseFacts {
   'parameters-lost': ClusterIdentityFacts;
   /** The parameter is right again, but the member list comes from a cluster that was founded meanwhile. */
   'second-cluster': ClusterIdentityFacts;
-  'quorum-too-small': NoFacts;
+  'quorum-too-small': NoCauseDetails;
   'last-copy': {
     /** How the member can be replaced without a loss. */
-    readonly way: LoneMemberReplacement;
+    readonly way: OnlyMemberReplacementMethod;
   };
   /** A group's only voter gives no member list, and the cluster's other groups show no copy of its data. */
-  'peers-unhealthy': NoFacts;
+  'peers-unhealthy': NoCauseDetails;
   'member-not-removed': {
     /** The names of the former members in the member list, separated by spaces. */
     readonly resource: string;
@@ -146,7 +146,7 @@ export interface ClusterCauseFacts {
     /** The certificate's file, if kubeadm or Patroni uses it. */
     readonly resource?: string;
   };
-  'backup-failing': NoFacts;
+  'backup-failing': NoCauseDetails;
   'disk-full': DiskSpaceFacts & {
     /** The same instance, if it is a pet whose repair waits for a larger volume. */
     readonly instances?: string;

@@ -1,13 +1,13 @@
 import type { Instant } from '../../base/ids.js';
-import type { QuorumLossFacts } from './cluster-facts.js';
-import type { NoFacts, OldCopyFacts, OutageFacts } from './shared-facts.js';
+import type { QuorumLossDetails } from './cluster-facts.js';
+import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
 /** The causes that concern the data on members' disks, each with its facts. */
-export interface DataCauseFacts {
+export interface DataCauseDetails {
   /** A member waits with stale data. With `retryAt`, it starts at that time. */
-  'stale-data': OldCopyFacts & OutageFacts;
+  'stale-data': OldDataCopyDetails & OutageDetails;
   /** The quorum is lost, and every member with data has answered that its data is old. */
-  'only-old-data': QuorumLossFacts & Required<Pick<OldCopyFacts, 'survivor'>>;
+  'only-old-data': QuorumLossDetails & Required<Pick<OldDataCopyDetails, 'survivor'>>;
   'cannot-catch-up': {
     /** The replica's address, which is its name in Patroni. */
     readonly resource: string;
@@ -29,7 +29,7 @@ export interface DataCauseFacts {
     readonly instances: string;
   };
   /** Only the leader has current data. */
-  'one-copy': NoFacts;
+  'one-copy': NoCauseDetails;
   'snapshot-failing': {
     /** The member whose termination waits for the snapshot; absent if a scheduled snapshot is late. */
     readonly instances?: string;
@@ -43,5 +43,5 @@ export interface DataCauseFacts {
     /** When the alarm ends. */
     readonly retryAt: Instant;
   };
-  'pet-replaced': NoFacts;
+  'pet-replaced': NoCauseDetails;
 }

@@ -1,8 +1,8 @@
-import type { NoFacts } from './shared-facts.js';
-import type { StuckObstacle } from './stuck-facts.js';
+import type { NoCauseDetails } from './shared-facts.js';
+import type { StuckRolloutObstacle } from './stuck-facts.js';
 
 /** The facts of a rollout that has failed. */
-export interface FailedRolloutFacts {
+export interface FailedRolloutDetails {
   /** The image of the failed revision, so that groups that fail on one image share an entry of `status`. */
   readonly resource?: string;
   /** The old member whose SSM agent has failed its drain. */
@@ -17,29 +17,29 @@ interface LoadSourceFacts {
 }
 
 /** The causes that concern a whole group, its rollout, its scaling or the control plane, each with its facts. */
-export interface GroupCauseFacts {
-  frozen: NoFacts;
-  'fleet-frozen': NoFacts;
-  'observe-only': NoFacts;
+export interface GroupCauseDetails {
+  frozen: NoCauseDetails;
+  'fleet-frozen': NoCauseDetails;
+  'observe-only': NoCauseDetails;
   /** The override ends at `retryAt`. */
-  'breaker-overridden': NoFacts;
-  'rollout-failed': FailedRolloutFacts & {
+  'breaker-overridden': NoCauseDetails;
+  'rollout-failed': FailedRolloutDetails & {
     /** The failed rollout is a rollback, and has verified an instance of its target. */
     readonly targetWorks?: true;
   };
   /** Without an obstacle, the rollout lacks only an execution of its state machine. */
-  'rollout-stuck': StuckObstacle | { readonly stuckOn?: undefined };
-  'rollout-stopped': NoFacts;
+  'rollout-stuck': StuckRolloutObstacle | { readonly stuckOn?: undefined };
+  'rollout-stopped': NoCauseDetails;
   /** A running rollout has kept a pet out of service for ten minutes. */
-  'pet-down': NoFacts;
-  'rollout-without-capacity': NoFacts;
-  'awaiting-approval': NoFacts;
-  'rolled-back': FailedRolloutFacts & {
+  'pet-down': NoCauseDetails;
+  'rollout-without-capacity': NoCauseDetails;
+  'awaiting-approval': NoCauseDetails;
+  'rolled-back': FailedRolloutDetails & {
     /** The size of the restored revision, if the rollback has kept another one. */
     readonly count?: number;
   };
-  'start-denied': NoFacts;
-  'tags-refused': NoFacts;
+  'start-denied': NoCauseDetails;
+  'tags-refused': NoCauseDetails;
   'volume-change-refused': {
     /** The volume. */
     readonly resource: string;
@@ -48,27 +48,27 @@ export interface GroupCauseFacts {
   };
   'load-unknown': LoadSourceFacts;
   'period-too-long': LoadSourceFacts;
-  'rules-without-data': NoFacts;
+  'rules-without-data': NoCauseDetails;
   'at-maximum': {
     /** The size that the load needs. */
     readonly count: number;
     /** The key that sets the maximum in force. */
     readonly key: string;
   };
-  'differs-from-file': NoFacts;
-  'differs-from-stack': NoFacts;
+  'differs-from-file': NoCauseDetails;
+  'differs-from-stack': NoCauseDetails;
   'destroy-skipped': {
     /** `Protect`, if it is set. */
     readonly key?: string;
   };
-  'unwatch-skipped': NoFacts;
-  'not-observed': NoFacts;
-  'ec2-unavailable': NoFacts;
+  'unwatch-skipped': NoCauseDetails;
+  'not-observed': NoCauseDetails;
+  'ec2-unavailable': NoCauseDetails;
   /** EC2 refuses the sweep's read. */
-  'read-refused': NoFacts;
+  'read-refused': NoCauseDetails;
   'plugin-failing': {
     /** The name of the instance plugin, if the status has it. */
     readonly resource?: string;
   };
-  unknown: NoFacts;
+  unknown: NoCauseDetails;
 }

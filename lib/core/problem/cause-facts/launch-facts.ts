@@ -1,8 +1,8 @@
-import type { TargetCheckAnswer } from '../../member/instance.js';
-import type { NoFacts, OldCopyFacts, OutageFacts } from './shared-facts.js';
+import type { TargetGroupCheckResponse } from '../../member/instance.js';
+import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
 /** Whether a further subnet would help a launch, and how to declare it. */
-export interface PlacementFacts {
+export interface SubnetAdviceDetails {
   /** The address, network interface or volume that binds the waiting pet to its zone. */
   readonly boundBy?: string;
   /** The key that the document must lose when it gets `Subnets`. */
@@ -10,7 +10,7 @@ export interface PlacementFacts {
 }
 
 /** The facts of a launch that finds no place. A single refusal with the same reason has none. */
-export interface ShortageFacts extends PlacementFacts {
+export interface CapacityShortageDetails extends SubnetAdviceDetails {
   /** The instance types that cannot be launched, separated by commas. */
   readonly resource?: string;
   /** The key that declares several instance types; absent if the document has only one. */
@@ -29,22 +29,22 @@ interface FailedBootFacts {
   /** The image, instance type or subnet that launches avoid, if the revision has others. */
   readonly resource?: string;
   /** The answer to a target group's health check, if the instances fail only because of it. */
-  readonly targetAnswer?: TargetCheckAnswer;
+  readonly targetAnswer?: TargetGroupCheckResponse;
 }
 
 /** The causes that keep an instance from being launched or from entering service, each with its facts. `LaunchRefusalClass` explains some. */
-export interface LaunchCauseFacts {
-  'no-capacity': ShortageFacts;
-  'quota-full': ShortageFacts;
-  'resource-quota-full': ShortageFacts & OutageFacts;
-  'reservation-unusable': ShortageFacts;
-  'host-full': ShortageFacts;
-  'subnet-full': ShortageFacts;
-  'spot-price-too-low': ShortageFacts;
-  'type-not-offered': ShortageFacts;
-  'launch-denied': ShortageFacts;
-  'account-restricted': ShortageFacts;
-  'zone-evacuated': PlacementFacts & {
+export interface LaunchCauseDetails {
+  'no-capacity': CapacityShortageDetails;
+  'quota-full': CapacityShortageDetails;
+  'resource-quota-full': CapacityShortageDetails & OutageDetails;
+  'reservation-unusable': CapacityShortageDetails;
+  'host-full': CapacityShortageDetails;
+  'subnet-full': CapacityShortageDetails;
+  'spot-price-too-low': CapacityShortageDetails;
+  'type-not-offered': CapacityShortageDetails;
+  'launch-denied': CapacityShortageDetails;
+  'account-restricted': CapacityShortageDetails;
+  'zone-evacuated': SubnetAdviceDetails & {
     /** The evacuated zone; absent if the evacuation has just ended. */
     readonly resource?: string;
   };
@@ -52,7 +52,7 @@ export interface LaunchCauseFacts {
   /** The image is gone, and the document names it by an alias that may resolve to another one by now. */
   'alias-outdated': RefusedValueFacts;
   /** `Refresh` cannot resolve or launch the new image. */
-  'refresh-failing': NoFacts;
+  'refresh-failing': NoCauseDetails;
   /** A subnet, key pair, instance profile, security group or launch template does not exist. */
   'resource-missing': RefusedValueFacts;
   /** The pinned version of a launch template cannot be launched, and the document resolves to another one by now. */
@@ -62,7 +62,7 @@ export interface LaunchCauseFacts {
     readonly key?: string;
   };
   /** An attachment of a pet's volume is refused, or does not finish. Only a member that still waits has `since`. */
-  'volume-stuck': OutageFacts & {
+  'volume-stuck': OutageDetails & {
     /** The volumes that the member waits for, separated by commas; absent until the next read after a refusal. */
     readonly resource?: string;
     /** The volumes that only a forced detach frees, separated by spaces. */
@@ -73,7 +73,7 @@ export interface LaunchCauseFacts {
   /** EC2 has refused a launch or a volume for another reason. Its error may name no part of the document. */
   'launch-refused': Partial<RefusedValueFacts>;
   'never-healthy': FailedBootFacts &
-    OutageFacts & {
+    OutageDetails & {
       /** `Repair.Grace`; absent in the planner's cause, which the pass completes. */
       readonly graceSeconds?: number;
       /** The revision has had a healthy instance, so the fault is probably outside it. */
@@ -83,8 +83,8 @@ export interface LaunchCauseFacts {
       /** The key that enlarges a volume which may be full. A pet without a health check reports no disks. */
       readonly sizeKey?: string;
     };
-  'hook-failing': NoFacts;
-  throttled: NoFacts;
+  'hook-failing': NoCauseDetails;
+  throttled: NoCauseDetails;
   'address-in-use': {
     /** The group whose member has the address; absent if no group has it. */
     readonly resource?: string;
@@ -96,7 +96,7 @@ export interface LaunchCauseFacts {
     /** The pet's logical ID. */
     readonly resource: string;
   };
-  'volume-lost': OldCopyFacts & {
+  'volume-lost': OldDataCopyDetails & {
     /** The volume that is not found, or is in error. */
     readonly resource: string;
     /** The snapshot from which the volume is created again after `volume forget`. */

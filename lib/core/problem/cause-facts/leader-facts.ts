@@ -1,9 +1,9 @@
-import type { QuorumLossFacts } from './cluster-facts.js';
-import type { NoFacts } from './shared-facts.js';
+import type { QuorumLossDetails } from './cluster-facts.js';
+import type { NoCauseDetails } from './shared-facts.js';
 
 /** The causes that concern a cluster with a leader and replicas, each with its facts. */
-export interface LeaderCauseFacts {
-  'no-leader': QuorumLossFacts & {
+export interface LeaderCauseDetails {
+  'no-leader': QuorumLossDetails & {
     /** The stopped members with current data, separated by spaces. */
     readonly instances?: string;
     /** A member that keeps current data on volumes, the last leader if possible. A new instance may bring its server back. */
@@ -20,7 +20,7 @@ export interface LeaderCauseFacts {
     /** Set if Holdfast would refuse to terminate one of them, because its successor would not get its data. */
     readonly offers?: 'nothing';
   };
-  'failover-paused': NoFacts;
+  'failover-paused': NoCauseDetails;
   'etcd-unreachable': {
     /** The name of the etcd cluster. */
     readonly resource: string;
@@ -32,8 +32,8 @@ export interface LeaderCauseFacts {
     /** The members with a pending restart, separated by spaces. */
     readonly instances?: string;
   };
-  copying: NoFacts;
-  'copy-slow': NoFacts;
+  copying: NoCauseDetails;
+  'copy-slow': NoCauseDetails;
   'no-healthy-target': {
     /** The ARN of the target group. */
     readonly resource: string;

@@ -1,14 +1,14 @@
 import type { Instant } from '../../base/ids.js';
-import type { TargetCheckAnswer } from '../../member/instance.js';
-import type { NoFacts, OutageFacts } from './shared-facts.js';
+import type { TargetGroupCheckResponse } from '../../member/instance.js';
+import type { NoCauseDetails, OutageDetails } from './shared-facts.js';
 
 /** The facts of members that fail together. */
-export interface SharedFailureFacts {
+export interface SharedFailureDetails {
   /** The answer to a target group's health check, if all these members fail only because of it. */
-  readonly targetAnswer?: TargetCheckAnswer;
+  readonly targetAnswer?: TargetGroupCheckResponse;
 }
 
-interface TargetGroupFacts extends OutageFacts {
+interface TargetGroupFacts extends OutageDetails {
   /** The ARN of the target group. */
   readonly resource: string;
 }
@@ -20,10 +20,10 @@ interface ScheduledEventFacts {
 }
 
 /** The causes that concern the health, placement or termination of members, each with its facts. */
-export interface MemberCauseFacts {
-  'members-failing': SharedFailureFacts & OutageFacts;
+export interface MemberCauseDetails {
+  'members-failing': SharedFailureDetails & OutageDetails;
   /** The breaker is open. With `retryAt`, stand-ins work, and the next repair passes the breaker at that time. */
-  'many-failures': SharedFailureFacts;
+  'many-failures': SharedFailureDetails;
   /** With `since`, the breaker has been open since that time. */
   'zone-failing': {
     /** The zone. */
@@ -38,20 +38,20 @@ export interface MemberCauseFacts {
     readonly retryAt: Instant;
   };
   /** With `retryAt`, `Repair.Rebalance` is set, and the next move waits until that time. */
-  'one-zone': NoFacts;
+  'one-zone': NoCauseDetails;
   /** The drain of a move between zones has failed. */
-  'move-refused': NoFacts;
+  'move-refused': NoCauseDetails;
   /** Spot instances are reclaimed again and again before they are healthy. */
   'spot-reclaimed': {
     /** The key that allows more on-demand instances; absent if the document has no `Spot`. */
     readonly key?: string;
   };
   /** Young instances keep failing. */
-  'failing-young': NoFacts;
+  'failing-young': NoCauseDetails;
   /** Young instances keep being terminated outside Holdfast. */
-  'terminated-young': NoFacts;
+  'terminated-young': NoCauseDetails;
   /** Young instances keep being replaced although they work. */
-  'replaced-young': NoFacts;
+  'replaced-young': NoCauseDetails;
   'member-flapping': {
     /** Set if the cluster cannot lose the member, so that no step terminates it. */
     readonly offers?: 'nothing';
@@ -60,8 +60,8 @@ export interface MemberCauseFacts {
     /** The key that raises the size, if the members share a load. */
     readonly key?: string;
   };
-  'repair-disabled': NoFacts;
-  'health-unknown': OutageFacts & {
+  'repair-disabled': NoCauseDetails;
+  'health-unknown': OutageDetails & {
     /** The step instead of terminating the member, if that would not work or not be safe. */
     readonly offers?: 'report' | 'call' | 'nothing';
     /** The instances that did not answer their check, in words. Only they can have a fault of the agent, the role or the network. */
@@ -70,8 +70,8 @@ export interface MemberCauseFacts {
     readonly agent?: string;
   };
   /** Workers are checked through their managers, which give no member list. */
-  'managers-unavailable': NoFacts;
-  'check-never-passed': NoFacts;
+  'managers-unavailable': NoCauseDetails;
+  'check-never-passed': NoCauseDetails;
   'target-group-missing': TargetGroupFacts;
   /** No load balancer sends the target group traffic, or none in the member's zone. */
   'target-group-unused': TargetGroupFacts & {
@@ -83,12 +83,12 @@ export interface MemberCauseFacts {
   /** A target group cannot be read, refuses a registration, or runs no health checks. */
   'target-group-failing': TargetGroupFacts;
   'deregistration-refused': Pick<TargetGroupFacts, 'resource'>;
-  'drain-refused': NoFacts;
+  'drain-refused': NoCauseDetails;
   'instance-hanging': {
     /** The logical ID that gets no new instance meanwhile, if there is one. */
     readonly resource?: string;
   };
-  'instance-stopped': NoFacts;
+  'instance-stopped': NoCauseDetails;
   'retirement-scheduled': ScheduledEventFacts & {
     /** `Lifetime`, if Holdfast replaces these members by itself. */
     readonly key?: string;
@@ -117,6 +117,6 @@ export interface MemberCauseFacts {
     /** The instance. */
     readonly resource: string;
   };
-  'instance-missing': NoFacts;
-  'duplicate-instance': NoFacts;
+  'instance-missing': NoCauseDetails;
+  'duplicate-instance': NoCauseDetails;
 }

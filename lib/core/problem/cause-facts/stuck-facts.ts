@@ -1,4 +1,4 @@
-import type { NoFacts } from './shared-facts.js';
+import type { NoCauseDetails } from './shared-facts.js';
 
 interface AlarmFacts {
   /** The name of the alarm. */
@@ -17,18 +17,18 @@ interface FailedInstanceFacts {
 }
 
 /** The obstacles of a stuck rollout, each with its facts. */
-export interface StuckFacts {
+export interface DetailsByRolloutObstacle {
   'alarm-missing': AlarmFacts;
   'alarm-without-data': AlarmFacts;
   'alarm-firing': AlarmFacts;
-  'alarms-unreadable': NoFacts;
+  'alarms-unreadable': NoCauseDetails;
   /** The commands of a drain do not start, because of the node's clock. */
   clock: HeldMemberFacts;
   /** The commands of a drain do not start, because of the node's SSM agent. */
   agent: FailedInstanceFacts;
   drain: FailedInstanceFacts;
   hook: HeldMemberFacts;
-  quorum: NoFacts;
+  quorum: NoCauseDetails;
   protection: HeldMemberFacts;
   evacuation: {
     /** The evacuated zone. */
@@ -39,9 +39,9 @@ export interface StuckFacts {
 }
 
 /** The obstacle of a stuck rollout. */
-export type StuckOn = keyof StuckFacts;
+export type RolloutObstacleKind = keyof DetailsByRolloutObstacle;
 
 /** One of these obstacles, with its facts. */
-export type StuckObstacle<On extends StuckOn = StuckOn> = {
-  [Each in On]: { readonly stuckOn: Each } & StuckFacts[Each];
+export type StuckRolloutObstacle<On extends RolloutObstacleKind = RolloutObstacleKind> = {
+  [Each in On]: { readonly stuckOn: Each } & DetailsByRolloutObstacle[Each];
 }[On];

@@ -1,6 +1,6 @@
 import { MINUTES_PER_DAY } from '../forecaster.js';
 import { firstHistoryMinute, historyUpTo, type LoadRootHistory, medianOf } from './history.js';
-import { type StepThreshold, stepThresholdAt } from './noise.js';
+import { type LoadJumpThreshold, loadJumpThresholdAt } from './noise.js';
 import { DAYS_PER_WEEK } from './recurs.js';
 
 /*
@@ -27,7 +27,7 @@ const STRIDE = 2;
  */
 export const suspectedClockChange = (
   history: LoadRootHistory,
-  leastStep: StepThreshold,
+  leastStep: LoadJumpThreshold,
 ): ClockChange | undefined => {
   let lowest = Number.POSITIVE_INFINITY;
   let highest = 0;
@@ -35,7 +35,7 @@ export const suspectedClockChange = (
     if (root < lowest) lowest = root;
     if (root > highest) highest = root;
   }
-  if (!(highest - lowest > 2 * stepThresholdAt(leastStep, lowest))) return undefined;
+  if (!(highest - lowest > 2 * loadJumpThresholdAt(leastStep, lowest))) return undefined;
   const at = history.through - COMPARED_MINUTES;
   const by = shiftSince(history, leastStep, at);
   return by === undefined ? undefined : { at, by };
@@ -44,11 +44,15 @@ export const suspectedClockChange = (
 /** Whether the shift explains all the time since it was suspected. A job that was late once does not pass. */
 export const isClockChangeConfirmed = (
   history: LoadRootHistory,
-  leastStep: StepThreshold,
+  leastStep: LoadJumpThreshold,
   { at, by }: ClockChange,
 ): boolean => shiftSince(history, leastStep, at) === by;
 
-const shiftSince = (history: LoadRootHistory, leastStep: StepThreshold, at: number): number | undefined => {
+const shiftSince = (
+  history: LoadRootHistory,
+  leastStep: LoadJumpThreshold,
+  at: number,
+): number | undefined => {
   const unshifted = mismatch(history, leastStep, { at, by: 0 });
   if (unshifted < MIN_SHIFT_MINUTES || !Number.isFinite(unshifted)) return undefined;
   // A load that differed as much before would match some shifted day by chance.
@@ -65,7 +69,11 @@ const daysSince = ({ through }: LoadRootHistory, at: number): number =>
   Math.ceil((through - at) / MINUTES_PER_DAY);
 
 /** The minutes since `at` that differ by a step from the most similar earlier day, whatever the level of that day was. */
-const mismatch = (history: LoadRootHistory, leastStep: StepThreshold, { at, by }: ClockChange): number => {
+const mismatch = (
+  history: LoadRootHistory,
+  leastStep: LoadJumpThreshold,
+  { at, by }: ClockChange,
+): number => {
   const { roots } = history;
   const first = at + 1 - firstHistoryMinute(history);
   const nearest = daysSince(history, at);
@@ -83,7 +91,7 @@ const mismatch = (history: LoadRootHistory, leastStep: StepThreshold, { at, by }
     const level = medianOf(ratios);
     const differing = today.filter(
       (root, place) =>
-        (1 + root) * Math.abs((ratios[place] ?? 0) / level - 1) > stepThresholdAt(leastStep, root),
+        (1 + root) * Math.abs((ratios[place] ?? 0) / level - 1) > loadJumpThresholdAt(leastStep, root),
     );
     least = Math.min(least, STRIDE * differing.length);
   }

@@ -1,7 +1,12 @@
-import { type ForecastGoal, type PatternHint, type TrainingInput, trainForecaster } from '../forecaster.js';
+import {
+  type ForecasterTrainingInput,
+  type ForecastGoal,
+  type PatternHint,
+  trainForecaster,
+} from '../forecaster.js';
 import type { LoadForecast } from '../load-source.js';
 import { STEP_TOLERANCE_MINUTES } from './past-day.js';
-import type { LoadStepPlan } from './plan-steps.js';
+import type { ExpectedLoadJumps } from './plan-steps.js';
 
 /** The state of a forecaster that knows the planned steps. */
 export interface PatternForecaster {
@@ -25,7 +30,7 @@ interface AwaitedRise {
 export interface ForecasterWithPlan {
   readonly follower: PatternForecaster;
   readonly from: number;
-  readonly plan: LoadStepPlan;
+  readonly plan: ExpectedLoadJumps;
 }
 
 /** A follower aims at this part of the allowed share, and leaves the rest for the days on which the pattern fails. */
@@ -35,7 +40,7 @@ const AIM = 0.8;
 export const trainPatternForecaster = (
   { follower: before, from: first, plan }: ForecasterWithPlan,
   goal: ForecastGoal,
-  { from, loads, settled, isDown, tally }: TrainingInput,
+  { from, loads, settled, isDown, tally }: ForecasterTrainingInput,
 ): { readonly follower: PatternForecaster; readonly forecast: LoadForecast; readonly awaited: number } => {
   let { rise, nearAt } = before;
   let settledState = { rise, nearAt };

@@ -1,6 +1,6 @@
 import { METRIC_LAG_MINUTES, MINUTES_PER_DAY } from '../forecaster.js';
 import { expectedLoad } from './expected-load.js';
-import { type LoadProfile, loadStepPlanOf } from './profile.js';
+import { expectedLoadJumpsOf, type LoadProfile } from './profile.js';
 import { DAYS_PER_WEEK } from './recurs.js';
 
 /** A planned scale-out. */
@@ -29,7 +29,7 @@ const OVERLAP_MINUTES = 120;
 
 /** The scale-outs that begin within a day. */
 const growthsFrom = (profile: LoadProfile, from: number): readonly PlannedScaleOut[] => {
-  const plan = loadStepPlanOf(profile, 1 + MINUTES_PER_DAY + OVERLAP_MINUTES, from - 1);
+  const plan = expectedLoadJumpsOf(profile, 1 + MINUTES_PER_DAY + OVERLAP_MINUTES, from - 1);
   const usual = expectedLoad([profile.history], from - 1, 1 + MINUTES_PER_DAY);
   return usual.flatMap((before = 0, index) => {
     if (index === 0 || !plan[index] || plan[index - 1]) return [];

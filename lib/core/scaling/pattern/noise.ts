@@ -2,7 +2,7 @@ import { MINUTES_PER_DAY } from '../forecaster.js';
 import { type LoadRootHistory, loadRootAt, medianOf } from './history.js';
 
 /** The smallest change of a load's square root that is a step and not noise. It is the larger of an amount and a share of the root. */
-export interface StepThreshold {
+export interface LoadJumpThreshold {
   readonly amount: number;
   readonly share: number;
 }
@@ -15,7 +15,7 @@ const MIN_STEP_THRESHOLD = 0.05;
 const STRIDE = 13;
 
 /** Measures the noise of the last two days. The median ignores the steps themselves. */
-export const stepThresholdOf = (history: LoadRootHistory, ahead: number): StepThreshold => {
+export const measureLoadJumpThreshold = (history: LoadRootHistory, ahead: number): LoadJumpThreshold => {
   const [amounts, shares]: [number[], number[]] = [[], []];
   for (let back = 0; back < 2 * MINUTES_PER_DAY; back += STRIDE) {
     const before = loadRootAt(history, history.through - back - ahead);
@@ -30,5 +30,5 @@ export const stepThresholdOf = (history: LoadRootHistory, ahead: number): StepTh
   return { amount: scaled(amounts), share: scaled(shares) };
 };
 
-export const stepThresholdAt = ({ amount, share }: StepThreshold, root: number): number =>
+export const loadJumpThresholdAt = ({ amount, share }: LoadJumpThreshold, root: number): number =>
   Math.max(amount, share * root);

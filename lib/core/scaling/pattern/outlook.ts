@@ -1,16 +1,16 @@
-import { type ForecastGoal, METRIC_LAG_MINUTES, type TrainingInput } from '../forecaster.js';
+import { type ForecasterTrainingInput, type ForecastGoal, METRIC_LAG_MINUTES } from '../forecaster.js';
 import type { LoadForecast } from '../load-source.js';
 import { roundUpInstances } from '../whole-instances.js';
 import { type ForecasterWithPlan, trainPatternForecaster } from './follow-plan.js';
 import { type LoadRootHistory, quantizedLoadRoot } from './history.js';
 import type { PlannedScaleOut } from './next-growths.js';
-import { type LoadProfile, loadStepPlanOf } from './profile.js';
+import { expectedLoadJumpsOf, type LoadProfile } from './profile.js';
 
 /**
  * The part of a source's profile that the group's status holds. The sweep and most passes need nothing else, so the profile's item is read and
  * written only about once an hour.
  */
-export interface PatternOutlook {
+export interface LoadPatternSummary {
   /** The key of the source's model. */
   readonly key: string;
   /** The last minute of `unsaved`, and of the follower. */
@@ -30,22 +30,22 @@ interface UsedPattern extends ForecasterWithPlan {
 }
 
 /** An outlook is due for renewal after this time. A pass comes at least once an hour, so it is renewed after at most 105 minutes. */
-export const OUTLOOK_RENEWAL_MINUTES = 45;
+export const PATTERN_SUMMARY_RENEWAL_MINUTES = 45;
 /** If renewals fail for this long, the plain forecaster decides again. */
-export const OUTLOOK_MINUTES = 180;
+export const PATTERN_SUMMARY_HORIZON_MINUTES = 180;
 
 /** The outlook from the end of a profile's history on. */
-export const patternOutlookOf = (
+export const summarizeLoadPattern = (
   key: string,
   profile: LoadProfile,
   minutes: number,
   growthsOf: () => readonly PlannedScaleOut[],
-): PatternOutlook => {
+): LoadPatternSummary => {
   const { through } = profile.history;
   const { share, ahead, isUsed, follower, without, with: withPlan } = profile.trial;
   const outlook = { key, through, unsaved: [], goal: { share, ahead } };
   if (!isUsed) return outlook;
-  const plan = loadStepPlanOf(profile, minutes);
+  const plan = expectedLoadJumpsOf(profile, minutes);
   const saving = Math.round(100 * (1 - withPlan.instances / without.instances)) / 100;
   return { ...outlook, used: { from: through + 1, plan, follower, saving, growths: growthsOf() } };
 };
@@ -54,11 +54,11 @@ export const patternOutlookOf = (
  * Continues an outlook with the minutes that its model learns from. It has a forecast while its pattern is used, and its plan reaches
  * to `minute`, the current one.
  */
-export const continueOutlook = (
-  outlook: PatternOutlook,
-  given: TrainingInput,
+export const advancePatternSummary = (
+  outlook: LoadPatternSummary,
+  given: ForecasterTrainingInput,
   minute: number,
-): { readonly outlook: PatternOutlook; readonly forecast?: LoadForecast } => {
+): { readonly outlook: LoadPatternSummary; readonly forecast?: LoadForecast } => {
   const input = after(given, outlook.through);
   const { key, goal, used } = outlook;
   const isContinuous = input.from === outlook.through + 1;
@@ -66,7 +66,7 @@ export const continueOutlook = (
   const unsaved = isContinuous ? outlook.unsaved.slice() : [];
   for (const load of input.loads.slice(0, input.settled))
     unsaved.push(load === undefined ? null : quantizedLoadRoot(load));
-  unsaved.splice(0, unsaved.length - OUTLOOK_MINUTES);
+  unsaved.splice(0, unsaved.length - PATTERN_SUMMARY_HORIZON_MINUTES);
   if (goal === undefined) return { outlook: { key, through, unsaved } };
   if (used === undefined || !isContinuous || minute > used.from + used.plan.length)
     return { outlook: { key, through, unsaved, goal } };
@@ -87,7 +87,7 @@ export const continueOutlook = (
 };
 
 /** The part of an input that comes after a minute. */
-const after = (input: TrainingInput, through: number): TrainingInput => {
+const after = (input: ForecasterTrainingInput, through: number): ForecasterTrainingInput => {
   const skipped = through + 1 - input.from;
   if (skipped <= 0) return input;
   const { loads, settled, isDown } = input;
@@ -95,24 +95,27 @@ const after = (input: TrainingInput, through: number): TrainingInput => {
 };
 
 /** The forecast from the plan alone, for a source that cannot be read. */
-export const plannedForecast = (outlook: PatternOutlook, minute: number): LoadForecast | undefined =>
-  continueOutlook(outlook, { from: outlook.through + 1, loads: [], settled: 0, isDown: () => false }, minute)
-    .forecast;
+export const plannedForecast = (outlook: LoadPatternSummary, minute: number): LoadForecast | undefined =>
+  advancePatternSummary(
+    outlook,
+    { from: outlook.through + 1, loads: [], settled: 0, isDown: () => false },
+    minute,
+  ).forecast;
 
 /** Whether a pass has to bring the source's profile up to date; `through` is the last minute that it will have learned. */
-export const isOutlookRenewalDue = (
-  outlook: PatternOutlook | undefined,
+export const isPatternSummaryDue = (
+  outlook: LoadPatternSummary | undefined,
   goal: ForecastGoal,
   through: number,
 ): boolean =>
   outlook === undefined ||
-  through - lastSavedMinute(outlook) >= OUTLOOK_RENEWAL_MINUTES ||
+  through - lastSavedMinute(outlook) >= PATTERN_SUMMARY_RENEWAL_MINUTES ||
   (outlook.goal !== undefined && (outlook.goal.ahead !== goal.ahead || outlook.goal.share !== goal.share));
 
 /** The last minute that the profile must have for `unsaved` to continue it. */
-export const lastSavedMinute = ({ through, unsaved }: PatternOutlook): number => through - unsaved.length;
+export const lastSavedMinute = ({ through, unsaved }: LoadPatternSummary): number => through - unsaved.length;
 
-export const unsavedHistoryOf = ({ through, unsaved }: PatternOutlook): LoadRootHistory => ({
+export const unsavedHistoryOf = ({ through, unsaved }: LoadPatternSummary): LoadRootHistory => ({
   through,
   roots: new Float32Array(unsaved.map((root) => root ?? Number.NaN)),
 });

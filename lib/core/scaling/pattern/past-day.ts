@@ -1,11 +1,11 @@
 import { firstHistoryMinute, type LoadRootHistory, loadRootAt, medianOf } from './history.js';
-import { type StepThreshold, stepThresholdAt } from './noise.js';
+import { type LoadJumpThreshold, loadJumpThresholdAt } from './noise.js';
 
 /** Steps on different days are the same step if they are at most this many minutes apart. */
 export const STEP_TOLERANCE_MINUTES = 10;
 
 /** The steps that followed within the horizon, for each minute of a period on an earlier day. */
-export interface PastDaySteps {
+export interface LoadJumpsOnPastDay {
   /**
    * The square root of the load that a rise was about to reach; 0 without a rise. The list continues for the tolerance after the
    * period.
@@ -17,14 +17,14 @@ export interface PastDaySteps {
   readonly near: readonly number[];
 }
 
-export const LOAD_FALL_FLAG = 1;
-export const METRIC_GAP_FLAG = 2;
+export const LOAD_DROP_NEARBY_BIT = 1;
+export const METRIC_GAP_NEARBY_BIT = 2;
 
 export interface PlanningPeriod {
   readonly from: number;
   readonly count: number;
   readonly ahead: number;
-  readonly leastStep: StepThreshold;
+  readonly leastStep: LoadJumpThreshold;
 }
 
 /** The minutes whose mean is the load before a step. */
@@ -33,14 +33,14 @@ const BASE_MINUTES = 3;
 const BLOCK = 10;
 
 /** A period without a step or a gap, as most are. */
-export const QUIET_DAY: PastDaySteps = { rises: [], risesNear: [], near: [] };
+export const DAY_WITHOUT_LOAD_JUMPS: LoadJumpsOnPastDay = { rises: [], risesNear: [], near: [] };
 
 /** The period as it was `back` minutes earlier; `undefined` if the history has no minute of that. */
-export const pastDaySteps = (
+export const findLoadJumpsOnPastDay = (
   history: LoadRootHistory,
   period: PlanningPeriod,
   back: number,
-): PastDaySteps | undefined => {
+): LoadJumpsOnPastDay | undefined => {
   const { from, count, ahead, leastStep } = period;
   const { roots } = history;
   const first = from - back - firstHistoryMinute(history);
@@ -53,7 +53,7 @@ export const pastDaySteps = (
       leastStep,
     )
   )
-    return QUIET_DAY;
+    return DAY_WITHOUT_LOAD_JUMPS;
   let day: { rises: number[]; risesNear: number[]; near: number[] } | undefined;
   for (let index = -STEP_TOLERANCE_MINUTES; index < count + STEP_TOLERANCE_MINUTES; index += 1) {
     const start = first + index + 1 - BASE_MINUTES;
@@ -79,11 +79,11 @@ export const pastDaySteps = (
     const base = sum / known;
     const flag =
       known === 0 || top < 0
-        ? METRIC_GAP_FLAG
-        : base - bottom > stepThresholdAt(leastStep, bottom)
-          ? LOAD_FALL_FLAG
+        ? METRIC_GAP_NEARBY_BIT
+        : base - bottom > loadJumpThresholdAt(leastStep, bottom)
+          ? LOAD_DROP_NEARBY_BIT
           : 0;
-    const rise = top - base > stepThresholdAt(leastStep, base) ? top : 0;
+    const rise = top - base > loadJumpThresholdAt(leastStep, base) ? top : 0;
     if (flag === 0 && rise === 0) continue;
     day ??= {
       rises: Array(count + STEP_TOLERANCE_MINUTES).fill(0),
@@ -100,11 +100,11 @@ export const pastDaySteps = (
       if (rise > (day.risesNear[at] ?? 0)) day.risesNear[at] = rise;
     }
   }
-  return day ?? QUIET_DAY;
+  return day ?? DAY_WITHOUT_LOAD_JUMPS;
 };
 
 /** Whether all these minutes are known and lie within one step, as in most hours. */
-const isFlat = (roots: Float32Array, from: number, until: number, leastStep: StepThreshold): boolean => {
+const isFlat = (roots: Float32Array, from: number, until: number, leastStep: LoadJumpThreshold): boolean => {
   if (from < 0 || until > roots.length) return false;
   let top = 0;
   let bottom = Number.POSITIVE_INFINITY;
@@ -114,7 +114,7 @@ const isFlat = (roots: Float32Array, from: number, until: number, leastStep: Ste
     if (root > top) top = root;
     if (root < bottom) bottom = root;
   }
-  return top - bottom <= stepThresholdAt(leastStep, bottom);
+  return top - bottom <= loadJumpThresholdAt(leastStep, bottom);
 };
 
 const LEVEL_MINUTES = 120;

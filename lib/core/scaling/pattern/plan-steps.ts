@@ -2,13 +2,13 @@ import { MINUTES_PER_DAY } from '../forecaster.js';
 import type { ClockChange } from './clock-change.js';
 import { type LoadRootHistory, PATTERN_DAYS_COMPARED, quantizedLoadRoot } from './history.js';
 import {
-  LOAD_FALL_FLAG,
+  DAY_WITHOUT_LOAD_JUMPS,
+  findLoadJumpsOnPastDay,
+  LOAD_DROP_NEARBY_BIT,
+  type LoadJumpsOnPastDay,
   loadLevelRatio,
-  METRIC_GAP_FLAG,
-  type PastDaySteps,
+  METRIC_GAP_NEARBY_BIT,
   type PlanningPeriod,
-  pastDaySteps,
-  QUIET_DAY,
 } from './past-day.js';
 import { DAYS_PER_WEEK, recursToday } from './recurs.js';
 
@@ -16,7 +16,7 @@ import { DAYS_PER_WEEK, recursToday } from './recurs.js';
  * One value for each minute of a period, which applies when that minute has the newest point. A positive value is the root that the
  * load is expected to rise to within the horizon. 0 means that a rise or a fall is near, and `null` that no step is expected.
  */
-export type LoadStepPlan = readonly (number | null)[];
+export type ExpectedLoadJumps = readonly (number | null)[];
 
 /** The days whose times and heights are used. Older days only show whether a step recurs. */
 const SAMPLES = 7;
@@ -27,18 +27,18 @@ const FEW = 2;
 const FEW_MARGIN = 0.02;
 
 /** Plans the steps that recur at the same time of day. While a clock change is suspected, a step is expected at both times. */
-export const planRecurringSteps = (
+export const predictRecurringLoadJumps = (
   history: LoadRootHistory,
   period: PlanningPeriod,
   change: ClockChange | undefined,
-): LoadStepPlan => {
+): ExpectedLoadJumps => {
   const plan = new Array<number | null>(period.count).fill(null);
   addSteps(plan, history, period, undefined);
   if (change !== undefined) addSteps(plan, history, period, change);
   return plan;
 };
 
-interface Compared extends PastDaySteps {
+interface Compared extends LoadJumpsOnPastDay {
   readonly daysBack: number;
   /** Today's level over that day's. */
   readonly level: number;
@@ -56,9 +56,9 @@ const addSteps = (
   for (let daysBack = 1; daysBack <= PATTERN_DAYS_COMPARED; daysBack += 1) {
     const isShifted = change !== undefined && period.from - daysBack * MINUTES_PER_DAY < change.at;
     const back = daysBack * MINUTES_PER_DAY + (isShifted ? change.by : 0);
-    const day = pastDaySteps(history, period, back);
+    const day = findLoadJumpsOnPastDay(history, period, back);
     if (day === undefined) missing |= 1 << (daysBack - 1);
-    if (day === undefined || day === QUIET_DAY) continue;
+    if (day === undefined || day === DAY_WITHOUT_LOAD_JUMPS) continue;
     const { rises, risesNear, near } = day;
     const level = risesNear.some(Boolean) ? loadLevelRatio(history, back) : 1;
     days.push({ rises, risesNear, near, daysBack, level });
@@ -72,8 +72,8 @@ const addSteps = (
     for (const day of days) {
       const bit = 1 << (day.daysBack - 1);
       const near = day.near[index] ?? 0;
-      if (near & METRIC_GAP_FLAG) unknown |= bit;
-      if (near & LOAD_FALL_FLAG) fell |= bit;
+      if (near & METRIC_GAP_NEARBY_BIT) unknown |= bit;
+      if (near & LOAD_DROP_NEARBY_BIT) fell |= bit;
       if (day.risesNear[index]) rose |= bit;
     }
     const rises = riseRecurs(rose, unknown);

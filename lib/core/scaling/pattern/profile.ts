@@ -14,8 +14,8 @@ import {
   type LoadRootHistory,
   loadsFromRoots,
 } from './history.js';
-import { stepThresholdOf } from './noise.js';
-import { type LoadStepPlan, planRecurringSteps } from './plan-steps.js';
+import { measureLoadJumpThreshold } from './noise.js';
+import { type ExpectedLoadJumps, predictRecurringLoadJumps } from './plan-steps.js';
 import { DAYS_PER_WEEK } from './recurs.js';
 
 /*
@@ -90,15 +90,15 @@ export const learnLoadProfile = (
 };
 
 /** The plan for `count` minutes, by default those after the history. */
-export const loadStepPlanOf = (
+export const expectedLoadJumpsOf = (
   { history, trial }: LoadProfile,
   count: number,
   from = history.through + 1,
-): LoadStepPlan => {
+): ExpectedLoadJumps => {
   const { ahead, change } = trial;
-  return planRecurringSteps(
+  return predictRecurringLoadJumps(
     history,
-    { from, count, ahead, leastStep: stepThresholdOf(history, ahead) },
+    { from, count, ahead, leastStep: measureLoadJumpThreshold(history, ahead) },
     change,
   );
 };
@@ -106,7 +106,7 @@ export const loadStepPlanOf = (
 /** Runs both forecasters over the minutes from `from` on, with a plan that knows only the earlier ones. */
 const runPatternTrial = (trial: PatternTrial, history: LoadRootHistory, from: number): PatternTrial => {
   const loads = loadsFromRoots(history.roots.subarray(from - firstHistoryMinute(history)));
-  const plan = loadStepPlanOf({ history: historyUpTo(history, from - 1), trial }, loads.length);
+  const plan = expectedLoadJumpsOf({ history: historyUpTo(history, from - 1), trial }, loads.length);
   const input = { from, loads, settled: loads.length, isDown: () => false };
   const [without, withPlan] = [faded(trial.without, loads.length), faded(trial.with, loads.length)];
   const plain = trainForecaster(trial.plain, trial, { ...input, tally: without }).packed;
@@ -131,7 +131,7 @@ const withClockChange = (
   through: number,
 ): LoadProfile => {
   const known = historyUpTo(history, through);
-  const leastStep = stepThresholdOf(known, trial.ahead);
+  const leastStep = measureLoadJumpThreshold(known, trial.ahead);
   if (change !== undefined && through >= change.at + CLOCK_CHANGE_CONFIRM_MINUTES)
     return {
       history: isClockChangeConfirmed(known, leastStep, change)

@@ -1,5 +1,5 @@
 /** Whether a step of the load came at this time of day, from yesterday backwards; `undefined` where the metric has a gap. */
-export type StepOccurrences = readonly (boolean | undefined)[];
+export type LoadJumpOccurrences = readonly (boolean | undefined)[];
 
 export const DAYS_PER_WEEK = 7;
 /** A pattern has ended when it has failed to come this many times in a row. */
@@ -7,10 +7,10 @@ const MISSES = 3;
 /** A step that came on this many days is no accident, so one occurrence on today's weekday is enough. */
 const OFTEN = 4;
 
-const count = (seen: StepOccurrences): number => seen.filter(Boolean).length;
+const count = (seen: LoadJumpOccurrences): number => seen.filter(Boolean).length;
 
 /** Whether the step is expected today. */
-export const recursToday = (seen: StepOccurrences): boolean => {
+export const recursToday = (seen: LoadJumpOccurrences): boolean => {
   const weeks = seen.filter((came, index) => (index + 1) % DAYS_PER_WEEK === 0 && came !== undefined);
   const days = seen.filter((came) => came !== undefined).slice(0, MISSES);
   const isDaily = count(days) >= Math.min(2, Math.max(1, days.length));
@@ -20,7 +20,7 @@ export const recursToday = (seen: StepOccurrences): boolean => {
   return isWeekly && !hasEnded(seen);
 };
 
-const hasEnded = (seen: StepOccurrences): boolean => {
+const hasEnded = (seen: LoadJumpOccurrences): boolean => {
   const since = seen.slice(0, seen.indexOf(true));
   return since.filter((came, index) => came === false && seen[index + DAYS_PER_WEEK]).length >= MISSES;
 };

@@ -1,14 +1,14 @@
 import type { CauseKind } from '../../problem/cause.js';
 import {
-  type AdviceFacts,
+  type AdviceContext,
   type AdviceStep,
-  accountStep,
+  addDataLossWarning,
+  adviceOutsideHoldfast,
+  adviceToCheckMembers,
+  adviceToRunCommand,
+  adviceToWait,
   asFollowUpStep,
-  checkMembersStep,
-  commandStep,
-  type IncidentOf,
-  waitStep,
-  withDataLossRisk,
+  type CauseWithAdviceContext,
 } from './step.js';
 
 const RESTORE = 'Flavor.Properties.Restore';
@@ -19,17 +19,17 @@ const PAGE = 'docs/tasks/postgres-restore.md#restore-to-a-point-in-time';
  * instance repeats that.
  */
 const refoundArchiveSteps = (
-  it: IncidentOf<CauseKind>,
+  it: CauseWithAdviceContext<CauseKind>,
   precondition: string,
   correction: string,
 ): readonly AdviceStep[] => [
-  withDataLossRisk(
-    commandStep(`group destroy ${it.group}`, 'ends this attempt'),
+  addDataLossWarning(
+    adviceToRunCommand(`group destroy ${it.group}`, 'ends this attempt'),
     precondition,
     'its instances; they have no data yet',
   ),
   asFollowUpStep(
-    accountStep(
+    adviceOutsideHoldfast(
       'document',
       it.kind === 'never-founded'
         ? `${correction}, rename Instance.Properties.Volumes.${it.resource}, and commit the document again. A cluster is founded only on new volumes`
@@ -38,10 +38,10 @@ const refoundArchiveSteps = (
   ),
 ];
 
-const failedFounding = (it: IncidentOf<CauseKind>): readonly AdviceStep[] =>
+const failedFounding = (it: CauseWithAdviceContext<CauseKind>): readonly AdviceStep[] =>
   it.cluster?.archive === 'restoring'
     ? [
-        checkMembersStep(it),
+        adviceToCheckMembers(it),
         ...refoundArchiveSteps(
           it,
           'the restore has failed',
@@ -49,29 +49,29 @@ const failedFounding = (it: IncidentOf<CauseKind>): readonly AdviceStep[] =>
         ),
       ]
     : [
-        checkMembersStep(it),
-        accountStep(
+        adviceToCheckMembers(it),
+        adviceOutsideHoldfast(
           'dependency',
           'give the members what they wait for, such as packages, parameters or etcd; they continue by themselves',
         ),
         ...refoundArchiveSteps(it, 'a member has failed for good', 'correct the image or Version'),
       ];
 
-const slowRestore = (it: IncidentOf<'copy-slow'>): readonly AdviceStep[] => [
-  waitStep('a restore takes as long as its base backup and its WAL need, and nothing terminates it'),
-  checkMembersStep(it),
+const slowRestore = (it: CauseWithAdviceContext<'copy-slow'>): readonly AdviceStep[] => [
+  adviceToWait('a restore takes as long as its base backup and its WAL need, and nothing terminates it'),
+  adviceToCheckMembers(it),
   ...refoundArchiveSteps(it, 'the restore makes no progress', 'choose a faster instance type or volume'),
 ];
 
-const restoreArchive = (it: AdviceFacts, from: string): readonly AdviceStep[] => [
-  checkMembersStep(it),
-  withDataLossRisk(
-    commandStep(`group destroy ${it.group}`, 'gives the cluster up'),
+const restoreArchive = (it: AdviceContext, from: string): readonly AdviceStep[] => [
+  adviceToCheckMembers(it),
+  addDataLossWarning(
+    adviceToRunCommand(`group destroy ${it.group}`, 'gives the cluster up'),
     'no volume with its data is left',
     'the writes that its archive lacks',
   ),
   asFollowUpStep(
-    accountStep(
+    adviceOutsideHoldfast(
       'document',
       `rename the volume, set ${RESTORE} to {"From": "${from}"}, and commit the document (${PAGE})`,
     ),
@@ -81,14 +81,16 @@ const restoreArchive = (it: AdviceFacts, from: string): readonly AdviceStep[] =>
 const OF_FOUNDING: readonly CauseKind[] = ['never-healthy', 'health-unknown', 'never-founded'];
 
 /** The steps for a cluster with an archive, where they differ from those of their cause. */
-export const archiveSteps = (it: IncidentOf<CauseKind>): readonly AdviceStep[] | undefined => {
+export const adviceForClusterWithArchive = (
+  it: CauseWithAdviceContext<CauseKind>,
+): readonly AdviceStep[] | undefined => {
   const archive = it.cluster?.archive;
   if (archive === undefined) return undefined;
   if (it.kind === 'all-terminated')
     return it.resource === undefined ? undefined : restoreArchive(it, it.resource);
   if (archive === 'restoring' && it.kind === 'disk-too-small')
     return [
-      checkMembersStep(it),
+      adviceToCheckMembers(it),
       ...refoundArchiveSteps(
         it,
         'the restore has failed',

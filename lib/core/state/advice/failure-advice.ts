@@ -4,12 +4,12 @@ import type { AdviceStep } from './step.js';
 /** Finds the denied action in an error. It can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
 const DENIED_ACTION = /not authorized to perform:? ([a-z0-9-]{1,40}:\w{1,80})/;
 
-export const readLogStep = (name: string): AdviceStep => ({
+export const adviceToReadFunctionLog = (name: string): AdviceStep => ({
   kind: 'inspect',
   does: `read the log of the function ${name} in CloudWatch Logs`,
 });
 
-export const controlPlaneFailureSteps = ({
+export const adviceForControlPlaneFailure = ({
   function: name,
   action,
   kind,
@@ -40,6 +40,6 @@ export const controlPlaneFailureSteps = ({
         ),
       ];
     default:
-      return [readLogStep(name)];
+      return [adviceToReadFunctionLog(name)];
   }
 };

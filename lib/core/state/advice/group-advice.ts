@@ -1,46 +1,50 @@
-import type { GroupCause } from '../../problem/cause.js';
+import type { GroupCauseKind } from '../../problem/cause.js';
 import {
   type AdviceByCause,
-  type AdviceFacts,
+  type AdviceContext,
   type AdviceStep,
-  accountStep,
+  addDataLossWarning,
+  adviceOutsideHoldfast,
+  adviceToDescribeGroup,
+  adviceToEditConfig,
+  adviceToEndFreeze,
+  adviceToInspect,
+  adviceToListEvents,
+  adviceToReadBootOutput,
+  adviceToRepairSsmAgent,
+  adviceToResumeRollout,
+  adviceToRollBack,
+  adviceToRunCommand,
+  adviceToTerminateInstance,
+  adviceToWait,
+  adviceToWaitForRetry,
   asFollowUpStep,
-  bootOutputStep,
-  commandStep,
-  describeGroupStep,
-  editStep,
-  type IncidentOf,
-  inspectStep,
-  listEventsStep,
-  repairAgentStep,
-  resumeRolloutStep,
-  rollbackStep,
-  terminateInstanceStep,
-  thawStep,
-  waitForRetryStep,
-  waitStep,
-  withDataLossRisk,
+  type CauseWithAdviceContext,
 } from './step.js';
-import { stuckRolloutSteps } from './stuck-advice.js';
+import { adviceForStuckRollout } from './stuck-advice.js';
 
-const correctConfig = (it: AdviceFacts) =>
-  editStep(it, 'Instance.Properties', 'correct what the failed revision changed, here or in Flavor');
+const correctConfig = (it: AdviceContext) =>
+  adviceToEditConfig(
+    it,
+    'Instance.Properties',
+    'correct what the failed revision changed, here or in Flavor',
+  );
 
-const restoreSize = ({ group, count }: IncidentOf<'rolled-back'>) =>
+const restoreSize = ({ group, count }: CauseWithAdviceContext<'rolled-back'>) =>
   count !== undefined &&
   asFollowUpStep(
-    commandStep(
+    adviceToRunCommand(
       `group scale ${group} ${count}`,
       'restores the earlier size. Do this only if that size is enough for the load',
     ),
   );
 
 /** The first step for a rollout that failed in an old member's drain. */
-const fixDrain = ({ agent, stuckOn, instance }: IncidentOf<'rollout-failed' | 'rolled-back'>) =>
+const fixDrain = ({ agent, stuckOn, instance }: CauseWithAdviceContext<'rollout-failed' | 'rolled-back'>) =>
   agent
-    ? repairAgentStep(agent)
+    ? adviceToRepairSsmAgent(agent)
     : stuckOn === 'drain' &&
-      accountStep(
+      adviceOutsideHoldfast(
         'drain',
         `fix the reason why ${instance} cannot be drained; if its drain got no answer, check the SSM agent`,
       );
@@ -57,160 +61,179 @@ const aroundResume = (steps: readonly AdviceStep[], resume: AdviceStep): readonl
     : [...commits, ...outside, resume];
 };
 
-const keepGroup = ({ group }: AdviceFacts) =>
-  commandStep(`group watch ${group}`, 'keeps the group as it is and clears this notice, like any commit');
+const keepGroup = ({ group }: AdviceContext) =>
+  adviceToRunCommand(
+    `group watch ${group}`,
+    'keeps the group as it is and clears this notice, like any commit',
+  );
 
-export const GROUP_ADVICE: AdviceByCause<GroupCause> = {
-  frozen: ({ group, kept }) => [thawStep(group, kept?.freeze)],
-  'fleet-frozen': ({ kept }) => [thawStep(undefined, kept?.freeze)],
+export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
+  frozen: ({ group, kept }) => [adviceToEndFreeze(group, kept?.freeze)],
+  'fleet-frozen': ({ kept }) => [adviceToEndFreeze(undefined, kept?.freeze)],
   'observe-only': (it) => [
-    describeGroupStep(it),
-    accountStep('control-plane', 'deploy the control plane without observeOnly, if it is to act'),
+    adviceToDescribeGroup(it),
+    adviceOutsideHoldfast('control-plane', 'deploy the control plane without observeOnly, if it is to act'),
   ],
   'breaker-overridden': ({ retryAt }) => [
-    waitStep('repairs continue, and the breaker closes by itself', retryAt),
+    adviceToWait('repairs continue, and the breaker closes by itself', retryAt),
   ],
   'rollout-failed': (it) => {
-    const resume = resumeRolloutStep(it, 'tries the same revision again');
+    const resume = adviceToResumeRollout(it, 'tries the same revision again');
     const drain = fixDrain(it);
     if (drain)
-      return [drain, asFollowUpStep(resume), terminateInstanceStep(it, 'it may end without a drain')];
-    if (it.targetWorks && it.because === undefined) return [resume, bootOutputStep(it)];
-    if (it.because === undefined) return [rollbackStep(it) ?? correctConfig(it), bootOutputStep(it), resume];
-    const output = bootOutputStep(it);
+      return [drain, asFollowUpStep(resume), adviceToTerminateInstance(it, 'it may end without a drain')];
+    if (it.targetWorks && it.because === undefined) return [resume, adviceToReadBootOutput(it)];
+    if (it.because === undefined)
+      return [adviceToRollBack(it) ?? correctConfig(it), adviceToReadBootOutput(it), resume];
+    const output = adviceToReadBootOutput(it);
     const isEdited = it.because.some(({ kind }) => kind === 'edit') || it.canRollBack;
     return [
-      rollbackStep(it),
+      adviceToRollBack(it),
       ...aroundResume(it.because, resume),
       !it.because.some(({ command }) => command === output?.command) && output,
       !isEdited && correctConfig(it),
     ];
   },
-  'rollout-stuck': stuckRolloutSteps,
+  'rollout-stuck': adviceForStuckRollout,
   'pet-down': (it) => [
-    bootOutputStep(it),
-    rollbackStep(it),
-    describeGroupStep(it),
-    waitStep('the rollout continues if its successor becomes healthy within Updating.HealthTimeout'),
+    adviceToReadBootOutput(it),
+    adviceToRollBack(it),
+    adviceToDescribeGroup(it),
+    adviceToWait('the rollout continues if its successor becomes healthy within Updating.HealthTimeout'),
   ],
-  'rollout-stopped': (it) => [resumeRolloutStep(it, 'continues the rollout'), rollbackStep(it)],
+  'rollout-stopped': (it) => [adviceToResumeRollout(it, 'continues the rollout'), adviceToRollBack(it)],
   'rollout-without-capacity': (it) => [
-    rollbackStep(it),
+    adviceToRollBack(it),
     ...aroundResume(
       it.because ?? [],
-      resumeRolloutStep(it, 'tries again, once the quota or the capacity allows the new instances'),
+      adviceToResumeRollout(it, 'tries again, once the quota or the capacity allows the new instances'),
     ),
   ],
-  'awaiting-approval': (it) => [resumeRolloutStep(it, 'continues the rollout', 'approve'), rollbackStep(it)],
+  'awaiting-approval': (it) => [
+    adviceToResumeRollout(it, 'continues the rollout', 'approve'),
+    adviceToRollBack(it),
+  ],
   'rolled-back': (it) =>
     fixDrain(it)
       ? [
           fixDrain(it),
           asFollowUpStep(
-            editStep(it, 'Instance.Properties', 'repeat the change that was rolled back, here or in Flavor'),
+            adviceToEditConfig(
+              it,
+              'Instance.Properties',
+              'repeat the change that was rolled back, here or in Flavor',
+            ),
           ),
           restoreSize(it),
         ]
       : [
-          inspectStep(`group history ${it.group}`, 'shows the revision that failed'),
-          bootOutputStep(it),
+          adviceToInspect(`group history ${it.group}`, 'shows the revision that failed'),
+          adviceToReadBootOutput(it),
           correctConfig(it),
           restoreSize(it),
         ],
   'start-denied': ({ calls = 'ec2:StartInstances', retryAt }) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'policy',
       `allow ${calls} for the role of the function reconcile, or do what EC2's message asks for`,
     ),
     asFollowUpStep(
-      waitStep('the warning ends with the next start that works, or an hour after the last denial', retryAt),
+      adviceToWait(
+        'the warning ends with the next start that works, or an hour after the last denial',
+        retryAt,
+      ),
     ),
   ],
   'tags-refused': (it) => [
-    editStep(it, 'Tags', 'correct or remove the tag that EC2 refuses'),
-    accountStep(
+    adviceToEditConfig(it, 'Tags', 'correct or remove the tag that EC2 refuses'),
+    adviceOutsideHoldfast(
       'tag-policy',
       'allow the tags in the policy that denies them, or remove tags of others from a resource that has 50',
     ),
   ],
   'volume-change-refused': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'volume',
       "if EC2's error names a policy or a quota, allow Holdfast's role ec2:ModifyVolume or raise the quota",
     ),
-    editStep(it, it.key, 'if it names a value, correct that; a new revision is tried at once'),
-    waitForRetryStep(it),
+    adviceToEditConfig(it, it.key, 'if it names a value, correct that; a new revision is tried at once'),
+    adviceToWaitForRetry(it),
   ],
   'load-unknown': (it) => [
-    accountStep('metric', `restore the ${it.resource}, or Holdfast's permission to read it`),
-    editStep(
+    adviceOutsideHoldfast('metric', `restore the ${it.resource}, or Holdfast's permission to read it`),
+    adviceToEditConfig(
       it,
       'Scaling.Track',
       'correct the source, or set WhenMissing to zero for a metric that stops when idle',
     ),
   ],
   'period-too-long': (it) => [
-    accountStep('metric-period', `publish the ${it.resource} every minute`),
-    editStep(it, 'Scaling.Track', 'track a metric that has a point every minute'),
+    adviceOutsideHoldfast('metric-period', `publish the ${it.resource} every minute`),
+    adviceToEditConfig(it, 'Scaling.Track', 'track a metric that has a point every minute'),
   ],
   'rules-without-data': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'alarm',
       'restore the alarms or their metrics; a metric of an Auto Scaling group does not cover these instances',
     ),
-    editStep(it, 'Scaling.Rules', 'name alarms that have data, or use Scaling.Track'),
+    adviceToEditConfig(it, 'Scaling.Rules', 'name alarms that have data, or use Scaling.Track'),
   ],
-  'at-maximum': (it) => [editStep(it, it.key, `raise the maximum to ${it.count}, if you accept the cost`)],
+  'at-maximum': (it) => [
+    adviceToEditConfig(it, it.key, `raise the maximum to ${it.count}, if you accept the cost`),
+  ],
   'differs-from-file': ({ group }) => [
-    inspectStep(`group inspect ${group}`, 'shows the live values'),
-    accountStep(
+    adviceToInspect(`group inspect ${group}`, 'shows the live values'),
+    adviceOutsideHoldfast(
       'file',
       'copy them into the file, or add "Allow": ["overwrite"] to discard them; then upload it, or commit it with --changed',
     ),
   ],
   'differs-from-stack': ({ group }) => [
-    inspectStep(`group events ${group}`, 'says why, under group.not-restored'),
-    inspectStep(`group inspect ${group}`, 'shows the live values'),
-    accountStep('stack', 'put them into the app, or other values that work, and deploy it'),
+    adviceToInspect(`group events ${group}`, 'says why, under group.not-restored'),
+    adviceToInspect(`group inspect ${group}`, 'shows the live values'),
+    adviceOutsideHoldfast('stack', 'put them into the app, or other values that work, and deploy it'),
   ],
   'destroy-skipped': (it) => [
     keepGroup(it),
-    it.key !== undefined && editStep(it, it.key, 'set it to false if the group is to be destroyed'),
-    withDataLossRisk(
-      commandStep(`group destroy ${it.group}`, 'terminates its instances'),
+    it.key !== undefined && adviceToEditConfig(it, it.key, 'set it to false if the group is to be destroyed'),
+    addDataLossWarning(
+      adviceToRunCommand(`group destroy ${it.group}`, 'terminates its instances'),
       'no stack declares the group',
       'their data outside Volumes',
     ),
   ],
   'unwatch-skipped': (it) => [
     keepGroup(it),
-    commandStep(`group unwatch ${it.group}`, 'stops managing its instances, if no stack declares the group'),
+    adviceToRunCommand(
+      `group unwatch ${it.group}`,
+      'stops managing its instances, if no stack declares the group',
+    ),
   ],
   'not-observed': () => [
-    inspectStep('doctor', 'checks the control plane and its account'),
-    accountStep(
+    adviceToInspect('doctor', 'checks the control plane and its account'),
+    adviceOutsideHoldfast(
       'control-plane',
       'get the function sweep running again (docs/reference/runbooks.md#sweepmissing)',
     ),
   ],
   'ec2-unavailable': () => [
-    waitStep(
+    adviceToWait(
       'EC2 has an outage or cannot be reached; Holdfast terminates nothing meanwhile, and continues by itself',
     ),
-    accountStep(
+    adviceOutsideHoldfast(
       'control-plane',
       "if the AWS Health Dashboard shows no outage, restore the control plane's route or VPC endpoint to EC2",
     ),
   ],
   'read-refused': () => [
-    accountStep(
+    adviceOutsideHoldfast(
       'control-plane',
       "allow the sweep's role to describe instances, in the policy that denies it (docs/reference/iam.md)",
     ),
   ],
   'plugin-failing': (it) => [
-    accountStep('plugin', `repair ${it.plugin ?? 'the plugin'}, or its access to the provider`),
-    listEventsStep(it),
+    adviceOutsideHoldfast('plugin', `repair ${it.plugin ?? 'the plugin'}, or its access to the provider`),
+    adviceToListEvents(it),
   ],
-  unknown: (it) => [describeGroupStep(it), listEventsStep(it), waitForRetryStep(it)],
+  unknown: (it) => [adviceToDescribeGroup(it), adviceToListEvents(it), adviceToWaitForRetry(it)],
 };

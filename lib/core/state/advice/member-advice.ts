@@ -1,62 +1,62 @@
 import { FAILURE_SERIES_GAP_MINUTES } from '../../member/failure-series.js';
 import { GROUP_TAG, STACK_TAG } from '../../member/tags.js';
-import type { MemberCause } from '../../problem/cause.js';
+import type { MemberCauseKind } from '../../problem/cause.js';
 import { targetGroupName } from '../../text/target-group-name.js';
-import { preserveVolumeArguments } from '../../volumes/delete-on-termination.js';
+import { cliArgumentsToPreserveVolume } from '../../volumes/delete-on-termination.js';
 import {
   type AdviceByCause,
-  type AdviceFacts,
-  accountStep,
+  type AdviceContext,
+  addDataLossWarning,
+  addWarningThatKeepsVolumes,
+  adviceOutsideHoldfast,
+  adviceToCheckMembers,
+  adviceToDescribeGroup,
+  adviceToEditConfig,
+  adviceToInspect,
+  adviceToListEvents,
+  adviceToListUnhealthy,
+  adviceToOverrideBreaker,
+  adviceToReadBootOutput,
+  adviceToRepairSsmAgent,
+  adviceToRollBack,
+  adviceToRunCommand,
+  adviceToTerminateInstance,
+  adviceToWait,
   asFollowUpStep,
-  bootOutputStep,
-  checkMembersStep,
-  commandStep,
-  describeGroupStep,
+  type CauseWithAdviceContext,
   ec2CliCommand,
-  editStep,
-  type IncidentOf,
-  inspectStep,
-  listEventsStep,
-  listUnhealthyStep,
-  overrideBreakerStep,
-  repairAgentStep,
-  rollbackStep,
-  terminateInstanceStep,
-  waitStep,
-  withDataLossRisk,
-  withRiskSparingVolumes,
 } from './step.js';
-import { fixTargetCheckStep } from './target-advice.js';
+import { adviceToFixTargetGroupCheck } from './target-advice.js';
 
-const fixCommonCause = accountStep(
+const fixCommonCause = adviceOutsideHoldfast(
   'dependency',
   'fix what the failing instances share, such as a network, a service or the health check',
 );
 
-const waitForQuiet = ({ retryAt }: AdviceFacts) =>
+const waitForQuiet = ({ retryAt }: AdviceContext) =>
   asFollowUpStep(
-    waitStep('the warning ends an hour after the last loss, or with a successful rollout', retryAt),
+    adviceToWait('the warning ends an hour after the last loss, or with a successful rollout', retryAt),
   );
 
 const waitForStable = asFollowUpStep(
-  waitStep(`the warning ends after ${FAILURE_SERIES_GAP_MINUTES} minutes without a failure`),
+  adviceToWait(`the warning ends after ${FAILURE_SERIES_GAP_MINUTES} minutes without a failure`),
 );
 
-const restoreChecks = ({ unreached, instance }: IncidentOf<'health-unknown'>) =>
+const restoreChecks = ({ unreached, instance }: CauseWithAdviceContext<'health-unknown'>) =>
   unreached === undefined
-    ? accountStep('instance', `fix what the check of ${instance} reports`)
-    : accountStep(
+    ? adviceOutsideHoldfast('instance', `fix what the check of ${instance} reports`)
+    : adviceOutsideHoldfast(
         'agent',
         `restore the SSM agent, the instance profile or the network of the instances that do not answer (${unreached})`,
       );
 
 /** Names the protection that blocks a termination. Only stop protection has a key in documents. */
-const protectionOf = ({ key }: IncidentOf<'termination-refused'>) =>
+const protectionOf = ({ key }: CauseWithAdviceContext<'termination-refused'>) =>
   key === undefined ? 'termination' : 'stop';
 
-const removeProtection = (it: IncidentOf<'termination-refused'>) =>
-  withDataLossRisk(
-    accountStep(
+const removeProtection = (it: CauseWithAdviceContext<'termination-refused'>) =>
+  addDataLossWarning(
+    adviceOutsideHoldfast(
       'protection',
       `remove the ${protectionOf(it)} protection of ${it.resource}`,
       ec2CliCommand(
@@ -68,16 +68,19 @@ const removeProtection = (it: IncidentOf<'termination-refused'>) =>
     'its data outside Volumes',
   );
 
-const preserveVolume = (it: IncidentOf<'termination-refused'>, device: string) =>
-  accountStep(
+const preserveVolume = (it: CauseWithAdviceContext<'termination-refused'>, device: string) =>
+  adviceOutsideHoldfast(
     'volume',
     `clear DeleteOnTermination of ${device} yourself, or allow Holdfast's role ec2:ModifyInstanceAttribute`,
-    ec2CliCommand(it, preserveVolumeArguments(it.resource, device)),
+    ec2CliCommand(it, cliArgumentsToPreserveVolume(it.resource, device)),
   );
 
-const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 'reboot-scheduled'>) =>
-  withDataLossRisk(
-    commandStep(
+const replaceEarly = ({
+  group,
+  instances,
+}: CauseWithAdviceContext<'retirement-scheduled' | 'reboot-scheduled'>) =>
+  addDataLossWarning(
+    adviceToRunCommand(
       `group destroy-instance ${group} ${instances}`,
       'drains and replaces them before that date, within the budget',
     ),
@@ -89,12 +92,12 @@ const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 
  * Returns the rollback as a step that loses data. A rollback passes the breaker, so it terminates the pets and quorum members whose
  * repair the breaker blocks.
  */
-const rollbackLosingDataStep = (it: AdviceFacts) => {
-  const step = rollbackStep(it);
+const rollbackLosingDataStep = (it: AdviceContext) => {
+  const step = adviceToRollBack(it);
   return (
     step &&
     it.kept?.breaker !== undefined &&
-    withDataLossRisk(
+    addDataLossWarning(
       step,
       'the release is the cause, and its software can be downgraded',
       `the data outside Volumes of each member that it replaces, such as ${it.kept.breaker}`,
@@ -102,72 +105,72 @@ const rollbackLosingDataStep = (it: AdviceFacts) => {
   );
 };
 
-export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
-  'members-failing': (it) => [fixTargetCheckStep(it), checkMembersStep(it), fixCommonCause],
+export const MEMBER_ADVICE: AdviceByCause<MemberCauseKind> = {
+  'members-failing': (it) => [adviceToFixTargetGroupCheck(it), adviceToCheckMembers(it), fixCommonCause],
   'many-failures': (it) => [
-    !it.canRollBack && fixTargetCheckStep(it),
-    listUnhealthyStep(it),
-    it.kept?.breaker === undefined && rollbackStep(it),
+    !it.canRollBack && adviceToFixTargetGroupCheck(it),
+    adviceToListUnhealthy(it),
+    it.kept?.breaker === undefined && adviceToRollBack(it),
     it.retryAt !== undefined &&
       it.retryAt > it.now &&
-      waitStep('repair continues by itself if the stand-ins stay healthy', it.retryAt),
+      adviceToWait('repair continues by itself if the stand-ins stay healthy', it.retryAt),
     fixCommonCause,
     rollbackLosingDataStep(it),
-    overrideBreakerStep(it),
+    adviceToOverrideBreaker(it),
   ],
   'zone-failing': (it) => [
-    listUnhealthyStep(it),
+    adviceToListUnhealthy(it),
     it.count > 0 &&
-      commandStep(
+      adviceToRunCommand(
         `evacuate --zone ${it.resource} --reason failing`,
         'moves all groups out of the zone for four hours',
       ),
-    accountStep(
+    adviceOutsideHoldfast(
       'zone',
       `fix what the instances in ${it.resource} share, such as a subnet, a route or a NAT gateway`,
     ),
-    it.since !== undefined && overrideBreakerStep(it),
+    it.since !== undefined && adviceToOverrideBreaker(it),
   ],
   'one-zone': (it) =>
     it.retryAt === undefined
       ? [
-          editStep(
+          adviceToEditConfig(
             it,
             'Repair.Rebalance',
             'set it to true, so that members move to the other zones one at a time',
           ),
         ]
       : [
-          listEventsStep(it),
-          waitStep('a move is tried an hour after the last failure in the other zone', it.retryAt),
+          adviceToListEvents(it),
+          adviceToWait('a move is tried an hour after the last failure in the other zone', it.retryAt),
         ],
   'move-refused': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'drain',
       'let its pods move, for example by adding a replica or relaxing their disruption budget',
     ),
-    asFollowUpStep(waitStep('the next move is tried a day after the failed drain', it.retryAt)),
+    asFollowUpStep(adviceToWait('the next move is tried a day after the failed drain', it.retryAt)),
   ],
-  'zone-avoided': (it) => [waitStep(`launches use ${it.resource} again`, it.retryAt)],
+  'zone-avoided': (it) => [adviceToWait(`launches use ${it.resource} again`, it.retryAt)],
   'spot-reclaimed': (it) => [
     it.key === undefined
-      ? editStep(
+      ? adviceToEditConfig(
           it,
           'Spot',
           'use it instead of InstanceMarketOptions, so that on-demand instances can take over',
         )
-      : editStep(it, it.key, 'allow more on-demand instances in place of Spot'),
-    editStep(
+      : adviceToEditConfig(it, it.key, 'allow more on-demand instances in place of Spot'),
+    adviceToEditConfig(
       it,
       'Instance.Properties.InstanceTypes',
       'allow more instance types, and remove RunInstancesInput.InstanceType',
     ),
   ],
   'failing-young': (it) => [
-    rollbackStep(it),
-    listEventsStep(it),
-    bootOutputStep(it),
-    editStep(
+    adviceToRollBack(it),
+    adviceToListEvents(it),
+    adviceToReadBootOutput(it),
+    adviceToEditConfig(
       it,
       'Instance.Properties',
       'correct or undo what makes instances fail after their boot, here or in Flavor',
@@ -176,44 +179,47 @@ export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
     waitForQuiet(it),
   ],
   'terminated-young': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'automation',
       `find the tool or person that terminated ${it.instance}${it.plugin === undefined ? ' in CloudTrail' : ''}, and exempt the group`,
     ),
-    listEventsStep(it),
+    adviceToListEvents(it),
     waitForQuiet(it),
   ],
-  'replaced-young': (it) => [listEventsStep(it), describeGroupStep(it), waitForQuiet(it)],
+  'replaced-young': (it) => [adviceToListEvents(it), adviceToDescribeGroup(it), waitForQuiet(it)],
   'member-flapping': (it) => [
-    inspectStep(`group events ${it.group} --instance ${it.instance}`, 'shows why it failed'),
+    adviceToInspect(`group events ${it.group} --instance ${it.instance}`, 'shows why it failed'),
     it.offers === undefined
-      ? terminateInstanceStep(it, 'you cannot repair it in place')
-      : accountStep('instance', `repair ${it.instance} in place, because its cluster cannot lose a member`),
+      ? adviceToTerminateInstance(it, 'you cannot repair it in place')
+      : adviceOutsideHoldfast(
+          'instance',
+          `repair ${it.instance} in place, because its cluster cannot lose a member`,
+        ),
     waitForStable,
   ],
   'members-flapping': (it) => [
-    listEventsStep(it),
-    it.key !== undefined && editStep(it, it.key, 'raise the size if the members are overloaded'),
+    adviceToListEvents(it),
+    it.key !== undefined && adviceToEditConfig(it, it.key, 'raise the size if the members are overloaded'),
     fixCommonCause,
     waitForStable,
   ],
   'repair-disabled': (it) => [
-    listUnhealthyStep(it),
-    terminateInstanceStep(it, 'you cannot repair it in place'),
+    adviceToListUnhealthy(it),
+    adviceToTerminateInstance(it, 'you cannot repair it in place'),
   ],
   'health-unknown': (it) => [
-    checkMembersStep(it),
+    adviceToCheckMembers(it),
     it.offers === 'call' &&
-      accountStep(
+      adviceOutsideHoldfast(
         'control-plane',
         'fix the call that fails, or wait for its service; the instances may be healthy',
       ),
-    it.agent ? repairAgentStep(it.agent) : it.offers !== 'call' && restoreChecks(it),
+    it.agent ? adviceToRepairSsmAgent(it.agent) : it.offers !== 'call' && restoreChecks(it),
     it.offers === undefined &&
-      terminateInstanceStep(it, it.agent ? 'you want it replaced instead' : 'it no longer works'),
+      adviceToTerminateInstance(it, it.agent ? 'you want it replaced instead' : 'it no longer works'),
     it.offers === 'report' &&
-      withDataLossRisk(
-        commandStep(
+      addDataLossWarning(
+        adviceToRunCommand(
           `group report-unhealthy ${it.group} ${it.instance} --now --reason silent`,
           'replaces it without waiting for the others',
         ),
@@ -222,70 +228,73 @@ export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
       ),
   ],
   'managers-unavailable': (it) => [
-    checkMembersStep(it),
-    accountStep(
+    adviceToCheckMembers(it),
+    adviceOutsideHoldfast(
       'managers',
       "restore the cluster's managers: workers are checked through them, and may be healthy",
     ),
   ],
   'check-never-passed': (it) => [
-    checkMembersStep(it),
-    accountStep(
+    adviceToCheckMembers(it),
+    adviceOutsideHoldfast(
       'agent',
       'start the software that the check tests; if an instance does not answer the check at all, let Systems Manager reach it',
     ),
-    withDataLossRisk(
-      commandStep(`group restart ${it.group}`, 'replaces all members with instances of the declared config'),
+    addDataLossWarning(
+      adviceToRunCommand(
+        `group restart ${it.group}`,
+        'replaces all members with instances of the declared config',
+      ),
       'the adopted instances cannot pass the check',
       'their data outside Volumes',
     ),
   ],
   'target-group-missing': (it) => [
-    editStep(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`),
+    adviceToEditConfig(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`),
   ],
   // ELB API Reference, TargetHealth: `Target.NotInUse` has these two causes.
   'target-group-unused': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'load-balancer',
       `enable the zone ${it.zone ?? 'of the instances'} on the load balancer${it.key === undefined ? `, or add a listener rule that forwards to target group ${targetGroupName(it.resource)}` : ''}`,
     ),
-    rollbackStep(it),
+    adviceToRollBack(it),
     it.key === undefined
-      ? editStep(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`)
-      : editStep(it, it.key, `remove the subnets in ${it.zone ?? 'that zone'}`),
+      ? adviceToEditConfig(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`)
+      : adviceToEditConfig(it, it.key, `remove the subnets in ${it.zone ?? 'that zone'}`),
   ],
   'target-group-failing': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'target-group',
       `let Holdfast's role read target group ${targetGroupName(it.resource)} and register targets, and enable its health checks; in an outage of the load balancer's API, wait`,
     ),
-    rollbackStep(it),
-    editStep(
+    adviceToRollBack(it),
+    adviceToEditConfig(
       it,
       'Instance.Properties.TargetGroupARNs',
       `replace ${it.resource} with a target group of instances in the group's VPC`,
     ),
   ],
   'drain-refused': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'iam',
       'allow that action for the role of the function reconcile, or wait until the service accepts calls again',
     ),
-    listEventsStep(it),
+    adviceToListEvents(it),
   ],
   'deregistration-refused': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'target-group',
       "allow Holdfast's role elasticloadbalancing:DeregisterTargets on the target group, or wait until the load balancer's API works again",
     ),
-    listEventsStep(it),
+    adviceToListEvents(it),
   ],
   // EC2 User Guide, "Delayed instance termination" (EC2 forces it after several hours) and "Methods for terminating an instance".
   'instance-hanging': (it) => {
-    const patience = waitStep(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
+    const patience = adviceToWait(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
     const skips = it.resource !== undefined && it.plugin === undefined;
-    const force = withRiskSparingVolumes(
-      accountStep(
+    const force = addWarningThatKeepsVolumes(
+      adviceOutsideHoldfast(
         'instance',
         `force the termination of ${it.instance}${skips ? ', and skip its shutdown unless it has a Xen type, which refuses that' : ''}`,
         ec2CliCommand(
@@ -296,52 +305,61 @@ export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
       'its shutdown makes no progress',
       'the writes that it has not flushed',
     );
-    return it.resource === undefined ? [patience, describeGroupStep(it), force] : [force, patience];
+    return it.resource === undefined ? [patience, adviceToDescribeGroup(it), force] : [force, patience];
   },
   'instance-stopped': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'instance',
       `start ${it.instance} again`,
       ec2CliCommand(it, `start-instances --instance-ids ${it.instance}`),
     ),
-    describeGroupStep(it),
-    terminateInstanceStep(it, 'you do not need it'),
+    adviceToDescribeGroup(it),
+    adviceToTerminateInstance(it, 'you do not need it'),
   ],
   // A start moves an instance to new hardware (EC2 User Guide, "Instance retirement").
   'retirement-scheduled': (it) => [
     it.key !== undefined &&
-      waitStep('Holdfast replaces them one at a time, when the window and the budget allow it'),
-    describeGroupStep(it),
+      adviceToWait('Holdfast replaces them one at a time, when the window and the budget allow it'),
+    adviceToDescribeGroup(it),
     replaceEarly(it),
-    withDataLossRisk(
-      accountStep('instance', 'to keep a root volume instead, stop and start one instance at a time'),
+    addDataLossWarning(
+      adviceOutsideHoldfast(
+        'instance',
+        'to keep a root volume instead, stop and start one instance at a time',
+      ),
       'the group can do without it for some minutes',
       'the data on its instance store',
     ),
   ],
   'reboot-scheduled': (it) => [
-    waitStep('EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy', it.retryAt),
-    describeGroupStep(it),
+    adviceToWait(
+      'EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy',
+      it.retryAt,
+    ),
+    adviceToDescribeGroup(it),
     replaceEarly(it),
   ],
   'instance-retained': (it) => [
-    describeGroupStep(it),
-    withDataLossRisk(
-      commandStep(`group destroy-instance ${it.group} ${it.instances}`, 'terminates the retained instances'),
+    adviceToDescribeGroup(it),
+    addDataLossWarning(
+      adviceToRunCommand(
+        `group destroy-instance ${it.group} ${it.instances}`,
+        'terminates the retained instances',
+      ),
       'you have saved what the hook was to save',
       'their logs and data',
     ),
   ],
   'termination-refused': (it) => [
-    describeGroupStep(it),
+    adviceToDescribeGroup(it),
     it.device === undefined ? removeProtection(it) : preserveVolume(it, it.device),
   ],
   'tags-lost': (it) => {
     const { instances, resource: stack, group } = it;
-    if (instances === undefined || stack === undefined) return [describeGroupStep(it)];
+    if (instances === undefined || stack === undefined) return [adviceToDescribeGroup(it)];
     const tags = `Key=${STACK_TAG},Value=${stack} Key=${GROUP_TAG},Value=${group}`;
     return [
-      accountStep(
+      adviceOutsideHoldfast(
         'tags',
         `set the tags ${STACK_TAG}=${stack} and ${GROUP_TAG}=${group} on ${instances}`,
         ec2CliCommand(it, `create-tags --resources ${instances} --tags ${tags}`),
@@ -349,18 +367,18 @@ export const MEMBER_ADVICE: AdviceByCause<MemberCause> = {
     ];
   },
   'no-logical-id': (it) => [
-    describeGroupStep(it),
-    terminateInstanceStep({ ...it, instance: it.resource }, 'you do not need it'),
+    adviceToDescribeGroup(it),
+    adviceToTerminateInstance({ ...it, instance: it.resource }, 'you do not need it'),
   ],
   'instance-missing': (it) => [
-    waitStep(`Holdfast continues when ${it.plugin ?? 'EC2'} lists the instance`),
-    describeGroupStep(it),
-    terminateInstanceStep(it, 'you know that it is gone'),
+    adviceToWait(`Holdfast continues when ${it.plugin ?? 'EC2'} lists the instance`),
+    adviceToDescribeGroup(it),
+    adviceToTerminateInstance(it, 'you know that it is gone'),
   ],
   'duplicate-instance': (it) => [
-    describeGroupStep(it),
-    withDataLossRisk(
-      accountStep('instance', 'delete the duplicate at the provider'),
+    adviceToDescribeGroup(it),
+    addDataLossWarning(
+      adviceOutsideHoldfast('instance', 'delete the duplicate at the provider'),
       'it is not the member in service',
       'its data',
     ),

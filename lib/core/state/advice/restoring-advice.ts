@@ -1,12 +1,12 @@
 import { causeOfProblem, type Problem, type ProblemName } from '../../problem/problem.js';
 import {
   type AdviceStep,
-  accountStep,
+  adviceOutsideHoldfast,
+  adviceToCheckMembers,
+  adviceToWait,
   asFollowUpStep,
-  checkMembersStep,
   ec2CliCommand,
-  type GroupAdviceFacts,
-  waitStep,
+  type GroupAdviceContext,
 } from './step.js';
 
 /** The problems that a running restore or recovery causes, or ends. */
@@ -25,13 +25,13 @@ const SYMPTOMS: readonly ProblemName[] = [
 /** Another recovery or restore is refused while a silent member may still be running one, so that member is stopped first. */
 const afterSilentRestorer = (
   steps: readonly AdviceStep[],
-  where: GroupAdviceFacts,
+  where: GroupAdviceContext,
 ): readonly AdviceStep[] => {
   const instance = where.cluster?.silentRestorer;
   const at = steps.findIndex(({ command = '' }) => /flavor (?:recover|restore) /.test(command));
   const refused = steps[at];
   if (instance === undefined || refused === undefined) return steps;
-  const stop = accountStep(
+  const stop = adviceOutsideHoldfast(
     'host',
     `stop ${instance} if its host has failed. It has become silent during a recovery or restore, and no other member can begin one while it runs`,
     ec2CliCommand(where, `stop-instances --instance-ids ${instance}`),
@@ -45,10 +45,10 @@ const afterSilentRestorer = (
 };
 
 /** While a member restores or recovers its cluster, the outage's only step is to wait, and no other problem offers to remove that member. */
-export const stepsWhileRestoring = (
+export const adjustAdviceDuringRestore = (
   steps: readonly AdviceStep[],
   problem: Problem,
-  where: GroupAdviceFacts,
+  where: GroupAdviceContext,
 ): readonly AdviceStep[] => {
   const { cluster, group, now } = where;
   if (cluster?.restoring === undefined || now >= cluster.restoring.until)
@@ -60,10 +60,10 @@ export const stepsWhileRestoring = (
         !(/(?:destroy|terminate|stop)-instance/.test(command) && command.includes(instance)),
     );
   return [
-    waitStep(
+    adviceToWait(
       `${instance} is restoring or recovering the cluster, and a server with much data needs long to start. Do not stop or terminate it`,
       until,
     ),
-    checkMembersStep({ group }),
+    adviceToCheckMembers({ group }),
   ];
 };

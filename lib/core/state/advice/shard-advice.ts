@@ -1,55 +1,63 @@
-import type { ShardCause } from '../../problem/cause.js';
-import type { MoveFacts } from '../../problem/cause-facts/shard-facts.js';
+import type { ShardCauseKind } from '../../problem/cause.js';
+import type { ShardMoveDetails } from '../../problem/cause-facts/shard-facts.js';
 import {
   type AdviceByCause,
-  type AdviceFacts,
+  type AdviceContext,
   type AdviceStep,
-  accountStep,
+  addDataLossWarning,
+  adviceOutsideHoldfast,
+  adviceToCheckMembers,
+  adviceToEditConfig,
+  adviceToRunCommand,
+  adviceToWait,
   asFollowUpStep,
-  checkMembersStep,
-  commandStep,
   ec2CliCommand,
-  editStep,
-  type GroupAdviceFacts,
-  waitStep,
-  withDataLossRisk,
+  type GroupAdviceContext,
 } from './step.js';
 
 /**
  * Returns the step that gives the shards somewhere to go. A stack that has removed a member's interface has also removed the
  * permission to launch on it, and cannot adopt it again.
  */
-const addShardCapacityStep = (it: AdviceFacts & MoveFacts): AdviceStep =>
+const addShardCapacityStep = (it: AdviceContext & ShardMoveDetails): AdviceStep =>
   it.inStack && it.key !== undefined
-    ? accountStep(
+    ? adviceOutsideHoldfast(
         'stack',
         "add a member at another address to the group's stack and deploy it, if the shards have nowhere to go. This member cannot return, because the stack has removed its network interface",
       )
-    : editStep(it, 'Allocation', 'add a member if the shards have nowhere to go, or declare this one again');
+    : adviceToEditConfig(
+        it,
+        'Allocation',
+        'add a member if the shards have nowhere to go, or declare this one again',
+      );
 
-export const SHARD_ADVICE: AdviceByCause<ShardCause> = {
+export const SHARD_ADVICE: AdviceByCause<ShardCauseKind> = {
   'shard-unavailable': (it) => [
-    checkMembersStep(it),
-    accountStep(
+    adviceToCheckMembers(it),
+    adviceOutsideHoldfast(
       'store',
       'ask the store which shards have no current copy, and bring back the members that had one',
     ),
-    editStep(it, 'Flavor.Properties.Members', 'if every shard is available, let it print "Complete": true'),
-    withDataLossRisk(
-      accountStep('data', 'restore the affected data from your backup, or delete it in the store'),
+    adviceToEditConfig(
+      it,
+      'Flavor.Properties.Members',
+      'if every shard is available, let it print "Complete": true',
+    ),
+    addDataLossWarning(
+      adviceOutsideHoldfast('data', 'restore the affected data from your backup, or delete it in the store'),
       'no copy of those shards can return',
       'the writes to them since that backup',
     ),
   ],
   'last-shard': (it) => [
-    accountStep(
+    adviceOutsideHoldfast(
       'instance',
       `start or reboot ${it.resource}, or restart its software`,
       ec2CliCommand(it, `reboot-instances --instance-ids ${it.resource}`),
     ),
-    checkMembersStep(it),
-    withDataLossRisk(
-      commandStep(
+    adviceToCheckMembers(it),
+    addDataLossWarning(
+      adviceToRunCommand(
         `group destroy-instance ${it.group} ${it.resource}`,
         'terminates the instance; stop it first if its Leave refuses',
       ),
@@ -57,17 +65,20 @@ export const SHARD_ADVICE: AdviceByCause<ShardCause> = {
       'the data that only it has',
     ),
   ],
-  moving: () => [waitStep('the member is terminated when its data has moved and its Leave succeeds')],
+  moving: () => [adviceToWait('the member is terminated when its data has moved and its Leave succeeds')],
   'move-slow': (it) => [
-    checkMembersStep(it),
-    accountStep('store', "check the move's progress in the store, and raise its rate limit if it has one"),
+    adviceToCheckMembers(it),
+    adviceOutsideHoldfast(
+      'store',
+      "check the move's progress in the store, and raise its rate limit if it has one",
+    ),
     addShardCapacityStep(it),
   ],
   'move-stuck': (it) => [
-    checkMembersStep(it),
-    accountStep('log', `read the output of Leave in /var/log/holdfast.log on ${it.instance}`),
+    adviceToCheckMembers(it),
+    adviceOutsideHoldfast('log', `read the output of Leave in /var/log/holdfast.log on ${it.instance}`),
     asFollowUpStep(
-      editStep(
+      adviceToEditConfig(
         it,
         'Flavor.Properties.Leave',
         'correct the command if it is broken, which replaces no member',
@@ -83,9 +94,9 @@ const SHARD = ', which can include the last copy of a shard';
  * Adds the risk to shards to the steps of every cause: in a sharded store, the other members being healthy does not make a loss
  * harmless.
  */
-export const withShardRisks = (
+export const addShardLossWarnings = (
   steps: readonly AdviceStep[],
-  { cluster }: GroupAdviceFacts,
+  { cluster }: GroupAdviceContext,
 ): readonly AdviceStep[] => {
   const moving = cluster?.shards?.moving;
   if (moving === undefined) return steps;

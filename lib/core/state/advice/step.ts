@@ -1,6 +1,6 @@
 import type { Instant } from '../../base/ids.js';
 import type { BlockedTerminationTexts, StatusReport } from '../../group/group-status.js';
-import type { CauseFacts, CauseKind, CommonCauseFacts } from '../../problem/cause.js';
+import type { CauseDetailsByKind, CauseKind, CommonCauseDetails } from '../../problem/cause.js';
 import type { Problem } from '../../problem/problem.js';
 
 /** One thing that an operator can do about a problem. */
@@ -20,8 +20,8 @@ export interface AdviceStep {
 }
 
 /** The facts that the advice for any cause can use. */
-export interface AdviceFacts
-  extends CommonCauseFacts,
+export interface AdviceContext
+  extends CommonCauseDetails,
     Pick<Problem, 'instance' | 'canRollBack'>,
     Pick<StatusReport, 'cluster'> {
   readonly group: string;
@@ -40,25 +40,25 @@ export interface AdviceFacts
 }
 
 /** An incident whose cause has one of these kinds, with the facts of that kind. */
-export type IncidentOf<Kind extends CauseKind> = {
-  [Each in Kind]: { readonly kind: Each } & AdviceFacts & CauseFacts[Each];
+export type CauseWithAdviceContext<Kind extends CauseKind> = {
+  [Each in Kind]: { readonly kind: Each } & AdviceContext & CauseDetailsByKind[Each];
 }[Kind];
 
 /** The facts of an incident that are the same for all problems of a group. */
-export type GroupAdviceFacts = Pick<
-  AdviceFacts,
+export type GroupAdviceContext = Pick<
+  AdviceContext,
   'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'cluster' | 'inStack'
 >;
 
 /** Steps, safest first. A step that does not apply is `undefined` or `false`. */
-export type PossibleSteps = readonly (AdviceStep | undefined | false)[];
+export type OptionalAdviceSteps = readonly (AdviceStep | undefined | false)[];
 
 /** The steps for each kind of cause. */
 export type AdviceByCause<Kind extends CauseKind> = {
-  readonly [Each in Kind]: (incident: IncidentOf<Each>) => PossibleSteps;
+  readonly [Each in Kind]: (incident: CauseWithAdviceContext<Each>) => OptionalAdviceSteps;
 };
 
-export const commandStep = (command: string, does: string): AdviceStep => ({
+export const adviceToRunCommand = (command: string, does: string): AdviceStep => ({
   kind: 'command',
   command: `holdfast ${command}`,
   does,
@@ -70,8 +70,8 @@ export const asFollowUpStep = (step: AdviceStep): AdviceStep => ({ ...step, isNe
 export const isAlternativeStep = (step: AdviceStep, before: readonly AdviceStep[]): boolean =>
   !step.isNext && step.kind !== 'inspect' && before.some(({ kind }) => kind !== 'inspect');
 
-export const inspectStep = (command: string, does: string): AdviceStep => ({
-  ...commandStep(command, does),
+export const adviceToInspect = (command: string, does: string): AdviceStep => ({
+  ...adviceToRunCommand(command, does),
   kind: 'inspect',
 });
 
@@ -79,8 +79,8 @@ export const inspectStep = (command: string, does: string): AdviceStep => ({
  * Returns a step that edits a key of the document. `group edit` cannot sign, so it is not offered where documents need signatures.
  * A stack's next update would overwrite the edit.
  */
-export const editStep = (
-  { group, needsSignatures, inStack }: AdviceFacts,
+export const adviceToEditConfig = (
+  { group, needsSignatures, inStack }: AdviceContext,
   key: string,
   change: string,
 ): AdviceStep => {
@@ -88,40 +88,43 @@ export const editStep = (
   return {
     ...(needsSignatures
       ? { does: `edit the document, sign it and commit it. ${does}` }
-      : commandStep(`group edit ${group}`, does)),
+      : adviceToRunCommand(`group edit ${group}`, does)),
     kind: 'edit',
     target: key,
   };
 };
 
-export const accountStep = (target: string, does: string, command?: string): AdviceStep => ({
+export const adviceOutsideHoldfast = (target: string, does: string, command?: string): AdviceStep => ({
   kind: 'account',
   target,
   does,
   command,
 });
 
-export const waitStep = (does: string, until?: Instant): AdviceStep => ({ kind: 'wait', does, until });
+export const adviceToWait = (does: string, until?: Instant): AdviceStep => ({ kind: 'wait', does, until });
 
-export const waitForRetryStep = ({ retryAt, now }: AdviceFacts): AdviceStep =>
+export const adviceToWaitForRetry = ({ retryAt, now }: AdviceContext): AdviceStep =>
   asFollowUpStep(
-    waitStep('Holdfast tries again by itself', retryAt !== undefined && retryAt > now ? retryAt : undefined),
+    adviceToWait(
+      'Holdfast tries again by itself',
+      retryAt !== undefined && retryAt > now ? retryAt : undefined,
+    ),
   );
 
 /** Marks a step as one that can lose data. The risk is part of `does` too, for clients that show only the commands. */
-export const withDataLossRisk = (step: AdviceStep, precondition: string, loses: string): AdviceStep => ({
+export const addDataLossWarning = (step: AdviceStep, precondition: string, loses: string): AdviceStep => ({
   ...step,
   does: `${step.does}. Do this only if ${precondition}. You lose ${loses}`,
   risk: { precondition, loses },
 });
 
 /** Marks a step with a risk that gives up no volume and no member's data. In an outage, it precedes the steps that do. */
-export const withRiskSparingVolumes = (
+export const addWarningThatKeepsVolumes = (
   step: AdviceStep,
   precondition: string,
   loses: string,
 ): AdviceStep => ({
-  ...withDataLossRisk(step, precondition, loses),
+  ...addDataLossWarning(step, precondition, loses),
   risk: { precondition, loses, keepsVolumes: true },
 });
 
@@ -133,58 +136,61 @@ const withTerminationRisk = (
 ): AdviceStep =>
   members === undefined
     ? step
-    : withRiskSparingVolumes(
+    : addWarningThatKeepsVolumes(
         { ...step, does: `${step.does}, so Holdfast may terminate members` },
         precondition,
         `the data outside Volumes of ${members}`,
       );
 
 /** Returns the step that ends a group's freeze or, without a group, the fleet's. */
-export const thawStep = (group: string | undefined, members: string | undefined): AdviceStep =>
+export const adviceToEndFreeze = (group: string | undefined, members: string | undefined): AdviceStep =>
   withTerminationRisk(
-    commandStep(group === undefined ? 'thaw' : `thaw ${group}`, 'ends the freeze'),
+    adviceToRunCommand(group === undefined ? 'thaw' : `thaw ${group}`, 'ends the freeze'),
     members,
   );
 
-export const resumeRolloutStep = ({ group, kept }: AdviceFacts, does: string, verb = 'resume'): AdviceStep =>
-  withTerminationRisk(commandStep(`group ${verb} ${group}`, does), kept?.pause);
+export const adviceToResumeRollout = (
+  { group, kept }: AdviceContext,
+  does: string,
+  verb = 'resume',
+): AdviceStep => withTerminationRisk(adviceToRunCommand(`group ${verb} ${group}`, does), kept?.pause);
 
-export const overrideBreakerStep = ({ group, kept }: AdviceFacts): AdviceStep => {
-  const step = commandStep(`group repair ${group} --override-breaker 30m`, 'lets repairs continue');
+export const adviceToOverrideBreaker = ({ group, kept }: AdviceContext): AdviceStep => {
+  const step = adviceToRunCommand(`group repair ${group} --override-breaker 30m`, 'lets repairs continue');
   const precondition = 'new instances will work';
   return kept?.breaker === undefined
-    ? withDataLossRisk(step, precondition, "the unhealthy instances' data outside Volumes")
+    ? addDataLossWarning(step, precondition, "the unhealthy instances' data outside Volumes")
     : withTerminationRisk(step, kept.breaker, precondition);
 };
 
-export const describeGroupStep = ({ group }: AdviceFacts) =>
-  inspectStep(`group describe ${group}`, 'shows its instances and what it waits for');
-export const listUnhealthyStep = ({ group }: AdviceFacts) =>
-  inspectStep(`group describe ${group} --unhealthy`, 'lists the instances that fail');
-export const listEventsStep = ({ group }: AdviceFacts) =>
-  inspectStep(`group events ${group}`, 'shows what happened');
-export const checkMembersStep = ({ group }: Pick<AdviceFacts, 'group'>) =>
-  inspectStep(`flavor healthy ${group}`, 'runs a health check on each member');
-export const rollbackStep = ({ group, canRollBack }: AdviceFacts) =>
-  canRollBack && commandStep(`group rollback ${group}`, 'returns to the last revision that converged');
+export const adviceToDescribeGroup = ({ group }: AdviceContext) =>
+  adviceToInspect(`group describe ${group}`, 'shows its instances and what it waits for');
+export const adviceToListUnhealthy = ({ group }: AdviceContext) =>
+  adviceToInspect(`group describe ${group} --unhealthy`, 'lists the instances that fail');
+export const adviceToListEvents = ({ group }: AdviceContext) =>
+  adviceToInspect(`group events ${group}`, 'shows what happened');
+export const adviceToCheckMembers = ({ group }: Pick<AdviceContext, 'group'>) =>
+  adviceToInspect(`flavor healthy ${group}`, 'runs a health check on each member');
+export const adviceToRollBack = ({ group, canRollBack }: AdviceContext) =>
+  canRollBack && adviceToRunCommand(`group rollback ${group}`, 'returns to the last revision that converged');
 
-export const terminateInstanceStep = ({ group, instance }: AdviceFacts, precondition: string) =>
+export const adviceToTerminateInstance = ({ group, instance }: AdviceContext, precondition: string) =>
   instance !== undefined &&
-  withDataLossRisk(
-    commandStep(`group destroy-instance ${group} ${instance}`, 'terminates the instance'),
+  addDataLossWarning(
+    adviceToRunCommand(`group destroy-instance ${group} ${instance}`, 'terminates the instance'),
     precondition,
     'its data outside Volumes',
   );
 
-export const repairAgentStep = (node: string): AdviceStep =>
-  accountStep(
+export const adviceToRepairSsmAgent = (node: string): AdviceStep =>
+  adviceOutsideHoldfast(
     'agent',
     `free or enlarge the root disk of ${node} if it is full; otherwise restart its SSM agent, or reboot it`,
   );
 
 /** Returns a command of the AWS CLI; `undefined` for a plugin's instances, which it cannot reach. */
 export const ec2CliCommand = (
-  { plugin }: Pick<AdviceFacts, 'plugin'>,
+  { plugin }: Pick<AdviceContext, 'plugin'>,
   command: string,
 ): string | undefined => (plugin === undefined ? `aws ec2 ${command}` : undefined);
 
@@ -193,10 +199,10 @@ export const ec2CliCommand = (
  * only names the command that reads it. EC2 keeps it for at least an hour after a termination (EC2 API Reference,
  * "GetConsoleOutput").
  */
-export const bootOutputStep = ({
+export const adviceToReadBootOutput = ({
   instance = '',
   plugin,
-}: Pick<AdviceFacts, 'instance' | 'plugin'>): AdviceStep | undefined =>
+}: Pick<AdviceContext, 'instance' | 'plugin'>): AdviceStep | undefined =>
   plugin === undefined && /^i-[0-9a-f]{8,17}$/.test(instance)
     ? {
         kind: 'inspect',

@@ -15,7 +15,7 @@ const opens = ({ protocol, ports: [from, to] }: IngressRule, port: number): bool
  * Reports ports that the members need and their security groups do not open. The advice avoids `allowInternally`, which warns about
  * outbound rules, and so fails `--strict`.
  */
-export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups, app }) => {
+export const checkMemberPortsAreOpen: MistakeCheck = ({ properties, cluster, securityGroups, app }) => {
   const {
     SecurityGroupIds = [],
     SecurityGroups,
@@ -57,7 +57,7 @@ const checksRootByDefault = ({ properties: it }: AppTargetGroup): boolean =>
  * Reports a target group that checks `/` although the flavor's health check has another path. Synth does not set the path itself,
  * because some health paths answer only on the loopback.
  */
-export const targetGroupPath: MistakeCheck = ({ properties, app }) => {
+export const checkTargetGroupHealthPath: MistakeCheck = ({ properties, app }) => {
   const path: unknown = Object(properties.Flavor?.Properties).HealthCheck?.HTTP?.Path;
   if (typeof path !== 'string' || path === '/') return undefined;
   const arns = [properties.Instance?.Properties?.TargetGroupARNs ?? []].flat();
@@ -97,7 +97,7 @@ function subnetsOf({ properties, subnets }: InstanceGroupFacts): readonly ISubne
 const addressesOf = ({ properties }: InstanceGroupFacts): readonly string[] =>
   [Object(properties.Allocation).LogicalIDs ?? []].flat().map(String).filter(isIpv4);
 
-export const addressOutsideSubnets: MistakeCheck = (facts) => {
+export const checkAddressesAreInSubnets: MistakeCheck = (facts) => {
   const ranges = subnetsOf(facts)?.map(rangeOf);
   if (!ranges?.every((it) => it !== undefined)) return undefined;
   const outside = addressesOf(facts).filter(
@@ -107,7 +107,7 @@ export const addressOutsideSubnets: MistakeCheck = (facts) => {
   return `logicalIds: the selected subnets (${ranges.join(', ')}) have no usable address ${outside.join(', ')}, so the commit is refused: change the addresses or vpcSubnets. AWS reserves a subnet's first four addresses and its last`;
 };
 
-export const quorumInOneZone: MistakeCheck = (facts) => {
+export const checkQuorumSpansZones: MistakeCheck = (facts) => {
   const { cluster } = facts;
   const subnets = subnetsOf(facts);
   if (!cluster?.needsMajority || cluster.members < 3 || !subnets?.length) return undefined;

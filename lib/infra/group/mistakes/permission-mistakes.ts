@@ -8,7 +8,7 @@ const shown = (value: string): string => (Token.isUnresolved(value) ? '' : ` "${
  * Reports a user's node role that lacks access to the group's cluster. The role that the construct creates, and the control plane's
  * own, get a warning instead.
  */
-export const roleOfAnotherCluster: MistakeCheck = ({ cluster, nodeRole, controlPlane, app }) => {
+export const checkRoleHasClusterAccess: MistakeCheck = ({ cluster, nodeRole, controlPlane, app }) => {
   if (cluster === undefined || nodeRole === undefined || nodeRole === controlPlane.nodeRole) return undefined;
   const given = nodeRole.grants.cluster;
   const mayFound = given?.role === 'member' || given?.role === 'manager';
@@ -30,7 +30,7 @@ export const roleOfAnotherCluster: MistakeCheck = ({ cluster, nodeRole, controlP
   return `nodeRole ${has}, so the nodes cannot use the parameters of their cluster "${cluster.name}", and never become healthy: give the NodeRole cluster: { controlPlane, name: '${cluster.name}', role: '${cluster.role}' }`;
 };
 
-export const roleWithoutBucket: MistakeCheck = ({ properties, nodeRole, app }) => {
+export const checkRoleHasBackupBucketAccess: MistakeCheck = ({ properties, nodeRole, app }) => {
   const bucket = properties.Backup?.Bucket;
   if (typeof bucket !== 'string' || nodeRole === undefined || app.hasManagedPolicy(nodeRole.role))
     return undefined;
@@ -40,7 +40,7 @@ export const roleWithoutBucket: MistakeCheck = ({ properties, nodeRole, app }) =
   return `nodeRole may not write to Backup.Bucket${shown(bucket)}, so every backup fails: give the NodeRole that bucket as backupBucket`;
 };
 
-export const keyNotAllowed: MistakeCheck = ({ properties, controlPlane, app }) => {
+export const checkVolumeKeyIsAllowed: MistakeCheck = ({ properties, controlPlane, app }) => {
   const { Volumes, RunInstancesInput } = properties.Instance?.Properties ?? {};
   const { volumeKeys } = controlPlane.allows;
   const disks = [...Object.values(Volumes ?? {}), ...[RunInstancesInput?.BlockDeviceMappings].flat()];
@@ -58,7 +58,7 @@ export const keyNotAllowed: MistakeCheck = ({ properties, controlPlane, app }) =
 
 const ALIAS = 'resolve:ssm:';
 
-export const imageParameterNotAllowed: MistakeCheck = ({ properties, controlPlane, app }) => {
+export const checkImageParameterIsAllowed: MistakeCheck = ({ properties, controlPlane, app }) => {
   const { ImageIds, RunInstancesInput } = properties.Instance?.Properties ?? {};
   const relative = (name: string) => name.replace(/^\//, '');
   const allowed = ['aws/service/*', ...controlPlane.allows.imageParameters.map(relative)];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkAlarms } from '../../../../lib/app/commit/check/check-alarms.js';
+import { checkRolloutAlarms } from '../../../../lib/app/commit/check/check-alarms.js';
 import { ThrottledError } from '../../../../lib/core/base/errors.js';
 import type { AlarmState } from '../../../../lib/core/scaling/follow-rules.js';
 
@@ -7,10 +7,10 @@ const reading = (states: Readonly<Record<string, AlarmState>>) => ({
   alarmReader: { states: async () => new Map(Object.entries(states)) },
 });
 
-describe('checkAlarms', () => {
+describe('checkRolloutAlarms', () => {
   it('reports nothing for alarms that are OK, and reads none when none is named', async () => {
     const quiet = { issues: [], warnings: [] };
-    expect(await checkAlarms(reading({ errors: 'OK' }), ['errors'])).toEqual(quiet);
+    expect(await checkRolloutAlarms(reading({ errors: 'OK' }), ['errors'])).toEqual(quiet);
     const unasked = {
       alarmReader: {
         states: async () => {
@@ -18,11 +18,11 @@ describe('checkAlarms', () => {
         },
       },
     };
-    expect(await checkAlarms(unasked, [])).toEqual(quiet);
+    expect(await checkRolloutAlarms(unasked, [])).toEqual(quiet);
   });
 
   it('refuses while an alarm is in ALARM, and names its path in the document', async () => {
-    const { issues } = await checkAlarms(
+    const { issues } = await checkRolloutAlarms(
       reading({ errors: 'OK', latency: 'ALARM' }),
       ['errors', 'latency'],
       'to undo a release, run holdfast group rollback web',
@@ -37,7 +37,7 @@ describe('checkAlarms', () => {
   });
 
   it('warns of an alarm that would hold the rollout', async () => {
-    const { issues, warnings } = await checkAlarms(reading({ latency: 'INSUFFICIENT_DATA' }), [
+    const { issues, warnings } = await checkRolloutAlarms(reading({ latency: 'INSUFFICIENT_DATA' }), [
       'errors',
       'latency',
     ]);
@@ -56,7 +56,7 @@ describe('checkAlarms', () => {
         },
       },
     };
-    expect(await checkAlarms(throttled, ['errors'])).toEqual({
+    expect(await checkRolloutAlarms(throttled, ['errors'])).toEqual({
       issues: [],
       warnings: ['the alarms cannot be read, so the rollout would wait: slow down'],
     });

@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../../lib/app/api-types.js';
-import { withNetworkInterface } from '../../../../lib/local/ec2/add-to-world.js';
+import { addNetworkInterfaceToAccount } from '../../../../lib/local/ec2/add-to-world.js';
 import { releasedCode } from '../../../support/released.js';
 import { scenario } from '../../../support/scenario/scenario.js';
 import { PET_ADDRESSES, pets } from '../../../support/scenario/scenario-specs.js';
@@ -42,7 +42,7 @@ describe('a commit that declares the address of another watched group', () => {
   });
 
   declared('is refused for a network interface, and for the address of one', async (world) => {
-    world.cloud.ec2.changeWorld((now) => withNetworkInterface(now, { id: ENI, address: A }));
+    world.cloud.ec2.changeWorld((now) => addNetworkInterfaceToAccount(now, { id: ENI, address: A }));
     await world.commit(onInterface('db'));
     await expect(world.commit(onInterface('kv'))).rejects.toThrow(`${ENI} (${A}) is also declared`);
     await expect(world.commit(pets('kv', [A]))).rejects.toThrow('declared by group "db"');
@@ -68,8 +68,8 @@ describe('a commit that declares the address of another watched group', () => {
   });
 
   declared('is accepted as a rollback', async (world) => {
-    world.cloud.ec2.changeWorld((now) => withNetworkInterface(now, { id: ENI, address: A }));
-    world.cloud.ec2.changeWorld((now) => withNetworkInterface(now, { id: OTHER_ENI, address: B }));
+    world.cloud.ec2.changeWorld((now) => addNetworkInterfaceToAccount(now, { id: ENI, address: A }));
+    world.cloud.ec2.changeWorld((now) => addNetworkInterfaceToAccount(now, { id: OTHER_ENI, address: B }));
     for (const spec of [onInterface('db'), onInterface('db', OTHER_ENI), onInterface('kv')])
       await world.commit(spec);
     await world.api('Group.Rollback', { ID: 'db', Revision: 1 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clusterFoundingIssues } from '../../../../lib/app/commit/check/check-founding.js';
+import { clusterCreationSettingIssues } from '../../../../lib/app/commit/check/check-founding.js';
 import type { RevisionOriginName } from '../../../../lib/core/revision/origin.js';
 import type { Revision } from '../../../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../../../lib/flavors/index.js';
@@ -25,14 +25,14 @@ const refusal = (
   after: object,
   { name = 'api' as RevisionOriginName, hasMembers = true } = {},
 ) =>
-  clusterFoundingIssues(runtime, before && revisionOf(before), revisionOf(after), {
+  clusterCreationSettingIssues(runtime, before && revisionOf(before), revisionOf(after), {
     origin: { name },
     hasMembers,
   })
     .map(({ message }) => message)
     .join();
 
-describe('clusterFoundingIssues', () => {
+describe('clusterCreationSettingIssues', () => {
   it.each([
     ['a new group with another port', undefined, manager(BAD), `"${BAD}" must have the port 6443`],
     ['a change to another port', manager(GOOD), manager(BAD), 'must have the port 6443'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { partnersWithMajority } from '../../../../lib/app/pass/cluster/partner-voters.js';
+import { otherGroupsHoldingMajority } from '../../../../lib/app/pass/cluster/partner-voters.js';
 import type { PassState } from '../../../../lib/app/pass/pass-state.js';
 
 const healthy = { state: 'running', health: 'healthy', everHealthy: true };
@@ -26,5 +26,5 @@ it.each([
   };
   const store = { list: async () => [peers], read: async () => peers, instances: async () => records };
   const state = { runtime: { store }, group: { id: 'single' }, identity } as unknown as PassState;
-  expect((await partnersWithMajority(state)).length > 0).toBe(expected);
+  expect((await otherGroupsHoldingMajority(state)).length > 0).toBe(expected);
 });

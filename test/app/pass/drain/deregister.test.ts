@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../../../lambdas/runtime.js';
-import { pollDrains } from '../../../../lib/app/pass/drain/drain.js';
+import { advancePendingDrains } from '../../../../lib/app/pass/drain/drain.js';
 import type { PassState } from '../../../../lib/app/pass/pass-state.js';
 import { revisionFromStoredSpec } from '../../../../lib/config/revision-of.js';
 import { groupId, type InstanceId, instanceId, orderId, specHash } from '../../../../lib/core/base/ids.js';
@@ -105,7 +105,7 @@ const setup = async (options: { readonly skip?: boolean; readonly context?: Dest
   /** Looks each five seconds for so long. */
   const look = async (seconds: number): Promise<void> => {
     for (const end = clock.now() + seconds * 1000; clock.now() < end; await clock.advance(5_000)) {
-      await completed(clock, () => pollDrains(state));
+      await completed(clock, () => advancePendingDrains(state));
     }
   };
   const kinds = () => state.group.orders.map(({ kind }) => kind);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayBeLastCopy } from '../../../../lib/app/pass/drain/last-copy.js';
+import { mayHoldLastDataCopy } from '../../../../lib/app/pass/drain/last-copy.js';
 import type { PassState } from '../../../../lib/app/pass/pass-state.js';
 import { instanceId } from '../../../../lib/core/base/ids.js';
 import { drainOrder } from '../../../support/planner/planner-orders.js';
@@ -18,7 +18,7 @@ it("keeps a draining member beside running peers only if the cluster's ID is in 
       records: [healthy('i-1'), healthy('i-2'), healthy('i-3')],
       identity: { path: '/holdfast/us/db', id: 'a', members: [], conflict },
     };
-    return mayBeLastCopy(state as PassState, order);
+    return mayHoldLastDataCopy(state as PassState, order);
   };
   expect([await isKept(), await isKept('different')]).toEqual([false, true]);
 });

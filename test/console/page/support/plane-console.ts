@@ -8,7 +8,7 @@ import type { Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { buildPage } from '../../../../bin/build/build-page.js';
 import type { ApiMethod, RpcRequest } from '../../../../lib/app/api-types.js';
-import { rpcTarget } from '../../../../lib/cli/target/rpc-target.js';
+import { controlPlaneClientOverRpc } from '../../../../lib/cli/target/rpc-target.js';
 import { LOCAL_CLOUD_URL } from '../../../../lib/cli/target/target.js';
 import { consoleSite } from '../../../../lib/console/console-site.js';
 import { cloudEndpoint } from '../../../../lib/local/cloud-endpoint.js';
@@ -37,7 +37,7 @@ export const openConsole = async (
       (error: Error) => ({ error: JSON.parse(error.message) }),
     );
   };
-  const target = rpcTarget(
+  const target = controlPlaneClientOverRpc(
     { name: 'a target of the test', send: (request, to) => inTurn(() => send(request, to)) },
     { clock: plane.clock, random: { id: randomUUID }, signal: new AbortController().signal },
   );

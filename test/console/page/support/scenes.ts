@@ -1,15 +1,15 @@
-import { zonePicturesOf } from '../../../../lib/console/cells.js';
-import { countBuckets } from '../../../../lib/console/page/format/bucket.js';
+import { instanceStatusesByZone } from '../../../../lib/console/cells.js';
+import { tallyCellStatuses } from '../../../../lib/console/page/format/bucket.js';
 import { sortGroupsByAttention } from '../../../../lib/console/page/format/group-status.js';
 import type {
   AttentionItem,
   AuthorInfo,
-  CellBucket,
   GroupDetail,
   GroupStateSummary,
   GroupSummary,
   HistoryMark,
   InstanceCell,
+  InstanceCellStatus,
   ProblemCard,
   RolloutView,
   SpecChanges,
@@ -17,7 +17,7 @@ import type {
   TimelineEvent,
 } from '../../../../lib/console/protocol.js';
 import { type ProblemName, problemRank, problemRulesOf } from '../../../../lib/core/problem/problem.js';
-import { stepsForProblem } from '../../../../lib/core/state/advice/steps-for.js';
+import { adviceForProblem } from '../../../../lib/core/state/advice/steps-for.js';
 
 /** All that a server would tell a page that opens a stream. */
 export interface Scene {
@@ -29,7 +29,7 @@ export const NOW = Date.UTC(2026, 2, 1, 14, 3, 20);
 const ZONES = ['local-1a', 'local-1b', 'local-1c'] as const;
 const SECOND = 1_000;
 
-const REASONS: Readonly<Partial<Record<CellBucket, string>>> = {
+const REASONS: Readonly<Partial<Record<InstanceCellStatus, string>>> = {
   healthy: 'running, joined the swarm as a worker',
   outdated: 'running, joined the swarm as a worker',
   booting: 'pending for 12 s; status checks are initializing',
@@ -40,7 +40,7 @@ const REASONS: Readonly<Partial<Record<CellBucket, string>>> = {
 };
 
 /** One cell a bucket, over the three zones in turn. */
-export const cellsOf = (buckets: readonly CellBucket[], seed = 1): readonly InstanceCell[] =>
+export const cellsOf = (buckets: readonly InstanceCellStatus[], seed = 1): readonly InstanceCell[] =>
   buckets
     .map((bucket, index): InstanceCell => {
       const zone = ZONES[index % ZONES.length] ?? ZONES[0];
@@ -78,7 +78,7 @@ export const blocked = (group: string, name: ProblemName, cause: string, more = 
     level: 'blocked',
     name,
     cause,
-    next: stepsForProblem(
+    next: adviceForProblem(
       { name, why: cause, cause: problemRulesOf(name).cause ?? { kind: 'unknown' }, ...more },
       { group, now: 0 },
     ).flatMap(({ command, does }) => (command ? { command, does } : [])),
@@ -92,7 +92,7 @@ export const summaryOf = (
   changes: Partial<GroupSummary> = {},
 ): GroupSummary => {
   const buckets = cells.map(({ bucket }) => bucket);
-  const counts = countBuckets(buckets);
+  const counts = tallyCellStatuses(buckets);
   const healthy = (counts.healthy ?? 0) + (counts.outdated ?? 0) + (counts.surplus ?? 0);
   return {
     id,
@@ -103,7 +103,7 @@ export const summaryOf = (
     healthy,
     upToDate: counts.healthy ?? 0,
     frozen: false,
-    picture: zonePicturesOf(cells, cells.length),
+    picture: instanceStatusesByZone(cells, cells.length),
     marks: MARKS,
     ...changes,
   };
@@ -131,7 +131,7 @@ export const detailOf = (
   revision: 3,
   configHash: '9be02d11c7f04e55',
   flavor: 'swarm/worker',
-  counts: countBuckets(cells.map(({ bucket }) => bucket)),
+  counts: tallyCellStatuses(cells.map(({ bucket }) => bucket)),
   cells,
   reasons: [],
   breaker: { open: false, limit: 2 },

@@ -1,4 +1,4 @@
-import type { CellBucket, GroupDetail, InstanceCell } from '../../../../lib/console/protocol.js';
+import type { GroupDetail, InstanceCell, InstanceCellStatus } from '../../../../lib/console/protocol.js';
 import {
   blocked,
   cellsOf,
@@ -14,7 +14,7 @@ import {
 const DAY = 86_400_000;
 const SMALLER_AT = NOW + 420_000;
 
-const many = (count: number, bucket: CellBucket): readonly CellBucket[] =>
+const many = (count: number, bucket: InstanceCellStatus): readonly InstanceCellStatus[] =>
   Array.from({ length: count }, () => bucket);
 
 const leading = (cells: readonly InstanceCell[]): readonly InstanceCell[] =>
@@ -48,7 +48,7 @@ const managers = (): GroupDetail => {
 
 const group = (
   id: string,
-  buckets: readonly CellBucket[],
+  buckets: readonly InstanceCellStatus[],
   seed: number,
   changes: Partial<GroupDetail> = {},
 ) => {

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { planClock } from '../../../../lib/core/base/plan-clock.js';
 import type { LaunchHold } from '../../../../lib/core/group/launch-hold.js';
 import {
+  addCapacityShortage,
   type CapacityShortage,
   capacityOfferingOf,
-  withShortage,
 } from '../../../../lib/core/group/shortage.js';
 import { addLaunchHolds } from '../../../../lib/core/plan/capacity/holds.js';
-import { NO_CAPACITY_HOLD_MS } from '../../../../lib/core/plan/capacity/spread.js';
+import { NO_CAPACITY_AVOIDANCE_MS } from '../../../../lib/core/plan/capacity/spread.js';
 import { poolsWorthTrying } from '../../../../lib/core/plan/placement/likely-pools.js';
 import type { LaunchPool } from '../../../../lib/core/spec/group-spec.js';
 
@@ -64,10 +64,14 @@ describe('poolsWorthTrying', () => {
     const pools = poolsOf(40, 'abc');
     const asked: LaunchPool[] = [];
     let noRoom: readonly LaunchHold[] = [];
-    for (let now = 0; asked.at(-1) !== pools.at(-1) && asked.length < 500; now += NO_CAPACITY_HOLD_MS / 2) {
+    for (
+      let now = 0;
+      asked.at(-1) !== pools.at(-1) && asked.length < 500;
+      now += NO_CAPACITY_AVOIDANCE_MS / 2
+    ) {
       const [pool = {}] = likely(pools, noRoom, [], now);
       asked.push(pool);
-      noRoom = addLaunchHolds(noRoom, [{ ...pool, until: now + NO_CAPACITY_HOLD_MS, reason: '' }], now);
+      noRoom = addLaunchHolds(noRoom, [{ ...pool, until: now + NO_CAPACITY_AVOIDANCE_MS, reason: '' }], now);
     }
     expect(asked).toHaveLength(120);
   });
@@ -81,7 +85,7 @@ it('shares no shortage from a launch on dedicated hardware', () => {
 it('keeps the newest 40 shortages, each once', () => {
   const all = Array.from({ length: 50 }, (_, zone) => shortage(`${zone}`));
   const kept = [...all, shortage('20')].reduce<readonly CapacityShortage[]>(
-    (list, it) => withShortage(list, it, 0),
+    (list, it) => addCapacityShortage(list, it, 0),
     [],
   );
   expect([kept.length, kept[0]?.zone, kept.at(-1)?.zone]).toEqual([40, '10', '20']);

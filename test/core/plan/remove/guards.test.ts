@@ -7,7 +7,7 @@ import { applyHealthReports } from '../../../../lib/core/member/apply-health.js'
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
 import { REMOVAL_GUARD_NAMES, type RemovalGuardName } from '../../../../lib/core/plan/remove/guards.js';
-import { launchFailureKey } from '../../../../lib/core/revision/candidate.js';
+import { hashOfLaunchSettings } from '../../../../lib/core/revision/candidate.js';
 import { launchCheckKey } from '../../../../lib/core/revision/checked-revision.js';
 import type { GroupSpec } from '../../../../lib/core/spec/group-spec.js';
 import type { WaitReason } from '../../../../lib/core/wait.js';
@@ -113,7 +113,7 @@ const CASES: Readonly<Record<RemovalGuardName, Case>> = {
           until,
           reason: 'no such profile',
           failure: {
-            of: launchFailureKey(revisionOf(LOOSE)),
+            of: hashOfLaunchSettings(revisionOf(LOOSE)),
             stage: 'launch',
             count: 0,
             at: NOON,

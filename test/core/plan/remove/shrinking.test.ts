@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PendingShrink } from '../../../../lib/core/group/group-record.js';
+import type { PendingScaleIn } from '../../../../lib/core/group/group-record.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
 import {
   destroyed,
@@ -11,7 +11,7 @@ import {
   revisionOf,
 } from '../../../support/planner/planner-samples.js';
 
-const planned = (size: number, running: number, shrinking: readonly PendingShrink[]) => {
+const planned = (size: number, running: number, shrinking: readonly PendingScaleIn[]) => {
   const revision = revisionOf({ size, ephemeral: true });
   const members = Array.from({ length: running }, (_, index) => healthy(`i-${index}`));
   const spec = { ...revision.spec, scaleInTimeoutSeconds: 3600 };

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { reasonsView, statusLinesOfView } from '../../../../lib/app/views/state-views.js';
+import { statusLinesOfView, statusReasonsView } from '../../../../lib/app/views/state-views.js';
 import { storedStatusLines } from '../../../../lib/core/plan/report/status-lines.js';
 
 it('takes the kind of a line from its tag, whatever its text, in the status and in the API', () => {
   const lines = storedStatusLines({ reasons: ['breaker open: reworded'], reasonTags: [{ kind: 'rollout' }] });
-  expect(statusLinesOfView(reasonsView(lines))).toEqual([
+  expect(statusLinesOfView(statusReasonsView(lines))).toEqual([
     { kind: 'rollout', text: 'breaker open: reworded' },
   ]);
 });

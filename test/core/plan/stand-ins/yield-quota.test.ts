@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { groupId, instanceId } from '../../../../lib/core/base/ids.js';
 import {
+  addQuotaRefusal,
   type QuotaRefusal,
-  quotaYieldedUntil,
+  quotaReservedUntil,
   type VcpuQuota,
-  withQuotaRefusal,
 } from '../../../../lib/core/group/quota-refusal.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
@@ -40,7 +40,7 @@ const planOf = (
   group = groupOf(),
 ) => {
   const members = records.map((it) => ({ ...it, instanceType: 't3.small' }));
-  const quotaRefusals = withQuotaRefusal([], DB, quota, NOON);
+  const quotaRefusals = addQuotaRefusal([], DB, quota, NOON);
   return planGroup(group, revisionOf(declared), { members, foreign: [], quotaRefusals }, NOON);
 };
 
@@ -92,19 +92,19 @@ describe('a full quota', () => {
     [[0, 50, 110], 114],
   ])('with refusals at the minutes %j is yielded until minute %i', (minutes, end) => {
     const list = minutes.reduce<readonly QuotaRefusal[]>(
-      (all, at) => withQuotaRefusal(all, DB, STANDARD, at * MINUTE),
+      (all, at) => addQuotaRefusal(all, DB, STANDARD, at * MINUTE),
       [],
     );
-    expect(list.map(quotaYieldedUntil)).toEqual([end * MINUTE]);
+    expect(list.map(quotaReservedUntil)).toEqual([end * MINUTE]);
   });
 
   it('gives a group no new time by another quota or by a full list', () => {
-    let list = withQuotaRefusal([], DB, STANDARD, 0);
-    list = withQuotaRefusal(list, DB, { market: 'spot' }, 20 * MINUTE);
-    for (let n = 0; n < 50; n += 1) list = withQuotaRefusal(list, groupId(`g${n}`), STANDARD, 20 * MINUTE);
-    list = withQuotaRefusal(list, DB, STANDARD, 30 * MINUTE);
+    let list = addQuotaRefusal([], DB, STANDARD, 0);
+    list = addQuotaRefusal(list, DB, { market: 'spot' }, 20 * MINUTE);
+    for (let n = 0; n < 50; n += 1) list = addQuotaRefusal(list, groupId(`g${n}`), STANDARD, 20 * MINUTE);
+    list = addQuotaRefusal(list, DB, STANDARD, 30 * MINUTE);
     expect(list).toHaveLength(40);
-    expect(list.filter(({ group }) => group === DB).map(quotaYieldedUntil)).toEqual([
+    expect(list.filter(({ group }) => group === DB).map(quotaReservedUntil)).toEqual([
       15 * MINUTE,
       15 * MINUTE,
     ]);
