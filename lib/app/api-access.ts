@@ -10,7 +10,10 @@ import {
 } from '../core/deployment.js';
 import type { ApiMethod } from './api-types.js';
 
-/** The alias that a method needs. With `read if pretended`, a call with `Pretend` needs only read access. */
+/**
+ * The Lambda alias that a caller must invoke to use an API method. With `read if pretended`, a dry run (`Pretend`) needs only the
+ * `read` alias.
+ */
 type MethodAccess = ApiAlias | typeof EMERGENCY_ALIAS | keyof typeof ALIAS_UNLESS_PRETENDED;
 
 const ALIAS_UNLESS_PRETENDED = {
@@ -91,8 +94,8 @@ export const neededAlias = (method: ApiMethod, params: unknown): ApiAlias => {
 export type InvokedAlias = ApiAlias | typeof HOOKS_ALIAS | typeof EMERGENCY_ALIAS;
 
 /**
- * Whether the invoked alias permits this call. Each API alias includes the aliases before it. The hooks alias permits only answers
- * with a token; the emergency alias includes `commit`.
+ * Whether the invoked Lambda alias permits this call. Each alias in `API_ALIASES` also permits the calls of the aliases before it,
+ * and the emergency alias permits those of `commit`. The hooks alias permits only `Group.CompleteHook` with a token.
  */
 export const aliasPermitsCall = (invoked: InvokedAlias, method: ApiMethod, params: unknown): boolean => {
   if (invoked === HOOKS_ALIAS) return method === 'Group.CompleteHook' && Object(params).Token !== undefined;
@@ -111,7 +114,7 @@ export const invokedAlias = (functionArn: string): InvokedAlias | undefined => {
   return [...API_ALIASES, HOOKS_ALIAS].find((alias) => alias === qualifier);
 };
 
-/** The team whose alias was invoked. It has `commit` access to its own groups. */
+/** Returns the team whose Lambda alias was invoked, if any. A team has `commit` access to the groups that it owns. */
 export const invokedTeam = (functionArn: string, teams: readonly Team[] = []): Team | undefined => {
   const qualifier = functionArn.split(':')[7];
   return teams.find(({ name }) => qualifier === `${TEAM_ALIAS_PREFIX}${name}`);

@@ -8,7 +8,10 @@ import type { Runtime } from './runtime.js';
 
 export type HookDeliveryRuntime = Pick<Runtime, 'bus' | 'hookFunctions' | 'stack' | 'store'>;
 
-/** A hook wait, the event that announces it, and the function to invoke, if any. */
+/**
+ * One notification about a lifecycle hook: the instance's wait for the hook, the event to publish, and the user's function to
+ * invoke, if any.
+ */
 export interface HookDelivery {
   readonly event: GroupEvent;
   readonly wait: HookWait;
@@ -17,7 +20,7 @@ export interface HookDelivery {
 
 const HOOK_DELIVERIES_AT_ONCE = 10;
 
-/** Whether the event still has to be published, or the function invoked. */
+/** Whether a lifecycle hook's event still has to be published, or its function still has to be invoked. */
 export const needsHookDelivery = (wait: HookWait, function_: string | undefined): boolean =>
   !wait.asked || (function_ !== undefined && !wait.called);
 

@@ -20,7 +20,7 @@ export const whyCannotConverge = (
       message: `group "${ID}" is ${Watch}, so nothing makes it converge; commit or watch it`,
     };
   }
-  // A rollout to an older revision is about to be superseded.
+  // A rollout to an older revision is not treated as a failure, because a rollout to the declared revision is about to replace it.
   if (Rollout === undefined || Rollout.To !== Revision || Rollout.AwaitsApproval) return undefined;
   if (acceptsRollback && Rollout.Status === 'rolled-back') return undefined;
   const verdict = ROLLOUT_FAILURE_TEXTS[Rollout.Status];
@@ -33,8 +33,8 @@ export const whyCannotConverge = (
 };
 
 /**
- * Returns the hint to resume without a canary, which ends the error of a failed update of a cluster that is down. It is empty if
- * the update has not met an outage.
+ * Returns the hint to resume a failed update without a canary, for appending to the update's error message. The hint is empty
+ * unless the group is a cluster that is down.
  */
 export const skipCanaryHintText = ({ ID, Rollout, State, Declared }: GroupView): string => {
   if (Rollout === undefined || Declared < 2) return '';
@@ -51,8 +51,8 @@ export const skipCanaryHintText = ({ ID, Rollout, State, Declared }: GroupView):
 };
 
 /**
- * Returns why a converged group does not show that its document works: all its healthy members were adopted, and none has passed
- * the `HealthCheck`. They may still be booting, so `isFinal` is true only once the group reports the problem.
+ * Returns a message if a converged group has not shown that its spec works: all its healthy members were adopted, and none has
+ * passed the `HealthCheck`. They may still be booting, so `isFinal` is true only once the group's status reports the problem.
  */
 export const unverifiedAdoptionProblem = ({
   ID,

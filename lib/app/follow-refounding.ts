@@ -11,8 +11,8 @@ import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
 /**
- * The time within which a sent command starts and the node reports it, even if the API call, which lasts a minute, is killed after
- * sending.
+ * The time within which the command of a recovery or restore starts and its node reports it. It also covers the case that the API
+ * call, which lasts a minute, is killed after sending the command.
  */
 const COMMAND_START_TIMEOUT_MS = 3 * 60_000;
 /** The longest wait for a command's result. No SSM document runs longer than twelve hours. */
@@ -24,8 +24,8 @@ const REFOUNDING_EVENTS = {
 } as const;
 
 /**
- * Reads the result of an open recovery or restore from its node.
- * @returns `undefined` while the node may still be at work.
+ * Reads the result of a running cluster recovery or restore from its node.
+ * @returns `undefined` while the node may still be working.
  */
 export const readRecoveryOrRestoreOutcome = async (
   { shell, clock, store }: Runtime,
@@ -37,7 +37,7 @@ export const readRecoveryOrRestoreOutcome = async (
     return clock.now() < at + COMMAND_START_TIMEOUT_MS ? undefined : lost('may not have got the command');
   const answer = await shell.read(command, instance);
   if (answer.kind !== 'running') return nodeCommandOutcome(answer, instance);
-  // Systems Manager reports the command of a dead node as running until its timeout.
+  // The member's record is checked too, because Systems Manager reports a dead node's command as running until it times out.
   const member = (await store.instances(group)).find(({ id }) => id === instance);
   if (member === undefined || !isLiveMember(member) || member.state !== 'running')
     return lost('has stopped running before it finished');
@@ -61,8 +61,9 @@ export const markRecoveryOrRestoreFinished = ({
 }: ClusterRecoveryOrRestore): ClusterRecoveryOrRestore => closed;
 
 /**
- * Closes the group's open recovery or restore once its node has finished. The write decides which caller publishes the event.
- * @returns whether it is still open.
+ * Marks the group's running recovery or restore as finished once its node has a result. Only the caller whose conditional write
+ * succeeds publishes the event.
+ * @returns whether the operation is still running.
  */
 export const followRecoveryOrRestore = async (
   runtime: Runtime,

@@ -22,8 +22,8 @@ export interface Ec2InstanceEvent {
 const SPOT_WARNING_MS = 120_000;
 
 /**
- * Turns an EC2 event into a wake of the instance's group. Events are only hints: one for an unknown instance, or for a state that
- * is already recorded, is dropped without another call.
+ * Handles an EC2 event by requesting a reconcile pass for the instance's group. An event for an unknown instance, or for a state
+ * that is already recorded, is dropped without a further call.
  */
 export const handleInstanceEvent = async (
   runtime: InstanceEventRuntime,
@@ -35,7 +35,8 @@ export const handleInstanceEvent = async (
   if (ec2Event.kind !== 'state') await recordSpotNotice(runtime, group, record, ec2Event);
   else if (!isActionableStateChange(record, ec2Event.state)) return 'dropped';
   else if (ec2Event.state !== undefined) {
-    // Reads may be older than the event. The member then counts as unavailable; an event alone never terminates anything.
+    // The event's state is stored, because EC2's reads may lag behind it. The member then counts as unavailable, but an event alone
+    // never causes a termination.
     const event = { state: ec2Event.state, at: ec2Event.time };
     const next = applyMemberEvent(record, { kind: 'ec2-event', event }, runtime.clock.now());
     if (next !== record) await runtime.store.setTold(group, record.id, event);
@@ -66,7 +67,7 @@ const recordSpotNotice = async (
           reason: 'rebalance recommendation: a spot interruption is likely',
         };
   if (record.leavingBy?.kind === 'interruption') return;
-  // The first recommendation keeps its time, which says how soon after the launch it came.
+  // A repeated rebalance recommendation is not stored, so that the time of the first shows how soon after the launch it came.
   if (record.leavingBy?.kind !== leaving.kind) await runtime.store.setLeaving(group, record.id, leaving);
   const event = groupEvent(ec2Event.time, 'instance.leaving', group, leaving.reason, { instance: record.id });
   await publishEvents(runtime, [event]);

@@ -33,8 +33,8 @@ export const otherGroupRevisions = async (
 };
 
 /**
- * Loads another group's revision. Only the status of a watched group names its spec, and only after a pass of the current revision;
- * otherwise the group's record is read.
+ * Loads another group's revision, using the spec hash in its status where possible. That hash is current only for a managed group
+ * whose current revision has been reconciled; otherwise the group's record is read.
  */
 const revisionOf = async (runtime: OtherGroupsRuntime, { id, watch, revision, status }: GroupSummary) => {
   const specHash = status.asksNodes;
@@ -45,9 +45,9 @@ const revisionOf = async (runtime: OtherGroupsRuntime, { id, watch, revision, st
 };
 
 /**
- * Returns the other groups of voters that name this group's cluster, including unwatched groups and groups that are being
- * destroyed. The table decides, because the member list is missing or partial without a quorum. An abandoned group is omitted,
- * unless EC2 does not answer.
+ * Returns the other groups whose members vote in this group's cluster, including unmanaged groups and those being destroyed. They
+ * are found in the table, because the cluster's member list is incomplete without a quorum. An unmanaged group with neither
+ * instances nor data is omitted, if EC2 confirms that.
  * @param others the result of `otherGroupRevisions`, if the caller has it.
  */
 export const otherVoterGroups = async (
@@ -60,7 +60,7 @@ export const otherVoterGroups = async (
   const found: VoterGroup[] = [];
   for (const theirs of others ?? (await otherGroupRevisions(runtime, [revision.spec.id]))) {
     if (clusterPathIfGroupCanFound(runtime, theirs) !== path) continue;
-    // The list is eventually consistent.
+    // The group's record is read again, because the list of groups is eventually consistent, and may still show a destroyed one.
     const group = await undefinedIfGroupDamaged(runtime.store.read(theirs.spec.id));
     if (group === undefined || group.watch === 'destroyed') continue;
     const records = (await undefinedIfGroupDamaged(runtime.store.instances(group.id))) ?? [];
@@ -71,8 +71,8 @@ export const otherVoterGroups = async (
 };
 
 /**
- * Whether a group is unwatched and has neither instances nor volumes with data. Its record outlasts both, as after a rename, so
- * their tags decide.
+ * Whether a group is no longer managed, and has neither instances nor volumes with data. Both are looked up by their tags, because
+ * the group's record can outlast them, as after a rename.
  */
 export const isVoterGroupAbandoned = async (
   runtime: OtherGroupsRuntime,
@@ -86,7 +86,10 @@ export const isVoterGroupAbandoned = async (
   return countMembersOnVolumes({ ...other, group: { ...group, volumes } }) === 0;
 };
 
-/** Whether the group's members are in the member list, or can enter it. A copy that needs `Join` and lacks it only waits. */
+/**
+ * Whether the group's members are in the cluster's member list, or can enter it. They cannot if the flavor needs `Join` and the
+ * group lacks it, as a copied document may.
+ */
 export const mayGroupBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
   const { spec } = voters.revision;
   const needsJoin = runtime.flavors.find(spec.flavor.plugin)?.sharing?.(spec.flavor.properties)?.needsJoin;

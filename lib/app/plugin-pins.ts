@@ -18,8 +18,8 @@ export const flavorPluginsOf = (
 type PluginGroupSpec = Pick<GroupSpec, 'id' | 'allocation' | 'instance'>;
 
 /**
- * Calls a flavor plugin to prepare one slot of a group.
- * @throws as `FlavorPlugins` does.
+ * Calls a flavor plugin to build the boot script and tags for one logical ID, or for all instances of a group with a `Size`.
+ * @throws the errors of `FlavorPlugins`.
  */
 export const callFlavorPluginPrepare = (
   { plugins }: Pick<Runtime, 'plugins'>,
@@ -28,7 +28,10 @@ export const callFlavorPluginPrepare = (
 ): Promise<BootScriptAndTags> =>
   plugins.prepare({ plugin, properties }, { group: id, allocation, slot, instance: instance.properties });
 
-/** Calls each flavor plugin to prepare one slot, unless its result is already `known`. */
+/**
+ * Calls each flavor plugin of a group to build the boot script and tags for one logical ID (`slot`), unless its result is already
+ * in `known`.
+ */
 export const prepareMissingPluginOutputs = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   spec: PluginGroupSpec & Pick<GroupSpec, 'flavor'>,
@@ -45,7 +48,10 @@ export const prepareMissingPluginOutputs = async (
   );
 };
 
-/** Prepares a slot that has no pinned plugin result, which happens only when a group returns to a revision older than the pet. */
+/**
+ * Returns the revision with the flavor plugins' boot script for this logical ID, and calls the plugins if none is stored. That
+ * happens only when a group returns to a revision that is older than the logical ID.
+ */
 export const addMissingPluginOutputs = async (
   runtime: Pick<Runtime, 'flavors' | 'plugins'>,
   revision: Revision,

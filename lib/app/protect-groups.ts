@@ -5,7 +5,7 @@ import {
 } from '../core/group/group-listing.js';
 
 /**
- * Returns the reason to fail a stack's update that lacks a protected group, or `undefined` if the update may continue. A rollback
+ * Returns the reason to fail a stack update that removes a protected group, or `undefined` if the update may continue. A rollback
  * always continues, because a refusal would leave the stack in `UPDATE_ROLLBACK_FAILED`. The stack's status is read only if a
  * protected group is missing.
  */

@@ -6,7 +6,10 @@
 import { hasEnoughSignatures, type RevisionSignatureInfo } from '../core/access/signature.js';
 import type { Runtime } from './runtime.js';
 
-/** How long stored keys are valid. Older keys may belong to a control plane that no longer requires signatures. */
+/**
+ * How long the trusted keys in the table count as current. Older ones may be left from a time when the control plane still required
+ * signatures.
+ */
 const TRUSTED_KEYS_VALID_MS = 10 * 60_000;
 
 export const storeTrustedKeys = async ({ signers, store, clock, log }: Runtime): Promise<void> => {
@@ -18,7 +21,7 @@ export const storeTrustedKeys = async ({ signers, store, clock, log }: Runtime):
   }
 };
 
-/** Returns the test of whether a revision's signatures still count. */
+/** Returns a predicate for whether a revision's signatures are still valid under the trusted keys in the table. */
 export const loadSignatureCheck = async ({
   store,
   clock,
@@ -26,6 +29,7 @@ export const loadSignatureCheck = async ({
   const trust = await store.trust();
   if (trust === undefined) return ({ unsigned }) => unsigned !== 'emergency';
   const isStale = clock.now() > trust.at + TRUSTED_KEYS_VALID_MS;
-  // Without signers, a revision records no admission.
+  // If the stored keys are stale, signing may have been turned off, so a revision with neither signatures nor an exemption is
+  // accepted.
   return (it) => hasEnoughSignatures(trust, it) || (isStale && (it.signatures ?? it.unsigned) === undefined);
 };

@@ -4,7 +4,7 @@ import type { PostponedWorkView } from './views/api-views.js';
 /** The causes of replacement that come from a commit. Other causes, such as `Lifetime`, do not delay a deployment. */
 const COMMIT_REPLACEMENT_CAUSES: readonly string[] = ['rollout', 'interface'];
 
-/** The buckets of members that are between two states, or out of service. */
+/** The values of `InstanceView.Bucket` for members that are in transition or out of service. */
 const UNSETTLED_BUCKETS: readonly string[] = [
   'booting',
   'unhealthy',
@@ -14,7 +14,7 @@ const UNSETTLED_BUCKETS: readonly string[] = [
   'ending',
 ];
 
-/** Returns the wait, if any, in which a commit's replacements wait for the group's maintenance window. */
+/** Returns the group's wait for its maintenance window, if that delays replacements which a commit has caused. */
 export const maintenanceWindowWait = ({ Waits = [] }: GroupView): PostponedWorkView | undefined =>
   Waits.find(({ Reason, Cause }) => Reason === 'window' && COMMIT_REPLACEMENT_CAUSES.includes(Cause));
 

@@ -40,13 +40,16 @@ export const instanceAndFlavorTags = (
   };
 };
 
-/** A tag set, and the revision that renders a launch with these tags. */
+/** One version of the group's `Tags`, with a copy of the revision that launches with those tags. */
 export interface TaggedRevision {
   readonly set: TagSet;
   readonly revision: Revision;
 }
 
-/** Returns the revision once for each tag set that it may be launched with, best first. The result is never empty. */
+/**
+ * Returns a copy of the revision for each version of the group's `Tags` that it may be launched with, best first. The result is
+ * never empty.
+ */
 export const revisionVariantsByTagSet = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain'>,
@@ -63,7 +66,10 @@ export const revisionVariantsByTagSet = async (
   return found.length > 0 ? found : [{ set: tagSetOf(revision), revision }];
 };
 
-/** Returns the tagged variants in which `revision` may be launched while `declared` is in force, best first. Dry runs use them. */
+/**
+ * Returns copies of `revision` with each version of `Tags` that a real launch might use while `declared` is current, best first, so
+ * that dry runs can try them.
+ */
 export const revisionsForDryRun = async (
   runtime: Runtime,
   group: Pick<GroupRecord, 'createdAgain' | 'tagging'>,
@@ -76,8 +82,8 @@ export const revisionsForDryRun = async (
 };
 
 /**
- * Whether the tags fit the revision's limits on their number and keys. A commit has validated a tag set only together with its own
- * revision.
+ * Whether these tags stay within the revision's limits on the number and the keys of tags. A commit has validated them only with
+ * the revision that declared them.
  */
 const tagsFitRevision = (runtime: Runtime, revision: Revision, tags: ResourceTags): boolean => {
   const { allocation, instance, warm } = revision.spec;

@@ -1,7 +1,10 @@
 import type { GroupId } from '../core/base/ids.js';
 import type { Runtime } from './runtime.js';
 
-/** Requests a pass after a command. The command's write has marked the group, so the sweep covers for a lost message. */
+/**
+ * Requests a reconcile pass after a user's command. A lost message is harmless, because the command's write has marked the group as
+ * due, which the periodic sweep notices.
+ */
 export const requestReconcilePass = async (
   runtime: Pick<Runtime, 'wakes' | 'log'>,
   group: GroupId,

@@ -20,7 +20,8 @@ const settings = ({ connectMs, answerMs, attempts }: ClientTimeouts) => ({
     connectionTimeout: connectMs,
     requestTimeout: answerMs,
     throwOnRequestTimeout: true,
-    // `requestTimeout` ends with the response's headers (`handle` in `@smithy/node-http-handler`). This covers a body that stalls.
+    // The socket timeout covers a response body that stalls, because `requestTimeout` ends once the headers arrive (`handle` in
+    // `@smithy/node-http-handler`).
     socketTimeout: answerMs,
     // A call that is never retried gets a new connection, because a reused one may have been closed.
     ...(attempts === 1

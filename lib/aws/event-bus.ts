@@ -19,8 +19,8 @@ const withoutEscapes = (text: string): string =>
     .replace(/\p{Cc}+/gu, ' ');
 
 /**
- * Publishes to the default bus, with the event's name as `detail-type`. A failure is only logged, because the store has
- * the event.
+ * Publishes Holdfast's events to EventBridge's default bus, with the event's name as `detail-type`. A failure is only logged,
+ * because the event is also stored in the table.
  */
 export function eventBridgeBus(options: {
   readonly client: EventBridgeClient;

@@ -3,8 +3,8 @@ import { EVENT_SOURCE, EXECUTION_DUE_EVENT } from '../core/deployment.js';
 import type { RolloutExecutions, StructuredLog } from '../ports/outbox.js';
 
 /**
- * Requests executions with an event on the default bus, which a rule delivers to `start-rollout`. A failure is only
- * logged, because a missing execution is detected and requested again.
+ * Requests a rollout's Step Functions execution by putting an event on the default bus, which a rule delivers to the function
+ * `start-rollout`. A failure is only logged, because a missing execution is detected and requested again.
  */
 export function eventBridgeRolloutRequester(options: {
   readonly client: EventBridgeClient;

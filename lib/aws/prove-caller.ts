@@ -12,7 +12,10 @@ interface Presigner {
 }
 const presigns = (signer: object): signer is Presigner => 'presign' in signer;
 
-/** Signs the digest of a request with the client's credentials. Nothing is sent. */
+/**
+ * Creates proof of the caller's identity for a request, by signing the request's digest with the client's AWS credentials. It makes
+ * no network call.
+ */
 export const signCallerIdentityProof = async (
   { config }: Pick<LambdaClient, 'config'>,
   digest: string,
@@ -20,7 +23,7 @@ export const signCallerIdentityProof = async (
 ): Promise<CallerProof> => {
   const region = await config.region();
   const { host, hostname, protocol } = stsEndpoint(region, environment);
-  // A new client is needed, because a client keeps the first service for which it has signed.
+  // The signer comes from a new client, because an SDK client keeps signing for the first service that it has signed for.
   const { signer: signerFor } = new LambdaClient({ region, credentials: config.credentials }).config;
   const signer = await signerFor({
     name: 'sigv4',

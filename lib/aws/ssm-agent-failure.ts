@@ -10,7 +10,10 @@ export const AGENT_FAILURE_LINE = /\n?failed to run commands: [^\n]{0,500}$/;
 /** Matches the errors that the agent's `runCommands` reports before the script has started. */
 const BEFORE_SCRIPT = /^failed to (?:create (?:script file|orchestrationDir)|run commands: fork\/exec)/;
 
-/** A longer standard error is taken to be the script's. It may lack `AGENT_FAILURE_LINE` only because it was truncated. */
+/**
+ * The longest standard error that can be a message of the SSM agent. A longer one is taken to be the script's own, even without
+ * `AGENT_FAILURE_LINE`, which truncation may have removed.
+ */
 const MAX_AGENT_ERROR_LENGTH = 1_000;
 const MAX_AGENT_MESSAGE_LENGTH = 200;
 

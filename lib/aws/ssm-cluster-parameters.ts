@@ -10,7 +10,10 @@ const MAX_PARAMETERS_PER_CALL = 10;
 /** A cluster's ID is cut to this length, because nodes write it and the group's item stores it. */
 const MAX_CLUSTER_ID_LENGTH = 100;
 
-/** Whether a parameter belongs to the cluster. A user's parameter directly below the cluster's path does too. */
+/**
+ * Whether a parameter, named relative to a cluster's path, belongs to that cluster: it is one of Holdfast's, or it lies directly
+ * below the path.
+ */
 const isOwn = (name: string): boolean => !name.includes('/') || isClusterParameter(name);
 
 /** The parameters of clusters in Parameter Store. SecureStrings are never decrypted. */
@@ -54,7 +57,8 @@ export const ssmClusterParameters = (client: SSMClient): ClusterParameters => {
     claim: async (path) => {
       const known = await under(path);
       const founder = known.get('first');
-      // The flavor `cluster` appends its founding addresses, and a returning member writes the ID without them.
+      // Only the part before the first comma is the cluster's ID. The flavor `cluster` appends the founding members' addresses, but
+      // a returning member writes the ID without them.
       const id = known.get('cluster')?.split(',')[0]?.slice(0, MAX_CLUSTER_ID_LENGTH);
       return { ...(id === undefined ? {} : { id }), ...(founder ? { founder: instanceId(founder) } : {}) };
     },
@@ -62,7 +66,8 @@ export const ssmClusterParameters = (client: SSMClient): ClusterParameters => {
     unfound: async (path) => {
       const speakers = [...(await under(path)).keys()].filter((name) => name.startsWith('managers/'));
       await remove(path, speakers);
-      // Both are deleted in one call, because a node that finds no cluster immediately claims to found it.
+      // The founder's claim (`first`) and the cluster's ID are deleted in one call, because a node that finds no ID immediately
+      // tries to claim the founding.
       await remove(path, ['first', 'cluster']);
     },
     forget: (path, ids) => remove(`${path}/managers`, ids),

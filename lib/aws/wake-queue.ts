@@ -8,7 +8,7 @@ const AT_ONCE = 10;
 /** SQS's limit on `DelaySeconds`. */
 const MAX_SQS_DELAY_SECONDS = 900;
 
-/** Sends each wake as an SQS message with a JSON body. */
+/** Sends each request to reconcile a group (a wake) as an SQS message with a JSON body. */
 export function sqsWakeQueue(options: {
   readonly client: SQSClient;
   readonly queueUrl: string;

@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../core/base/json.js';
 
-/** The values of these keys are user data, and are not converted. */
+/** The JSON keys whose values are written by users, so that the keys inside those values keep their spelling. */
 const VERBATIM = new Set(['Spec', 'Tags', 'Properties', 'Rule', 'rule']);
 
 /** Converts the API's PascalCase keys to those that `--json` prints: `LogicalID` becomes `logicalId`. Absent fields stay absent. */

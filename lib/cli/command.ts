@@ -22,9 +22,9 @@ export interface CommandResult {
   readonly text: string;
   /** The text is a user's file. A pipe gets it byte for byte, and a terminal gets it escaped. */
   readonly isDocument?: true;
-  /** Absent only when everything was emitted before, line by line. */
+  /** The document that `--json` prints. Absent only if the command has already printed all its results with `emit`. */
   readonly json?: Json;
-  /** An `ExitCode`, or that of the command that `shell` has run. */
+  /** The process's exit code: an `ExitCode`, or for `holdfast shell` the exit code of the remote command. */
   readonly exitCode?: number;
 }
 
@@ -33,9 +33,9 @@ export interface CommandArguments {
   /** The command's name or alias, as typed. */
   readonly calledAs?: string;
   readonly words: readonly string[];
-  /** The last of `words`, which follow `--`; absent without it. */
+  /** The arguments that follow `--`, which are also the last items of `words`. Absent if the command line has no `--`. */
   readonly afterDashes?: readonly string[];
-  /** A required argument. */
+  /** Returns the required positional argument at this index. */
   word(index: number): string;
   flag(name: string): boolean;
   text(name: string): string | undefined;
@@ -48,11 +48,14 @@ export interface GroupInConfigDocument {
   readonly spec: SpecDocument;
   /** Probable mistakes, each with a suggested fix. */
   readonly warnings?: readonly string[];
-  /** The position of a path of the Properties, or of its nearest existing ancestor. */
+  /** Returns the line and column in the file of a key path in the group's `Properties`, or of the path's nearest existing ancestor. */
   at(path: string): { readonly line: number; readonly column: number };
 }
 
-/** The groups of a config document, or every mistake in it. `world.ts` provides it, from `parse-group-file.ts`. */
+/**
+ * Parses the text of a config document, and returns its groups or every mistake in it. `world.ts` provides the function, from
+ * `parse-group-file.ts`.
+ */
 export type GroupDocumentParser = (
   text: string,
   file: string,
@@ -70,8 +73,8 @@ export type InstancePluginSource =
   | { readonly socket: string; readonly type?: string };
 
 /**
- * The image of real nodes: a user's root file system, or Debian with these packages. Without packages, it has the built-in flavors'
- * software.
+ * The image that real nodes (local instances that execute their user data) boot: a user's root file system, or Debian with these
+ * packages. Without packages, it has the built-in flavors' software.
  */
 export type NodeImage =
   | { readonly root: string }
@@ -90,14 +93,14 @@ export type RunLocalCloud = (options: {
   readonly systemd?: boolean;
   /** With `systemd`: the image that real nodes boot instead of Debian 12 with the built-in flavors' software. */
   readonly nodeImage?: NodeImage;
-  /** A control plane without groups does not get the quickstart's. */
+  /** Whether to skip committing the quickstart's example groups when the control plane has no groups. */
   readonly skipsQuickstart?: boolean;
   /** Refuses references to resources that the local account lacks, instead of creating them. */
   readonly strict: boolean;
   /** The absolute paths of flavor plugins, by flavor name. */
   readonly plugins: Readonly<Record<string, string>>;
   readonly instancePlugins?: Readonly<Record<string, InstancePluginSource>>;
-  /** `fresh` may forget instances of plugins that are still running. */
+  /** Lets `up --fresh` discard the state even if instances that plugins launched are still running. */
   readonly forgetsInstances?: boolean;
   /** The signatures that the control plane requires. */
   readonly signers?: { readonly threshold: number; readonly keys: readonly string[] };
@@ -120,7 +123,7 @@ export type AccountResourceReader = (
   readonly missing: readonly string[];
 }>;
 
-/** The account that an Auto Scaling group is in: one of AWS, or the local cloud's, which `call` reaches. */
+/** Opens clients for the account that holds an Auto Scaling group: an AWS account, or the local cloud's account through `call`. */
 export type AsgAccountConnector = (
   where:
     | { readonly kind: 'aws'; readonly profile?: string; readonly region?: string }
@@ -157,10 +160,13 @@ export type ShellSessionTask =
   | { readonly kind: 'command'; readonly command: readonly string[] }
   | { readonly kind: 'port'; readonly port: number; readonly localPort: number };
 
-/** Runs a session on an instance for `holdfast shell`. @returns the exit code, for a command its own. */
+/**
+ * Runs a session on an instance for `holdfast shell`.
+ * @returns the session's exit code, which is the remote command's if the session ran one.
+ */
 export type OpenSession = (
   instance: string,
-  /** An AWS account, or the init process of a real node of the local cloud. */
+  /** Where the instance runs: in an AWS account, or in the local cloud under the init process with this ID. */
   where: { readonly profile?: string; readonly region?: string } | { readonly pid: number },
   task: ShellSessionTask,
   signal: AbortSignal,
@@ -184,7 +190,7 @@ export type RunConsole = (options: {
   readonly where: 'local' | 'aws';
   /** Name of the stack. */
   readonly stack: string;
-  /** Lets the page suggest commands that reach the same control planes. */
+  /** The control planes that the command line selected, so that the commands which the page suggests reach the same ones. */
   readonly selection: Pick<CommandContext, 'choices' | 'stacks' | 'io'>;
   /** Port 0 picks a free port. */
   readonly port: number;
@@ -218,19 +224,19 @@ export interface CliDependencies {
    */
   readonly readAccount?: AccountResourceReader;
   readonly openAsgAccount?: AsgAccountConnector;
-  /** The account that `holdfast doctor` reads. */
+  /** Creates the SDK clients for the account that `holdfast doctor` checks. */
   readonly accountClients?: typeof accountClients;
   readonly parseGroups: GroupDocumentParser;
   /** The path of this package's JSON Schema. */
   readonly schemaFile: string;
-  /** Absent where there is no local cloud to run. */
+  /** Runs the local cloud for `holdfast up`. Absent where there is no local cloud to run. */
   readonly runLocalCloud?: RunLocalCloud;
-  /** Absent where there is no page to serve. */
+  /** Serves the page of `holdfast console`. Absent where there is no page to serve. */
   readonly runConsole?: RunConsole;
   readonly serveMetrics?: ServeMetrics;
   readonly openSession?: OpenSession;
   readonly signText?: SignText;
-  /** Absent where there is no local cloud to deploy to. */
+  /** Reads a synthesized stack for `holdfast cloud deploy`. Absent where there is no local cloud to deploy to. */
   readonly readTemplate?: StackTemplateReader;
 }
 
@@ -240,25 +246,28 @@ export interface CommandContext {
   readonly json: boolean;
   /** Tables show all their columns. */
   readonly wide: boolean;
-  /** Suppresses the target's name and the progress. */
+  /** Whether to omit progress messages, and the line that names the control plane being changed. */
   readonly quiet: boolean;
   readonly choice: TargetChoice;
-  /** Every target, in the order of `stacks`. */
+  /** The control planes that the command line selected, in the same order as their labels in `stacks`. */
   readonly choices: readonly TargetChoice[];
   /** The labels of the selected stacks. */
   readonly stacks: readonly string[];
-  /** A separate target for each selected stack. */
+  /** Returns a separate client for each selected stack's control plane. */
   readonly members: () => Promise<readonly LabelledControlPlaneClient[]>;
   /** The output's width in columns. */
   readonly width: number;
   /** Standard output is not a terminal, so the rows of tables are not wrapped. */
   readonly piped: boolean;
   readonly paint: Colorizer;
-  /** Returns the target for a command that only reads. */
+  /** Returns the control plane's client, for a command that only reads. */
   target(): Promise<ControlPlaneClient>;
-  /** Returns the target for a command that changes something, and first names it on standard error. */
+  /**
+   * Returns the control plane's client for a command that changes something, after printing the control plane's name on standard
+   * error.
+   */
   targetToChange(): Promise<ControlPlaneClient>;
-  /** Prints one of several results at once; with `--json` one document a line. */
+  /** Prints one result immediately, for a command that produces several. With `--json`, each result is one line. */
   emit(result: { readonly text: string; readonly json: Json }): void;
 }
 
@@ -267,7 +276,7 @@ export interface PositionalArgument {
   readonly name: string;
   readonly help: string;
   readonly optional?: true;
-  /** The last word may be given several times. */
+  /** Whether the user may give this argument, which is the command's last, several times. */
   readonly several?: true;
   /** The possible values, for shell completion. */
   readonly choices?: readonly string[];
@@ -286,7 +295,7 @@ export interface CommandFlag {
 export interface Command {
   readonly name: string;
   readonly aliases?: readonly string[];
-  /** The heading under which its family's help lists it. */
+  /** The heading under which this command is listed in the help of its parent, such as `holdfast group`. */
   readonly heading?: string;
   /** One line, lower case, no full stop. */
   readonly summary: string;
@@ -296,7 +305,7 @@ export interface Command {
   readonly examples: readonly string[];
   /** Exit codes that not every command has, and what they mean here. */
   readonly exits?: Partial<Record<ExitCode, string>>;
-  /** `--profile` and `--region` select an account to read, while the target stays the local cloud. */
+  /** Whether `--profile` and `--region` select an AWS account to read from, while the command still acts on the local cloud. */
   readonly readsAccount?: true;
   run(context: CommandContext, given: CommandArguments): Promise<CommandResult>;
 }

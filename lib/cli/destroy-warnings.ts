@@ -13,13 +13,13 @@ export const caDeletionWarning = (id: string): string =>
 
 export interface DestroyWarnings {
   readonly warnings: readonly string[];
-  /** Another group can lose its quorum. */
+  /** Whether destroying this group can make another group lose its quorum. */
   readonly risksQuorum: boolean;
 }
 
 /**
- * The warnings for the destroy of the group `id`, which is one of the groups `all`.
- * @param stored its stored properties. Unlike a document, they always state an encryption.
+ * Returns the warnings to show before destroying the group `id`, which is one of the groups `all`.
+ * @param stored the group's stored properties. Unlike a config document, they always state the encryption setting.
  */
 export const destroyWarnings = async (
   target: ControlPlaneClient,
@@ -32,7 +32,10 @@ export const destroyWarnings = async (
   return { warnings: [...Warnings, ...(losesCa ? [caDeletionWarning(id)] : [])], risksQuorum: RisksQuorum };
 };
 
-/** Returns the plan for destroying a group, or nothing if that is refused. The destroy then reports why. */
+/**
+ * Asks the control plane what destroying a group would do. If the control plane refuses, this returns nothing, and the real destroy
+ * request later reports the reason.
+ */
 const effectsOf = async (
   target: ControlPlaneClient,
   ID: string,

@@ -21,7 +21,7 @@ export async function addNameSuggestionToError(
   );
   const unknown = named.length === 0 ? [] : await unknownNames(await target(), named).catch(() => []);
   const meant = unknown.flatMap(({ near }) => (near === undefined ? [] : `"${near}"`));
-  // The API answers in InfraKit's words, which do not tell a mistyped ID from an unwatched group.
+  // For an ID that does not exist, the API returns InfraKit's message "not being watched", which needs an explanation here.
   const isAbsent = unknown.some(({ word }) => error.message === `Group '${word}' is not being watched`);
   if (meant.length === 0 && !isAbsent) return error;
   const hint = meant.length === 0 ? 'holdfast group ls lists them' : `did you mean ${meant.join(', ')}?`;

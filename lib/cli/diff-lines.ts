@@ -1,6 +1,6 @@
 import { diffArrays } from 'diff';
 
-/** One line of a difference. `skip`: that many unchanged lines are left out. */
+/** One line of a diff. The kind `skip` stands for a run of unchanged lines that is left out. */
 export type DiffLine =
   | { readonly kind: 'same' | 'added' | 'removed'; readonly text: string }
   | { readonly kind: 'skip'; readonly count: number };

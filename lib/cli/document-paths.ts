@@ -16,7 +16,7 @@ interface SkippedFolders {
 }
 
 export interface DocumentPaths extends SkippedFolders {
-  /** Each file once, in the order given. */
+  /** The paths of the documents, without duplicates, in the order given. */
   readonly paths: readonly string[];
   readonly hasFolder: boolean;
 }
@@ -62,7 +62,7 @@ async function documentsIn(
 ): Promise<(SkippedFolders & { readonly files: readonly string[] }) | undefined> {
   const listed = await listFolder(context, folder);
   if (listed === undefined) return undefined;
-  // The CDK writes both files into each cloud assembly.
+  // A folder with both of these files is the CDK's output (a cloud assembly).
   if (['cdk.out', 'manifest.json'].every((name) => listed.files.includes(name))) {
     const template = listed.files.toSorted().find((name) => /(?<!\.nested)\.template\.json$/.test(name));
     throw usageError(
@@ -76,7 +76,8 @@ async function documentsIn(
       .map((name) => join(folder, name));
   let files: string[] = [];
   let linkedFolders: string[] = [];
-  // A listing counts every link as a file. A link that cannot be followed is an error only if it is read as a document.
+  // The listing reports a symbolic link as a file, even if it leads to a folder. A broken link is an error only if it is read as a
+  // document.
   for (const path of pathsOf(listed.files))
     if (await listFolder(context, path).catch(() => undefined)) linkedFolders.push(path);
     else if (DOCUMENT_NAME.test(path)) files.push(path);

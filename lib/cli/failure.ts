@@ -12,7 +12,7 @@ export class CommandFailure extends Error {
   readonly issues: readonly InputIssue[];
   /** A longer text for people, which replaces the message. */
   readonly text: string | undefined;
-  /** The revisions of the plan that the control plane wants confirmed. */
+  /** The revision of each group on which the plan is based, if the control plane wants that plan confirmed. */
   readonly basedOn: BaseRevisionsByGroup | undefined;
   constructor(
     code: string,

@@ -6,7 +6,7 @@ import type { GroupFiles } from './group-files.js';
 
 const MAX_LISTED = 50;
 
-/** The differences between a folder and the fleet. They change no exit code. */
+/** The differences between a folder of config documents and the control plane's groups. They do not affect the command's exit code. */
 interface FolderDrift {
   readonly notes: readonly string[];
   readonly json: { readonly withoutFile?: readonly string[]; readonly skippedFolders?: readonly string[] };

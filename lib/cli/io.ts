@@ -5,7 +5,7 @@ export interface OutputStream {
   readonly columns?: number;
 }
 
-/** The process as the CLI sees it; only `bin/` makes a real one. */
+/** The CLI's access to its process: streams, environment, files and signals. Only `bin/` creates one for the real process. */
 export interface ProcessIo {
   /** Only results are written here. */
   readonly stdout: OutputStream;
@@ -14,13 +14,16 @@ export interface ProcessIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The working directory. */
   readonly directory: string;
-  /** Whether a person can be asked. */
+  /** Whether a user is at a terminal and can answer prompts. */
   readonly interactive: boolean;
   /** Asks on the terminal; the answer without its line end. */
   ask(question: string): Promise<string>;
   /** Fails with the code `EFBIG` for a file of more than `limit` bytes, or of more than any command needs. */
   readFile(path: string, limit?: number): Promise<string>;
-  /** Reads a file, or standard input for `-`, and stops once it has more than `limit` bytes. Absent where there is only text. */
+  /**
+   * Reads a file, or standard input for `-`, and stops after more than `limit` bytes. Absent in an implementation that can only
+   * read text.
+   */
   readBytes?(path: string, limit: number): Promise<Uint8Array>;
   /** The names in a folder, without its subfolders. Fails with the code `ENOTDIR` for a file. Absent where there are no folders. */
   listFiles?(path: string): Promise<readonly string[]>;

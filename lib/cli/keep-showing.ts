@@ -19,7 +19,7 @@ export async function printResultOnEveryChange(
     const result = await pollToleratingOutage(look, shown !== undefined);
     const document = result && JSON.stringify(result.json);
     if (result !== undefined && document !== shown) {
-      // An empty line separates results.
+      // An empty line is printed between two successive results.
       context.emit({
         text: shown === undefined ? result.text : `\n${result.text}`,
         json: result.json ?? null,

@@ -6,8 +6,9 @@ import { asObjectOrEmpty } from './template/template.js';
 type Fact = CloudParams<'Cloud.Add'>;
 
 /**
- * The addresses of a template's network interfaces that EC2 would find in use. The local cloud deletes no interface, so another
- * one counts only while it is attached, or a watched group or the template names it.
+ * Returns the addresses of a template's network interfaces that EC2 would refuse as already in use. The local cloud never deletes
+ * an interface, so another interface at the same address counts only while it is attached, or while a managed group or the template
+ * refers to it.
  */
 export async function addressesInUse(
   target: ControlPlaneClient,

@@ -5,7 +5,10 @@ import type { TemplateGroupResource } from './command.js';
 import { CommandFailure } from './failure.js';
 import type { ControlPlaneClient } from './target/target.js';
 
-/** The local cloud has no CloudFormation, so `cloud deploy` keeps its record in the config bucket. */
+/**
+ * The key in the config bucket at which `cloud deploy` stores the groups of each stack, because the local cloud has no
+ * CloudFormation.
+ */
 const KEY = 'stacks/groups.json';
 
 /** A group as its last deployment declared it. */
@@ -33,7 +36,7 @@ export class LocalStacks {
     return new LocalStacks(target, JSON.parse(Text));
   }
 
-  /** The stack's groups that its next template lacks, in the order of their deletion. */
+  /** Returns the stack's deployed groups that are missing from the new template, in the order in which to delete them. */
   removedFrom(stack: string, next: readonly TemplateGroupResource[]): readonly DeployedGroup[] {
     return [...this.#groups.values()]
       .filter((it) => it.stack === stack && !next.some(({ id }) => id === it.id))
@@ -57,8 +60,8 @@ export class LocalStacks {
 }
 
 /**
- * Refuses to remove a protected group from its stack, as the control plane's list of groups would. `elsewhere` has the groups of
- * the app's other stacks.
+ * Refuses to remove a protected group from its stack, as a deployment on AWS would. `elsewhere` has the IDs of the groups in the
+ * app's other stacks, to which a group may be moving.
  * @throws {CommandFailure} if a protected group would be dropped.
  */
 export function requireNoProtectedGroupDropped(

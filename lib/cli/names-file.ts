@@ -19,8 +19,8 @@ export async function isFileArgument(context: CommandContext, word: string): Pro
 }
 
 /**
- * Whether no group has this ID, not even an unwatched one, which the list of groups omits. A folder often has the name of its
- * group.
+ * Whether no group has this ID. The list of groups is not enough to tell, because it omits groups that are unwatched (no longer
+ * managed). The check matters because a folder is often named after its group.
  */
 async function isUnknown(context: CommandContext, ID: string): Promise<boolean> {
   try {

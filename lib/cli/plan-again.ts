@@ -5,7 +5,10 @@ import type { Command } from './command.js';
 import { CommandFailure } from './failure.js';
 import type { ControlPlaneClient } from './target/target.js';
 
-/** The parameter that ties a command to the group as it was described before the prompt. */
+/**
+ * Returns the request parameter `BasedOn` with the group's revision. The control plane uses it to refuse a command if the group
+ * changes while the user is prompted.
+ */
 export const baseRevisionParamOf = ({
   ID,
   Watch,
@@ -14,7 +17,10 @@ export const baseRevisionParamOf = ({
   BasedOn: { [ID]: baseRevision({ watch: Watch, revision: Revision }) },
 });
 
-/** Describes a group before a prompt, and returns that parameter. The group may be absent or destroyed. */
+/**
+ * Reads a group's current revision, and returns it as the request parameter `BasedOn`. Call it before prompting the user; the group
+ * may be absent or destroyed.
+ */
 export const readBaseRevisionParam = async (
   target: ControlPlaneClient,
   id: string,
@@ -23,7 +29,7 @@ export const readBaseRevisionParam = async (
   return view === undefined ? { BasedOn: { [id]: baseRevision(undefined) } } : baseRevisionParamOf(view);
 };
 
-/** Wraps a command that makes its own plan, so that it starts again if a group was changed during its prompt. */
+/** Wraps a command that plans, prompts and then acts, so that the command starts again if a group was changed during the prompt. */
 export const restartIfGroupChanged =
   (run: Command['run']): Command['run'] =>
   async (context, given) => {

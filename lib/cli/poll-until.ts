@@ -5,7 +5,7 @@ import { compactDurationText } from './render/time.js';
 
 const RESULT_POLL_MS = 2_000;
 
-/** These errors say nothing about the work, which goes on in the control plane. */
+/** The errors after which polling continues, because the awaited operation goes on in the control plane regardless. */
 const TRANSIENT = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
 
 /**

@@ -35,7 +35,7 @@ export function readCommandLine(
       writeErr: (text) => {
         complained += text;
       },
-      // The thrown failure reports the error instead.
+      // Commander prints no error itself, because the CLI reports the `CommandFailure` that is thrown.
       outputError: () => undefined,
       getOutHelpWidth: () => width,
       getErrHelpWidth: () => width,
@@ -78,7 +78,8 @@ export function buildProgram(
       const family = program.command(entry.name).description(entry.summary);
       exampleText(family, entry.examples);
       for (const command of entry.commands) addCommand(family, command, pick);
-      // Its commands have inherited the settings above. A family's own help is a list of them.
+      // The subcommands have already inherited the help settings above. The help of their parent, such as `holdfast group`, only
+      // lists them, without the global options.
       family.configureHelp({ ...family.configureHelp(), showGlobalOptions: false });
       if (entry.commands.some(({ heading }) => heading !== undefined))
         family.commandsGroup('Help:').helpCommand('help [command]', 'print help of a command');
@@ -119,10 +120,13 @@ function addCommand(
   added.action(() => pick(command, givenBy(added)));
 }
 
-/** A description needs this many columns beside its term. With fewer, it goes on the next line. */
+/**
+ * The least number of columns that a help description needs beside its option or command. With fewer, the description goes on the
+ * next line.
+ */
 const ROOM = 30;
 
-/** One line of a list of help, as commander would write it where there is room. */
+/** Formats one option or command with its description for a list in the help, in commander's layout if the terminal is wide enough. */
 function formatItem(this: Help, term: string, termWidth: number, words: string): string {
   const width = this.helpWidth ?? 80;
   const left = width - termWidth - 4;

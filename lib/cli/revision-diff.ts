@@ -31,8 +31,8 @@ export async function revisionDiff(
 }
 
 /**
- * Returns the stored revision before this one. It need not be the number before, because the history has gaps among its oldest
- * revisions.
+ * Returns the number of the stored revision before this one. That is not always `revision - 1`, because some old revisions are no
+ * longer stored.
  */
 async function previousOf(target: ControlPlaneClient, ID: string, revision: number): Promise<number> {
   const { Revisions } = await target.call('Group.History', { ID });

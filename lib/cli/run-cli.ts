@@ -127,7 +127,10 @@ function contextOf(
   };
 }
 
-/** Hides `--profile` and `--region`, which select the account that a command reads and not its target. */
+/**
+ * Returns the arguments without `--profile` and `--region`, for a command in which these select an AWS account to read and not the
+ * control plane.
+ */
 const besides = (given: CommandArguments): CommandArguments => ({
   ...given,
   text: (name) => (name === 'profile' || name === 'region' ? undefined : given.text(name)),

@@ -21,7 +21,7 @@ const sortKeys = (value: Json): Json => {
   return sorted;
 };
 
-/** The spec in force; `undefined` for a group that is new. */
+/** Reads a group's currently committed spec. Returns `undefined` for a new group. */
 const committed = async (target: ControlPlaneClient, id: string): Promise<Json | undefined> => {
   try {
     return (await target.call('Group.Inspect', { ID: id })).Spec.Properties;
@@ -31,7 +31,10 @@ const committed = async (target: ControlPlaneClient, id: string): Promise<Json |
   }
 };
 
-/** The spec in force, for a remark that must not fail its command; `undefined` if it cannot be read. */
+/**
+ * Reads a group's currently committed spec, or returns `undefined` if the read fails. Use it for optional notes, which must not
+ * fail the command.
+ */
 export const storedSpecIfReadable = (
   read: () => Promise<ControlPlaneClient | undefined>,
   id: string,
@@ -44,8 +47,8 @@ export const storedSpecIfReadable = (
     });
 
 /**
- * A group's current and proposed spec, as text. A value that the document leaves to the cluster does not count as a
- * change.
+ * Returns a group's current and proposed spec as text. The proposed one is formatted as it would be stored, so a value that the
+ * document omits and the cluster keeps is not shown as a change.
  */
 export const specTextsBeforeAndAfter = async (
   target: ControlPlaneClient,

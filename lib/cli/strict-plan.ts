@@ -4,7 +4,7 @@ import { commandFailureJson, commandFailureText, toCommandFailure } from './fail
 import { type GroupFiles, readGroupFiles } from './group-files.js';
 import { markdownRefusal } from './render/markdown-plan.js';
 
-/** The refusals that only `--strict` may have caused. */
+/** The error codes with which the control plane may refuse a plan only because `--strict` was given. */
 const REFUSALS: ReadonlySet<string> = new Set(['InvalidInput', 'NotSigned']);
 
 /**
@@ -25,7 +25,7 @@ export async function planEvenIfStrictRefuses(
     const failure = toCommandFailure(error);
     const why = commandFailureText(failure);
     const lenient: CommandArguments = { ...given, flag: (name) => name !== 'strict' && given.flag(name) };
-    // The first error is the one to report.
+    // Plans again without `--strict`. If that fails too, the original error is reported.
     const rest =
       files !== undefined && REFUSALS.has(failure.code)
         ? await plan(files, lenient, why).catch(() => undefined)

@@ -56,7 +56,7 @@ function didYouMean(
   if (here.includes(verb)) return `${path} ${verb}`;
   for (const family of entries.filter(isCommandFamily)) {
     const exact = family.commands.find(({ name, aliases }) => name === verb || aliases?.includes(verb));
-    // A guess that leads from another noun to destroying a group would be dangerous.
+    // `destroy` is suggested only if the user typed no other subcommand before it, because a wrong guess could destroy a group.
     if (exact && (path === 'holdfast' || exact.name !== 'destroy'))
       return `holdfast ${family.name} ${exact.name}`;
   }

@@ -15,14 +15,17 @@ const PASSING = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
 type Answer = Pick<ApiResult<'Flavor.Restore'>, 'ID' | 'Reason' | 'Resume' | 'Failed'>;
 
 interface Wait<A extends Answer> {
-  /** The first answer to the request. */
+  /** The control plane's response to the request that started the operation. */
   readonly begun: A;
-  /** The timeout in milliseconds. With 0, only the node's own work counts. */
+  /**
+   * The timeout in milliseconds. With 0, the wait ends as soon as the node has finished, even if `missing` still reports
+   * conditions.
+   */
   readonly timeout: number;
   /** The code of the error if the node fails. */
   readonly failure: string;
   resume(token: string): Promise<A>;
-  /** The node's current work. */
+  /** Describes what the node is doing now, for the progress line. */
   working(answer: A): Promise<string>;
   /** The conditions that are still unmet after the node has finished. */
   missing?(): Promise<readonly string[]>;
@@ -35,8 +38,10 @@ interface Waited<A> {
 }
 
 /**
- * Waits until the node of a recovery or restore has finished and nothing is missing, or until the time is over or the user interrupts.
- * @returns the last answer, and what is still missing. @throws {CommandFailure} when the node fails.
+ * Waits until the node that runs a recovery or restore has finished and all further conditions are met, or until a timeout or the
+ * user's interrupt.
+ * @returns the control plane's last response, and the conditions that are still unmet.
+ * @throws {CommandFailure} when the node fails.
  */
 export async function waitForNodeOperation<A extends Answer>(
   context: CommandContext,

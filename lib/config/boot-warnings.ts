@@ -15,7 +15,7 @@ const UNDERSTOOD = [
   /^[ \t]*\[settings/m,
 ];
 
-/** Functions of InfraKit's templates. Others may be Docker's `--format`. */
+/** Matches a call of one of InfraKit's template functions. Other `{{…}}` text is not matched, because it may be Docker's `--format`. */
 const ACTION =
   /\{\{-?\s*(?:var|include|source|fetch|metadata|env|ref|global|cat|SPEC|INDEX|[A-Z]+(?:_[A-Z]+)+)\b/;
 

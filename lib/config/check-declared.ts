@@ -19,12 +19,12 @@ export interface DeclaredGroup {
   readonly properties: unknown;
 }
 
-/** The literal parts of an unresolved value, or `undefined` for a known one. */
+/** Returns the literal text around the CDK tokens in a value, or `undefined` if the value has no token. */
 type LiteralParts = (value: unknown) => UnresolvedToken['literals'] | undefined;
 
 /**
- * Validates a group with unresolved values, such as the ID of a subnet that does not exist yet. It tries samples for
- * them, and reports only the errors and warnings that every sample causes.
+ * Validates a group that contains unresolved CDK tokens, such as the ID of a subnet that does not exist yet. It substitutes several
+ * sample values for them, and reports only the errors and warnings that occur with every sample.
  */
 export const validateDeclaredGroup = (
   { id, properties }: DeclaredGroup,
@@ -52,8 +52,8 @@ export const validateDeclaredGroup = (
 };
 
 /**
- * Returns the messages that all trials with a result have in common. A script that is always too long counts, although its length
- * varies.
+ * Returns the messages that occur with every set of sample values; a set for which `messagesOf` returns `undefined` is skipped.
+ * Byte counts are ignored in the comparison, so a script that is always too long is reported.
  */
 const common = (
   trials: readonly TokenSamples[],
@@ -71,7 +71,10 @@ const common = (
   return [...new Set(kept)];
 };
 
-/** Advances each unresolved value to a sample that its schema accepts. Only a valid group has `warnings`. */
+/**
+ * Validates the group with one set of sample values, and tries the next sample for each token whose sample causes an error. Only a
+ * valid group has `warnings`.
+ */
 const trial = (
   samples: TokenSamples,
   unknown: readonly Unknown[],
@@ -102,7 +105,7 @@ interface Unknown extends UnresolvedToken {
 
 interface Search {
   readonly path: DocumentPath;
-  /** The current sample, followed by those not tried yet. */
+  /** The sample value that is being tried for this token, followed by the samples not tried yet. */
   readonly left: Json[];
   /** The errors that every sample caused, which therefore do not depend on the value. */
   always?: readonly DocumentMistake[];

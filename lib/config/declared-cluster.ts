@@ -9,7 +9,7 @@ export interface DeclaredCluster {
   /** The flavor's canonical name. */
   readonly flavor: string;
   readonly name: string;
-  /** The `role` that its `NodeRole` needs. */
+  /** The cluster role, such as `manager`, that the group's `NodeRole` construct must be given. */
   readonly role: string;
   /** Whether the members form the cluster, unlike workers. */
   readonly founds: boolean;

@@ -7,7 +7,10 @@ const hasData = (properties: unknown, flavors: FlavorRegistry): boolean =>
   hasQuorum(properties, flavors) ||
   getsSnapshots(properties, flavors);
 
-/** Whether the group's members are EC2 pets that get snapshots. `hasQuorum` has already covered a flavor that a CDK token hides. */
+/**
+ * Whether the group's members are EC2 pets (instances with a fixed identity) that get snapshots. A flavor that a CDK token hides
+ * needs no case here, because `hasQuorum` already counts it.
+ */
 const getsSnapshots = (properties: unknown, flavors: FlavorRegistry): boolean => {
   const { Allocation, Backup, Ephemeral, Flavor } = Object(properties);
   if (!Allocation?.LogicalIDs?.length || Backup?.Snapshots === false || Ephemeral === true) return false;
@@ -20,15 +23,19 @@ const getsSnapshots = (properties: unknown, flavors: FlavorRegistry): boolean =>
 const hasQuorum = (properties: unknown, flavors: FlavorRegistry): boolean => {
   const { Plugin, Properties = {} } = Object(Object(properties).Flavor);
   try {
-    // The size may be a token, and a cluster that is scaled to zero keeps its last copy.
+    // A size of 1 is assumed, because the real size may be a CDK token, and a cluster that is scaled to zero still keeps one copy
+    // of its data.
     return flavors.find(String(Plugin))?.quorum(Properties, { kind: 'size', size: 1 }) !== undefined;
   } catch {
-    // A token hides the parts of a combo, and one of them may be a cluster.
+    // A CDK token hides which flavors are combined, so one of them is assumed to form a cluster.
     return true;
   }
 };
 
-/** Whether a deployment that lacks the group must fail. Data protects a group unless it says `Protect: false`. */
+/**
+ * Whether a deployment that removes the group from its stack must fail. A group with data is protected unless it has `Protect:
+ * false`.
+ */
 export const isProtectedInStack = (properties: unknown, flavors: FlavorRegistry): boolean => {
   const { Protect } = Object(properties);
   return Protect === true || (Protect !== false && hasData(properties, flavors));

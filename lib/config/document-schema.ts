@@ -99,7 +99,10 @@ const pluginInstance = () =>
       .optional(),
   });
 
-/** The schema of a group's Properties, including its plugins. The reference covers only EC2 instances. */
+/**
+ * Returns the schema of a group's `Properties`, including the properties of its flavor and instance plugin. Of the instance
+ * plugins, only EC2 is included.
+ */
 export const groupPropertiesSchema = (
   flavors: readonly FlavorSchema[],
   instance: z.ZodType = ec2Instance(),
@@ -150,7 +153,10 @@ export const documentJsonSchema = (flavors: readonly FlavorSchema[]): JsonObject
   };
 };
 
-/** The annotated JSON Schema of a group's Properties. It includes the plugins, but not the parts of a combo. */
+/**
+ * Returns the annotated JSON Schema of a group's `Properties`. It includes the flavor's and the instance plugin's properties, but
+ * not those of the flavors inside a `combo`.
+ */
 export const groupJsonSchema = (flavors: readonly FlavorSchema[]): JsonObject => {
   const schema = rawJsonSchema(groupPropertiesSchema(flavors));
   const definitions = isJsonObject(schema.$defs) ? schema.$defs : {};

@@ -9,8 +9,8 @@ import { namedInstancePlugin } from './plugin-instance.js';
 const MAX_SUGGESTED_PATHS = 3;
 
 /**
- * Rewrites the mistake of an unknown key that is valid elsewhere in a group's Properties. The message then suggests the nearest
- * such path before a similar key. The key is not also reported as missing at that path.
+ * Adds a hint to the error for an unknown key that would be valid elsewhere in a group's `Properties`. The hint names the nearest
+ * such path, in preference to a similarly spelled key. The error that the key is missing at that path is dropped.
  */
 export const addMisplacedKeyHints = (
   mistakes: readonly DocumentMistake[],
@@ -91,7 +91,7 @@ const flavorsIn = (
   );
 };
 
-/** Whether a flavor has a key. Only a flavor knows its keys, so it is asked to validate properties that have just this one. */
+/** Whether a flavor accepts a key. Flavors do not list their keys, so this validates properties that contain only that key. */
 const hasKey = (flavor: Flavor, path: readonly string[]): boolean =>
   !flavor
     .validate(

@@ -12,7 +12,10 @@ export const propertiesJsonSchema = (): Json => {
   return jsonSchema;
 };
 
-/** Normalizes a group's Properties. The config hash still uses them as written. */
+/**
+ * Normalizes a group's `Properties`. The config hash, whose change replaces instances, is still computed from the properties as
+ * written.
+ */
 export const normalizeGroupProperties = (properties: Json): JsonObject => {
   const set = withoutNulls(properties);
   if (!isJsonObject(set)) return {};

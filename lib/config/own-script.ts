@@ -5,7 +5,10 @@ import type { GroupSpec } from '../core/spec/group-spec.js';
 import { userDataOf } from '../core/spec/user-data.js';
 import type { Flavor } from '../ports/flavor.js';
 
-/** The boot script that a document gives an instance, or `undefined` if only a launch template could supply one. */
+/**
+ * Returns the boot script that a config document gives its instances. Returns `undefined` if the document gives none, and a launch
+ * template may supply one.
+ */
 export const declaredBootScript = (
   flavor: Flavor,
   properties: Json,

@@ -26,7 +26,7 @@ export interface ParsedGroup {
   readonly spec: GroupSpec;
   /** Probable mistakes, each with a suggested fix. */
   readonly warnings: readonly string[];
-  /** The position of a path of the Properties in the file, or of its nearest existing ancestor. */
+  /** Returns the line and column in the file of a key path in the group's `Properties`, or of the path's nearest existing ancestor. */
   at(path: string): TextPosition;
 }
 
@@ -105,9 +105,9 @@ export const parseDocument = (text: string, { file, flavors }: ParseOptions): Pa
 };
 
 /**
- * The most characters of all keys and strings in a document. Aliases can repeat a long text thousands of times, so a document is
- * measured before any check reads its texts. The exact limit applies to the stored form and is checked afterwards; this one leaves
- * room for the parts that are dropped on the way.
+ * The most characters of all keys and strings in a document. YAML aliases can repeat a long text thousands of times, so this is
+ * checked before any text is read. The exact limit is checked later on the stored form, which is smaller, so this one is twice as
+ * high.
  */
 const MAX_TEXT_LENGTH = 2 * MAX_GROUPS_BYTES;
 

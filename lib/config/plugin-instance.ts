@@ -7,7 +7,10 @@ import { nearestSpelling } from '../core/text/nearest.js';
 import { type DocumentMistake, quotedValue } from '../core/text/schema-issues.js';
 import { EC2_INSTANCE_NAMES } from './ec2/ec2-instance.js';
 
-/** The plugin that a group's Properties name, unless it is EC2 or a misspelling of EC2. Only a control plane knows whether it exists. */
+/**
+ * Returns the name of the instance plugin in a group's `Properties`, or `undefined` if it is EC2 or a misspelling of EC2. The name
+ * is not checked, because only a control plane knows its plugins.
+ */
 export const namedInstancePlugin = ({ Instance }: JsonObject): string | undefined => {
   const name = isJsonObject(Instance) ? Instance.Plugin : undefined;
   if (typeof name !== 'string' || !isInstancePluginName(name)) return undefined;
@@ -62,7 +65,7 @@ const itemsOf = ({ path, value }: Found): readonly Found[] =>
     ? value.map((item: Json, index) => ({ path: [...path, index], value: item }))
     : [{ path, value }];
 
-/** A flavor, and the parts of a combo in either of its forms. */
+/** Returns a flavor, followed by the flavors inside it if it is a `combo`, whether those are a plain list or under `Flavors`. */
 export const flavorAndComboParts = (flavor: Found): readonly Found[] => {
   const lists = below(flavor, 'Properties').flatMap((it) =>
     Array.isArray(it.value) ? it : below(it, 'Flavors'),

@@ -25,10 +25,11 @@ export const bootScriptAndTagLimitMistakes = (
   differsByPet = false,
 ): readonly DocumentMistake[] => {
   const otherTags = tagKeysOf(group.Instance);
-  // An instance plugin has a limit of its own, which the commit checks.
+  // EC2's size limit for the boot script applies only on EC2. An instance plugin has its own limit, which the commit checks.
   const isOnEc2 = namedInstancePlugin(group) === undefined;
   const slots = allocation.kind === 'size' ? [undefined] : allocation.logicalIds;
-  // Only a plugin's output differs between pets. Checking each pet is costly, because a script can have a megabyte.
+  // Every pet is checked only if a flavor plugin gives each a different script. Otherwise one is enough, and checking is costly,
+  // because a script can have a megabyte.
   for (const slot of differsByPet ? slots : slots.slice(0, 1)) {
     const prepared = flavor.prepare(properties, { ...MAX_LENGTH_NAMES, allocation }, slot);
     const tags = tagMistakes(prepared.tags).map((mistake) => ({

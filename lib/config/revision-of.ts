@@ -30,7 +30,7 @@ export const revisionFromStoredSpec = (
   const parsed = parseGroup(stored.id, stored.properties, flavors, true);
   if (!parsed.ok) throw new InvalidInputError(parsed.issues);
   const { allocation, flavor, instance } = parsed.spec;
-  // A cluster that is scaled to zero keeps its last copy, as a cluster of one does.
+  // A cluster that is scaled to zero gets the quorum rule of a cluster of one, so that its last copy of the data is protected.
   const isEmptied = declaredSize(allocation) === 0 && parsed.spec.scaling === undefined;
   const quorumOf = (members: Allocation) => flavors.find(flavor.plugin)?.quorum(flavor.properties, members);
   const quorum = quorumOf(allocation) ?? (isEmptied ? quorumOf({ kind: 'size', size: 1 }) : undefined);

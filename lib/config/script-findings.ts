@@ -38,14 +38,17 @@ const agentDocumentProblem = (text: string): string | undefined => {
     : undefined;
 };
 
-/** Refuses a cloud-init document where a flavor runs a file. Stored groups are not checked, because they must still load. */
+/**
+ * Reports an error for a cloud-init document in a property that the flavor runs as a script. Groups that are already stored are not
+ * checked, because they must still load.
+ */
 export const scriptMistakes = (scripts: readonly UserScript[]): readonly DocumentMistake[] =>
   scripts.flatMap(({ path, kind, text }) => {
     const message = kind === 'file' ? agentDocumentProblem(text) : undefined;
     return message === undefined ? [] : [{ path, message }];
   });
 
-/** Warnings about how a script was saved, and about a first line that has no effect. */
+/** Returns warnings about a script's encoding or line ends, and about a first line that has no effect. */
 export const scriptWarnings = ({ kind, text }: Pick<UserScript, 'kind' | 'text'>): readonly string[] => {
   if (text.trim() === '') return [];
   const unix = runnableScriptText(text);

@@ -91,7 +91,7 @@ const FLAT = new Set(['Tags', 'EngineLabels']);
 const memberOf = (schema: JsonObject, key: string): JsonObject => {
   const own = new Map(schemaPropertiesOf(schema)).get(key);
   if (own !== undefined) return own;
-  // A name that the user chooses, such as a volume's.
+  // A key that the schema does not list is a name that the user chooses, such as a volume's.
   if (isJsonObject(schema.additionalProperties)) return schema.additionalProperties;
   const branch = schemaBranchesOf(schema).find(
     (each) => isJsonObject(each) && new Map(schemaPropertiesOf(each)).has(key),

@@ -1,16 +1,16 @@
 import type { Json } from '../core/base/json.js';
 
-/** A value that only the deployment knows. */
+/** A CDK token: a value that is not known until the stack is deployed. */
 export interface UnresolvedToken {
-  /** A number that distinguishes this value's samples from those of other values. */
+  /** A number that is unique to this token, so that different tokens get different sample values. */
   readonly number: number;
   /** The literal parts before, between and after the tokens of a text. Empty for other types. */
   readonly literals: readonly string[];
 }
 
-/** One set of assumptions about a group's unresolved values. */
+/** One set of sample values that stand in for a group's CDK tokens during validation. */
 export interface TokenSamples {
-  /** Candidates for a value. The first that its schema accepts is used. */
+  /** Returns the sample values to try for a token. The first that the key's schema accepts is used. */
   readonly of: (value: UnresolvedToken) => readonly Json[];
   /** The length of an unresolved list. */
   readonly listLength: number;
@@ -35,8 +35,9 @@ const idsOf = (number: number): readonly string[] => [
 const AMOUNTS = ['1h', '50%', 3, 1, true];
 
 /**
- * The samples that find errors. An unresolved logical ID may be an address or a name, and a group cannot mix the two.
- * Add none here: a further sample reaches further rules, and could fail the synth of an unchanged app.
+ * The sample values with which a group that has CDK tokens is checked for errors. There are sets for addresses and for names,
+ * because a logical ID may be either and a group cannot mix them. Add no set here: it would trigger further rules, and could fail
+ * the synth of an unchanged app.
  */
 export const BASIC_TOKEN_SAMPLES: readonly TokenSamples[] = [
   { of: ({ number }) => [addressOf(number), textOf(number), ...idsOf(number), ...AMOUNTS], listLength: 3 },
@@ -67,8 +68,8 @@ const withLiterals = ({ number, literals }: UnresolvedToken, isScript: boolean):
 };
 
 /**
- * Samples that differ in each way that matters to a rule between keys. They find warnings, and show which errors depend
- * on a sample.
+ * Returns sets of sample values for CDK tokens that vary in every way that affects a rule between keys. They are used to find
+ * warnings, and to drop errors that only some samples cause.
  * @param sizes the group's literal sizes, since an unresolved size may have to lie between two of them.
  */
 export const variedTokenSamples = (sizes: readonly number[]): readonly TokenSamples[] =>

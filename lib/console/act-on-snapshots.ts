@@ -29,7 +29,7 @@ export const restorePet = async (
 };
 
 /**
- * Counts the pets that have begun the snapshot set that a user has ordered.
+ * Counts the pets whose snapshots have started, for a set of snapshots that a user requested.
  * @throws {CommandFailure} if EC2 has refused one.
  */
 export const readSnapshotSetProgress = async (

@@ -4,8 +4,8 @@ import type { ProblemCard } from './protocol.js';
 const EC2_COMMAND = /^aws ec2 (start|stop|terminate)-instances --instance-ids (.+)$/;
 
 /**
- * Gives a button to each step whose AWS CLI command was removed, because the AWS CLI cannot reach the local cloud. `state` still
- * has the commands.
+ * Adds a button to each suggested step whose AWS CLI command was removed because that CLI cannot reach the local cloud. The
+ * original commands are read from `state`.
  */
 export const addLocalCloudButtonsToSteps = (problem: ProblemCard, state: GroupStateView): ProblemCard => ({
   ...problem,

@@ -9,7 +9,7 @@ export interface ClusterHealthCheck extends ApiResult<'Flavor.Healthy'> {
 export interface ClusterCheckOptions {
   /** The real time, which paces the health checks of a cluster. */
   readonly now: () => number;
-  /** The local cloud's clock is stopped, so no health check would finish. */
+  /** Whether the local cloud's clock is paused, in which case no health check would finish. */
   readonly isStanding: () => boolean;
   /** The interval between two health checks of a cluster. */
   readonly askClusterMs: number;
@@ -17,7 +17,7 @@ export interface ClusterCheckOptions {
   readonly onAnswer: () => void;
 }
 
-/** A check that contradicts the control plane is repeated after this time at the latest. */
+/** The longest delay before a health check is repeated if its result disagrees with the control plane. */
 const DOUBT_MS = 10_000;
 
 const storedQuorum = ({ State }: GroupView) => (State.NoQuorum || State.NoLeader ? 'lost' : 'kept');
@@ -38,9 +38,10 @@ const unreportedFindingsOf = (check: ClusterHealthCheck, view: GroupView): strin
   ].join(' ');
 
 /**
- * Checks a group's cluster in the background, because nodes are slow. It wakes the group if a check finds something that the
- * control plane does not know yet.
- * @returns a function that takes the latest view, and returns the last check unless the view has made it stale.
+ * Runs health checks of a group's cluster in the background, because nodes answer slowly. If a check finds something that the
+ * control plane does not know yet, this triggers a reconciliation of the group.
+ * @returns a function that takes the group's latest description, and returns the last check unless that description has made it
+ * stale.
  */
 export const createClusterChecker = (
   target: ControlPlaneClient,
@@ -49,7 +50,7 @@ export const createClusterChecker = (
 ) => {
   let check: ClusterHealthCheck | undefined;
   let latest: GroupView | undefined;
-  /** The revision whose members form no cluster. */
+  /** The revision for which a check has found that the group's members form no cluster. */
   let without: number | undefined;
   let isAsking = false;
   let askedAt: number | undefined;

@@ -16,7 +16,7 @@ export const faultText = (rule: Json): string => {
   return [String(kind), ...rest].join(', ');
 };
 
-/** The panel's switch for this fault, if it has one. */
+/** Returns the toggle in the console's fault panel that controls this fault rule, if there is one. */
 export const faultSwitchOf = (rule: Json): { readonly by?: FaultSwitch } => {
   if (!isJsonObject(rule)) return {};
   const { kind, zone, how, market } = rule;

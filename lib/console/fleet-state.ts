@@ -39,7 +39,7 @@ export const createChangeTracker = (...open: readonly string[]): ChangeTracker =
   let groups: ReadonlyMap<string, string> | undefined;
   const events = new Map<string, ReadonlySet<string>>();
 
-  /** Returns the message unless it equals the last one of this name. */
+  /** Returns the message in a list, or an empty list if it equals the last message that was sent under this name. */
   const once = (name: string, message: StreamMessage): readonly StreamMessage[] => {
     const text = JSON.stringify(message);
     if (texts.get(name) === text) return [];

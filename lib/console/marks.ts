@@ -1,6 +1,6 @@
 import type { AuthorInfo, HistoryMark, RevisionView, TimelineEvent } from './protocol.js';
 
-/** The number of marks that a group has in the list of all groups. */
+/** The most history marks (commits, rollouts and failures) that the list of all groups shows for one group. */
 export const MAX_LIST_MARKS = 12;
 const MAX_FAILURE_MARKS = 30;
 
@@ -45,7 +45,10 @@ const commitAndRollout = ({
       ]),
 ];
 
-/** Says who committed a revision. The name comes last, because the caller chose it, and it could claim to be verified. */
+/**
+ * Says who committed a revision. The name comes last, because the caller chose it, and a name such as "x (verified)" must not
+ * mislead.
+ */
 const committedBy = (by: AuthorInfo | undefined, origin: string): string => {
   if (by === undefined || by.kind === 'upload') return `committed by ${origin}`;
   return `committed by ${by.kind === 'proved' ? 'the verified caller' : 'an unverified caller named'} ${by.name}`;

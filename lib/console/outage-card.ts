@@ -5,7 +5,7 @@ import type { InstanceCell, InstanceCellStatus, ProblemCard } from './protocol.j
 
 const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
 
-/** The buckets of members that have not caused the outage. */
+/** The cell statuses of members that are not a cause of a cluster's outage. */
 const UNAFFECTED: readonly InstanceCellStatus[] = [
   'healthy',
   'outdated',
@@ -15,7 +15,7 @@ const UNAFFECTED: readonly InstanceCellStatus[] = [
   'later',
 ];
 
-/** The card of a cluster without a quorum, until the control plane reports the outage with its own steps. */
+/** Returns a provisional problem card for a cluster without a quorum. It is shown until the control plane itself reports the outage. */
 export const outageCard = (view: GroupView, cells: readonly InstanceCell[]): readonly ProblemCard[] => {
   const { NoQuorum, Problems } = view.State;
   if (!NoQuorum || Problems.some(({ Name }) => OUTAGES.some((it) => it === Name))) return [];

@@ -3,14 +3,14 @@ import type { InstanceCell } from './protocol-views.js';
 /** One square in a group's grid: a cell, and at most one other that shares the square. */
 export interface GridSquare {
   readonly cell: InstanceCell;
-  /** The instance that this one replaces, or its replacement. */
+  /** The second instance in this square: the one that the main instance replaces, or its replacement. */
   readonly beside?: InstanceCell;
 }
 
 /**
- * One square for each declared instance. During a rollout or a repair, a leaving instance shares its square with its
- * replacement, and a surge instance with one that it will replace. An instance without a replacement, as in a scale-in,
- * keeps its own square.
+ * Lays out a group's cells with one square for each declared instance. During a rollout or repair, a leaving instance shares its
+ * square with its replacement, and an extra new instance with an old one that it will replace. An instance without a replacement,
+ * as in a scale-in, keeps its own square.
  */
 export const assignCellsToSquares = (
   cells: readonly InstanceCell[],
@@ -74,8 +74,8 @@ const isYounger = (host: InstanceCell, guest: InstanceCell): boolean =>
 
 interface Hosts {
   /**
-   * Takes the youngest fitting host, preferably in the guest's zone. Each host is taken once, and a pet shares only
-   * with its own logical ID.
+   * Picks the cell whose square `guest` will share: the youngest that fits, preferably in the guest's zone. Each cell is picked
+   * once, and a pet shares only with an instance of the same logical ID.
    */
   readonly take: (
     guest: InstanceCell,

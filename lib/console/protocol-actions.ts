@@ -1,9 +1,9 @@
 import type { FaultSwitch, InstanceExemptionMode, TimelineEvent } from './protocol-views.js';
 
 export interface ActionConsent {
-  /** The `basedOn` of each plan that the user has seen, by its `group`. */
+  /** The revision on which each plan that the user has seen is based, by group ID. */
   readonly basedOn?: Readonly<Record<string, number>>;
-  /** The user has answered the control plane's question. */
+  /** Whether the user has given the confirmation that the control plane asked for. */
   readonly confirm?: boolean;
 }
 
@@ -16,7 +16,7 @@ export type ConsoleAction =
       readonly stack?: string;
       readonly edited?: boolean;
     })
-  /** The committed spec, to be shown or edited; or that of another revision. */
+  /** Reads a group's committed spec, or the spec of another revision, for display or editing. */
   | { readonly kind: 'spec'; readonly group: string; readonly revision?: number }
   /** Reads the newest events that precede the given key. */
   | { readonly kind: 'events'; readonly group: string; readonly before: string }
@@ -29,7 +29,7 @@ export type ConsoleAction =
   /** Approves the checkpoint, or goes on with a rollout that is paused. */
   | { readonly kind: 'resume'; readonly group: string }
   | { readonly kind: 'stop-update'; readonly group: string }
-  /** The default revision is the last that converged. `pretend` returns the plan and changes nothing. */
+  /** Rolls a group back, by default to the last revision that converged. `pretend` returns the plan and changes nothing. */
   | (ActionConsent & {
       readonly kind: 'rollback';
       readonly group: string;
@@ -44,7 +44,7 @@ export type ConsoleAction =
       readonly instances: readonly string[];
       readonly pretend?: boolean;
     })
-  /** Orders a set of snapshots of each pet. */
+  /** Requests snapshots of the volumes of each pet in the group. */
   | { readonly kind: 'snapshot'; readonly group: string }
   | { readonly kind: 'set-progress'; readonly group: string; readonly set: string }
   /** Gives a pet the data of snapshots, or of its former volumes. With `only`, its other volumes stay as they are. */
@@ -103,10 +103,13 @@ export type ActionResponse =
   | {
       readonly ok: false;
       readonly error: {
-        /** The API's name of the error, such as `Refused`. `ConfirmationNeeded`: ask, and repeat with `confirm: true`. */
+        /**
+         * The API's name for the error, such as `Refused`. After `ConfirmationNeeded`, ask the user, and repeat the action with
+         * `confirm: true`.
+         */
         readonly code: string;
         readonly message: string;
-        /** A group was changed after the plan in `basedOn` was made. */
+        /** Set if a group was changed after the user's plan was made. */
         readonly isStale?: true;
         /** Every mistake of a document, with its place in the text, from 1. */
         readonly issues: readonly {
@@ -125,7 +128,10 @@ export type ActionResult =
   | { readonly kind: 'spec'; readonly text: string }
   /** The result of `events`: oldest first; `all` when there are none before them. */
   | { readonly kind: 'events'; readonly events: readonly TimelineEvent[]; readonly all: boolean }
-  /** `pets` is the number that will have the set after `snapshot`, and that have begun it after `set-progress`. */
+  /**
+   * The result of `snapshot` and `set-progress`. `pets` counts the pets that will get snapshots, or for `set-progress` those whose
+   * snapshots have started.
+   */
   | { readonly kind: 'set'; readonly set: string; readonly pets: number }
   | { readonly kind: 'done'; readonly message: string };
 
@@ -134,9 +140,9 @@ export interface PlanView {
   /** InfraKit's plan string, followed by Holdfast's additional lines. */
   readonly plan: string;
   readonly changed: boolean;
-  /** The revision that a pretended plan was made for. */
+  /** The group's revision on which a dry run's plan is based. */
   readonly basedOn?: number;
-  /** The instances that it terminates at once, if that exceeds the budget. Such a plan needs `confirm`. */
+  /** The number of instances that the plan terminates at once, if that exceeds the disruption budget. Such a plan needs `confirm`. */
   readonly destroys: number;
   readonly warnings: readonly string[];
   /** The current and planned Properties, as JSON with sorted keys. Only `plan` returns them. */

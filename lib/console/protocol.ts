@@ -43,9 +43,9 @@ export type StreamMessage =
   | { readonly kind: 'attention'; readonly items: readonly AttentionItem[] }
   /** An open group, whenever it changes. */
   | { readonly kind: 'group'; readonly group: GroupDetail }
-  /** An open group does not exist. */
+  /** The group that the page has opened does not exist. */
   | { readonly kind: 'no-group'; readonly id: string; readonly message: string }
-  /** Newer events of that group, oldest first; with `reset`, they replace those that were sent before. */
+  /** New events of an open group, oldest first. With `reset`, they replace the events that were sent before. */
   | {
       readonly kind: 'events';
       readonly group: string;
@@ -54,7 +54,7 @@ export type StreamMessage =
     }
   /** Local cloud only: the active faults, whenever they change. */
   | { readonly kind: 'faults'; readonly faults: FaultsView }
-  /** The control plane did not respond, so the page's data may be stale. Without a message, it responds again. */
+  /** The control plane did not respond, so the page's data may be stale. If `message` is absent, the control plane responds again. */
   | { readonly kind: 'trouble'; readonly message?: string };
 
 /** The first message of every stream. */
@@ -63,7 +63,7 @@ export interface HelloMessage {
   /** Identifies this process. A new token means that the server was restarted, so the page reloads. */
   readonly token: string;
   readonly version: string;
-  /** Where the control plane is. The fault panel is for `local`. */
+  /** Whether the control plane runs in the local cloud or on AWS. The fault panel is shown only for `local`. */
   readonly where: 'local' | 'aws';
   /** Name of the stack; `local` for the local cloud. */
   readonly stack: string;

@@ -26,7 +26,7 @@ export const revisionChangesReader = (
   return async (revisions) => {
     const entries = await Promise.all(
       revisions.map(async ({ Revision, At }) => {
-        // A group that is destroyed and created again can reuse a number.
+        // The cache key includes the commit time, because a group that is destroyed and created again can reuse a revision number.
         const key = `${Revision} ${At}`;
         return { key, Revision, spec: specs.has(key) ? specs.get(key) : await read(Revision) };
       }),

@@ -3,7 +3,7 @@ import type { RolloutStep } from './protocol.js';
 
 type WithoutState<Step> = Step extends unknown ? Omit<Step, 'state'> : never;
 
-/** A step, with a number that orders it among the positions that a rollout can be in. */
+/** A rollout's step, with a number that is compared with the rollout's progress to tell whether the step is done. */
 type Planned = readonly [position: number, step: WithoutState<RolloutStep>];
 
 const CANARY = 0;
@@ -21,7 +21,7 @@ export const rolloutSteps = (
   const planned = plannedSteps(rollout, group);
   const isComplete = rollout.Status === 'succeeded' || rollout.Status === 'rolled-back';
   const position = positionOf(rollout);
-  // A rollout can be in a phase that has nothing to do, and so no step.
+  // Finds the first step at or after the rollout's position, because the current phase may have no step of its own.
   const next = planned.findIndex(([at]) => at >= position);
   const current = isComplete ? planned.length : next === -1 ? planned.length - 1 : next;
   return planned.map(([, step], index) => ({

@@ -1,7 +1,10 @@
 import type { GroupView, InstanceView } from '../app/api-types.js';
 import type { ClusterHealthCheck } from './cluster-check.js';
 
-/** The view that the next pass will store, if a newer check has found the quorum lost. Every part of the page is drawn from it. */
+/**
+ * Returns the group's description updated with a lost quorum, if the console's own health check has found the loss before the
+ * control plane has recorded it. The whole page is drawn from the result.
+ */
 export const applyQuorumLossFromHealthCheck = (
   view: GroupView,
   check: ClusterHealthCheck | undefined,

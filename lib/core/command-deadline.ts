@@ -15,7 +15,7 @@ export const NO_COMMAND_DEADLINE = 'none';
 /** A node's clock may be this far ahead without shortening the time for delivery. */
 const CLOCK_ALLOWANCE_SECONDS = 60;
 
-/** The latest start of a command that is sent now, in Unix seconds. */
+/** Returns the latest time, in Unix seconds, at which a node may start an SSM command that is sent now. */
 export const commandStartDeadline = (now: Instant, deliverySeconds: number): number =>
   Math.ceil(now / 1000 + deliverySeconds) + CLOCK_ALLOWANCE_SECONDS;
 
@@ -34,11 +34,12 @@ export const DEADLINE_CHECK_SCRIPT = [
   '',
 ].join('\n');
 
-/** Clocks that are synchronized differ by less than this. */
+/** A node's clock counts as synchronized if it is at most this many seconds ahead of the control plane's. */
 const SYNCHRONIZED_SECONDS = 5;
 
 /**
- * Why a command expired; `undefined` if it did not. The node's clock is the cause if it showed a time that has not come yet.
+ * Returns why an SSM command reached its node after its deadline; `undefined` if it did not expire. The cause is the node's clock
+ * if the node printed a time that is still in the future.
  * @param now when the output was read.
  */
 export const commandExpiryOf = (

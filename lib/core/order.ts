@@ -14,33 +14,36 @@ import type { PurchaseMarket } from './spec/group-spec.js';
 /** Why an instance is destroyed, in InfraKit's words. */
 export type DestroyContext = 'terminate' | 'rolling_update';
 
-/** An order to launch instances. Its ID is EC2's client token: a retry reads it from the ledger, and never derives it. */
+/**
+ * A stored intent to launch instances, written before the call to EC2. Its ID is the EC2 client token, so a retry reads the stored
+ * ID and never computes a new one.
+ */
 export interface LaunchOrder {
   readonly kind: 'launch';
   readonly id: OrderId;
   /** The hash of the stored RunInstances request, so that a retry sends the same bytes. */
   readonly launch: LaunchHash;
-  /** The `tagSetId` of the `Tags` in that request; absent for none. */
+  /** Identifies the set of user `Tags` in the RunInstances request (see `tagSetId`); absent if there are no tags. */
   readonly tags?: string;
   readonly subnet?: string;
   readonly zone?: string;
   readonly instanceType?: string;
-  /** Set in groups with `Spot`. */
+  /** Spot or On-Demand; set only in groups that configure `Spot`. */
   readonly market?: PurchaseMarket;
   readonly count: number;
   /** The pet's logical ID. Such an order launches one instance. */
   readonly slot?: LogicalId;
   /** The rollout whose health checks must prove the launched instances. */
   readonly rollout?: RolloutId;
-  /** The restart in force when the order was written; see `InstanceRecord.afterRestart`. */
+  /** The time of the last `group restart` before this order was written. That restart does not replace the launched instances. */
   readonly afterRestart?: Instant;
   /** Set if the instances run beside members that are not terminated yet. */
   readonly standIn?: StandInKind;
   readonly configHash?: ConfigHash;
   readonly at: Instant;
   /**
-   * No call for this order that could still be in flight was sent after this time. It is the deadline of the pass that wrote the
-   * order, or of a later pass whose call was not answered.
+   * The latest time at which a RunInstances call for this order can have been sent. It starts as the deadline of the reconcile pass
+   * that wrote the order, and moves to the deadline of any later pass whose call got no answer.
    */
   readonly notAfter: Instant;
   readonly reason: string;
@@ -52,9 +55,9 @@ export interface LaunchOrder {
   readonly heldBy?: string;
   /** The group of the instance that holds the address. */
   readonly heldByGroup?: string;
-  /** Set before the call to an instance plugin. */
+  /** Records that the launch may have reached an instance plugin. It is written before the plugin is called. */
   readonly sent?: SentPluginLaunch;
-  /** The order's event has been written. */
+  /** The event that announces this order has been written to the group's event log. */
   readonly told?: true;
 }
 
@@ -64,7 +67,10 @@ export interface SentPluginLaunch {
   readonly at: Instant;
   /** The order has failed if the plugin still does not list its instance after this time. */
   readonly failsAt: Instant;
-  /** Until when it may be sent again; absent if the plugin does not honour tokens, or has answered. */
+  /**
+   * Until when the launch may be sent to the plugin again; absent if the plugin does not honour idempotency tokens, or has
+   * answered.
+   */
   readonly resendsUntil?: Instant;
   readonly why: string;
 }
@@ -77,11 +83,11 @@ export interface StartOrder {
   /** The rollout whose health checks must prove the started member. */
   readonly rollout?: RolloutId;
   readonly standIn?: StandInKind;
-  /** Set only to `BEFORE_RESTART_MARK`; see `InstanceRecord.afterRestart`. */
+  /** Marks the started instance as already outdated. Its only possible value is `OUTDATED_AT_LAUNCH_MARK`. */
   readonly afterRestart?: Instant;
   readonly at: Instant;
   readonly reason: string;
-  /** The order's event has been written. */
+  /** The event that announces this order has been written to the group's event log. */
   readonly told?: true;
 }
 
@@ -107,8 +113,8 @@ export interface DrainOrder {
   /** Set while a target group refuses the deregistration. */
   readonly refusal?: DeregistrationRefusal;
   /**
-   * A user asked to terminate the member, or it was out of service, so a refused deregistration or drain does not prevent its
-   * termination.
+   * The member is terminated even if its deregistration or drain is refused, because a user asked for the termination or the member
+   * was out of service.
    */
   readonly forced?: true;
   /** A user has asked to terminate the member. The write of this order removes that request from the group's `destroying`. */
@@ -117,7 +123,7 @@ export interface DrainOrder {
   readonly cuts?: true;
   /** The wait for the user's `BeforeEnd` hook. The flavor's clean-up starts only after it. */
   readonly hook?: HookWait;
-  /** The hook has failed in this way, and the instance will be retained instead of terminated. */
+  /** How the `BeforeEnd` hook failed. If this is set, the instance is kept out of service instead of being terminated. */
   readonly retains?: string;
   /** When the drain began, if a freeze or an outage made that later than `at`. */
   readonly begunAt?: Instant;
@@ -143,7 +149,7 @@ export interface DrainOrder {
     /** The node whose SSM agent failed. */
     readonly agent?: InstanceId;
   };
-  /** The member's own SSM agent caused the `trouble`. */
+  /** The drain steps described in `trouble` failed because of the SSM agent of the drained instance itself. */
   readonly agentFailed?: true;
   /** Set while AWS fails the calls that send or read the current step. */
   readonly callFailure?: {
@@ -163,9 +169,9 @@ export interface DrainOrder {
   readonly deadline: Instant;
   readonly context: DestroyContext;
   readonly reason: string;
-  /** The reason without the counts at its end, which are soon out of date. */
+  /** A shorter `reason`, without the trailing member counts, which soon go out of date. */
   readonly brief?: string;
-  /** The order's event has been written. */
+  /** The event that announces this order has been written to the group's event log. */
   readonly told?: true;
 }
 
@@ -179,21 +185,24 @@ export interface DestroyOrder {
   readonly at: Instant;
   readonly context: DestroyContext;
   readonly reason: string;
-  /** The reason without the counts at its end, which are soon out of date. */
+  /** A shorter `reason`, without the trailing member counts, which soon go out of date. */
   readonly brief?: string;
-  /** The order's event has been written. */
+  /** The event that announces this order has been written to the group's event log. */
   readonly told?: true;
   /** Why EC2 refuses the termination, as with termination protection. An operator has to act. */
   readonly blocked?: string;
-  /** The refusal is for stop protection. */
+  /** EC2 refused the termination because the instance has stop protection. */
   readonly stopProtected?: true | undefined;
-  /** The refusal is of the call that clears `DeleteOnTermination` of the volume on this device. */
+  /** The device of a volume that would be deleted with the instance, because EC2 refused to clear its `DeleteOnTermination` flag. */
   readonly deletesDevice?: string | undefined;
   /** When an instance plugin accepted the call. */
   readonly accepted?: { readonly first: Instant; readonly last: Instant };
 }
 
-/** One entry of a group's ledger of open orders. Its instance counts as unavailable from the moment that the order is written. */
+/**
+ * A stored intent to launch, start, drain or terminate, which stays in the group's record until it is complete. An instance counts
+ * as unavailable as soon as an order for it is written.
+ */
 export type LedgerOrder = LaunchOrder | StartOrder | DrainOrder | DestroyOrder;
 
 /** Whether the order terminates an instance, at once or after a drain. */
@@ -205,8 +214,8 @@ export const terminatingInstances = (orders: readonly LedgerOrder[]): ReadonlySe
   new Set(orders.filter(terminatesInstance).map(({ instance }) => instance));
 
 /**
- * A value of `afterRestart` that marks an instance as outdated from its launch on: it has the declared config hash, but the steady
- * revision's images.
+ * The value of `afterRestart` that marks an instance as outdated from its launch on. Such an instance has the declared config hash,
+ * but runs the images of the last converged revision.
  */
 export const OUTDATED_AT_LAUNCH_MARK: Instant = 0;
 
@@ -215,8 +224,8 @@ export const launchesOutdatedInstances = (order: LaunchOrder, declared: ConfigHa
   order.afterRestart === OUTDATED_AT_LAUNCH_MARK;
 
 /**
- * A launch order that EC2 fulfilled only in part. It stays on record for an hour, so that an instance that appears late is a member
- * at once.
+ * The client token of a launch that EC2 fulfilled only in part. It is stored for an hour, so that an instance that appears late
+ * with this token is recognized as a member.
  */
 export interface PartialLaunchToken {
   readonly token: OrderId;
@@ -242,5 +251,5 @@ export const fieldsInheritedFromOrder = ({
   ...(standIn && { standIn }),
 });
 
-/** How long a closed token stays on record. EC2 shows the instances that it has launched within minutes. */
+/** How long the client token of a partly fulfilled launch stays stored. EC2 lists the instances that it has launched within minutes. */
 export const PARTIAL_LAUNCH_TOKEN_TTL_MS = 3_600_000;

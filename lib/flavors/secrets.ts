@@ -14,9 +14,9 @@ export interface FlavorSecrets {
 export interface SecretsLocation {
   readonly stack: string;
   readonly group: string;
-  /** The path of its cluster. */
+  /** The Parameter Store path of the group's own cluster. */
   readonly path: string;
-  /** The path of the cluster that it uses, as PostgreSQL uses etcd. */
+  /** The Parameter Store path of another cluster that the group depends on, as PostgreSQL depends on etcd. */
   readonly usedPath: string | undefined;
   readonly encryption: EncryptionStep;
 }
@@ -55,8 +55,8 @@ export function flavorSecretsOf(flavor: string, place: SecretsLocation): FlavorS
 export const secretPaths = (stack: string): readonly string[] => [`/holdfast/${stack}`, `/postgres/${stack}`];
 
 /**
- * Whether a SecureString is a secret of one of this control plane's clusters. A manager's address is no secret. A secret of the
- * control plane `Shop/Blue` lies below the paths of `Shop`, but is not `Shop`'s.
+ * Whether a SecureString is a secret of one of this control plane's clusters. Parameters with a manager's address do not count. Nor
+ * do the secrets of a control plane such as `Shop/Blue`, although they lie below the paths of `Shop`.
  */
 export function isClusterSecret(stack: string, name: string): boolean {
   const [clusters, databases] = secretPaths(stack).map((path) =>

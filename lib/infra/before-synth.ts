@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 
 /** Runs a step once the app is complete, and after the app's aspects have visited the existing children of `scope`. */
 export function beforeSynth(scope: Construct, id: string, visit: () => void): void {
-  // The CDK refuses a later aspect with a lower priority than one that has run, so this has the lowest.
+  // The aspect has the lowest priority value, because the CDK refuses a later aspect whose value is lower than that of one which
+  // has already run.
   Aspects.of(new Construct(scope, id)).add({ visit }, { priority: 0 });
 }

@@ -5,7 +5,10 @@ import { type IQueue, Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { acknowledgeNagFindings } from './iam/acknowledge.js';
 
-/** How long a dead letter is kept if the sweep repeats its work. Its alarm then clears without a purge. */
+/**
+ * The retention for dead letters whose work the periodic sweep of all groups repeats anyway. They expire soon, so the queue's alarm
+ * clears without a purge.
+ */
 export const SHORT_DEAD_LETTER_RETENTION = Duration.minutes(20);
 
 /** A dead-letter queue. By default it keeps messages for two weeks, which is the maximum of SQS. */

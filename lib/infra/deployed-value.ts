@@ -16,7 +16,8 @@ export type LengthBound = 'shortest' | 'longest';
 
 const ASSUMED = {
   shortest: { region: 'us-east-1', random: 'X'.repeat(12), unknown: 'x' },
-  // This region has the longest ARNs. No limit applies to an imported value; this one is longer than the ARN of a function or a key.
+  // The assumptions for the longest text. `us-gov-west-1` has the longest ARNs. An imported value has no length limit, so it is
+  // assumed to have 128 characters, more than the ARN of a function or a key.
   longest: { region: 'us-gov-west-1', random: 'X'.repeat(13), unknown: 'x'.repeat(128) },
 } as const;
 

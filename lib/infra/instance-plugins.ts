@@ -9,7 +9,10 @@ import { isInstancePluginName, LOCAL_INSTANCE_PLUGINS } from '../core/spec/insta
 /** ARNs by the names of the instance plugins. */
 export type PluginArns = Readonly<Record<string, string>>;
 
-/** The ARNs of each plugin's two aliases. A plugin refuses to change anything when it is invoked through `reads`. */
+/**
+ * The ARNs of each instance plugin's two Lambda aliases: `reads` for queries, and `acts` for changes. A plugin refuses to change
+ * anything when it is invoked through `reads`.
+ */
 export type InstancePluginAliases = Readonly<Record<'reads' | 'acts', PluginArns>>;
 
 /** Creates two aliases of each plugin's function. @throws for a name that no group could use, or a qualified ARN. */

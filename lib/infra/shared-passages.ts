@@ -16,7 +16,7 @@ const MAX_PASSAGE_BYTES = 4_096;
 
 /** Splits scripts so that text which several of them contain is stored once. A script is its passages, joined by line breaks. */
 export function deduplicateScriptSegments(scripts: readonly string[]): Split {
-  // An app with several control planes asks for the same scripts again.
+  // The result is cached, because an app with several control planes asks for the same scripts again.
   const key = JSON.stringify(scripts);
   if (cached?.key !== key) cached = { key, split: splitScripts(scripts) };
   return cached.split;

@@ -11,14 +11,15 @@ export class WakeQueue extends Construct {
 
   constructor(scope: Construct, id: string) {
     super(scope, id);
-    // A moved message expires by the time at which it was first sent (SQS Developer Guide, "Setting-up dead-letter queue retention").
+    // The dead-letter retention includes the time for all attempts, because a message's age counts from when it was first sent (SQS
+    // Developer Guide, "Setting-up dead-letter queue retention").
     const attempts = Duration.seconds(WAKE_QUEUE_MAX_RECEIVE_COUNT * WAKE_VISIBILITY_SECONDS);
     this.deadLetters = new DeadLetters(this, 'DeadLetters', SHORT_DEAD_LETTER_RETENTION.plus(attempts)).queue;
     this.queue = new Queue(this, 'Queue', {
       encryption: QueueEncryption.SQS_MANAGED,
       enforceSSL: true,
       visibilityTimeout: Duration.seconds(WAKE_VISIBILITY_SECONDS),
-      // A wake older than an hour is useless, because the sweep has woken the group again by then.
+      // A request to reconcile a group is useless after an hour, because the periodic sweep of all groups has sent another by then.
       retentionPeriod: Duration.hours(1),
       deadLetterQueue: { queue: this.deadLetters, maxReceiveCount: WAKE_QUEUE_MAX_RECEIVE_COUNT },
     });

@@ -18,7 +18,10 @@ export const asgMigrationClients = (config: {
   ec2: new EC2Client(config),
 });
 
-/** The same clients for a local cloud in another process, which `call` reaches. */
+/**
+ * Returns the SDK clients for migrating from an Auto Scaling group in a local cloud that runs in another process. `call` sends each
+ * operation there.
+ */
 export const localAsgMigrationClients = (
   call: (service: 'Auto Scaling' | 'EC2', operation: string, input: Json) => Promise<unknown>,
 ): AsgClients => {

@@ -11,7 +11,7 @@ export function frozenCopy<T>(value: T, isText = false): T {
 }
 
 function copyOf(value: unknown, isText: boolean): unknown {
-  // As `convertToNumberAttr` of `@aws-sdk/util-dynamodb`, which also refuses NaN.
+  // Refuses numbers outside the safe integer range, and NaN, as `convertToNumberAttr` of `@aws-sdk/util-dynamodb` does.
   if (typeof value === 'number' && !isText && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
     throw new TypeError(`a table cannot store the number ${value}`);
   if (typeof value !== 'object' || value === null || copies.has(value)) return value;

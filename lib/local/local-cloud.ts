@@ -121,7 +121,10 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   const log = createCallLog();
   const known: LocalSnsTopics = localSnsTopics(clock);
   const report = (where: string) => (error: unknown) => options.onError?.({ where, error });
-  /** State writers are created after their services, and no state changes before that. */
+  /**
+   * The writers that persist each service's state, by name. Each is added after its service is created, and no state changes before
+   * that.
+   */
   const keepers = new Map<string, StateWriter>();
   const changed = (name: string) => () => keepers.get(name)?.changed();
   const flushed = (name: string) => () => keepers.get(name)?.flush();
@@ -252,11 +255,12 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   };
   const dynamo = options.dynamo ?? ourDynamo();
 
-  // Another DynamoDB may do real I/O, during which time must stand still even if its caller also sleeps elsewhere.
+  // A DynamoDB that the caller supplies may do real I/O, so virtual time is held still during its calls, even if the calling code
+  // also sleeps elsewhere.
   const table: Pick<LocalDynamoDb, 'answer'> = options.dynamo
     ? { answer: (operation, input) => clock.run(() => dynamo.answer(operation, input), 'DynamoDB') }
     : dynamo;
-  // Retries have their own random numbers, so that a fault does not change the IDs of a seed.
+  // Retry jitter has its own random source, so that an injected fault does not change the IDs that a seed generates.
   const jitter = seededRandom(options.seed);
   const dynamoLine = serialRequestQueue();
   const clients = new Map<string, LocalSdkClients>();

@@ -1,4 +1,7 @@
-/** Returns an opaque token with `+`, `/` and `=`. AWS's tokens have these characters, and the base64 of a name hardly ever has the first two. */
+/**
+ * Encodes a position as an opaque page token that contains `+`, `/` and `=`, as AWS's tokens do. The first two are added on
+ * purpose, because the base64 of a name hardly ever has them.
+ */
 export const encodePageToken = (mark: string): string => `+/${Buffer.from(mark).toString('base64')}=`;
 
 /** Returns the position from which `encodePageToken` has created a token. */

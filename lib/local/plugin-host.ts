@@ -14,7 +14,7 @@ export interface PluginFile {
   readonly file: string;
   /** A command prefix that runs the plugin in the network of real nodes. */
   readonly within?: readonly string[];
-  /** Whether the machine of an instance is up; absent where machines run real software. */
+  /** Whether an instance's simulated machine is up. Absent if the local cloud runs real software on its instances. */
   readonly isUp?: (instance: string) => boolean;
   /** Reports that the plugin was loaded, or failed to load. */
   readonly say: (line: string) => void;
@@ -168,7 +168,7 @@ const run = (
         last += 1;
         const timer = setTimeout(() => {
           reject(new Error(`no answer within ${mostMs / 1000} s`));
-          // The next call would hang too, so it gets a new process.
+          // The plugin's process is ended after a timeout, because the next call would hang too.
           end(new Error(`it was restarted, because a call had no answer within ${mostMs / 1000} s`));
           child.kill('SIGKILL');
         }, mostMs);

@@ -62,8 +62,8 @@ export function routeClientInProcess<Client extends RoutableClient>(
   // The logger middleware walks every output even without a logger, which takes a third of a large DescribeInstances.
   client.middlewareStack.remove('loggerMiddleware');
   client.middlewareStack.add(middleware, { step: 'initialize', priority: 'low', name: 'answeredInProcess' });
-  // The SDK passes `abortSignal` only to its HTTP handler, and not to middleware.
-  // The class's method is looked up at each call, so that a test may still replace it.
+  // `send` is wrapped to see `abortSignal`, which the SDK passes only to its HTTP handler and not to middleware. The class's method
+  // is looked up at each call, so that a test may still replace it.
   const send: RoutableClient['send'] = (...call) => Object.getPrototypeOf(client).send.apply(client, call);
   client.send = (command, options?: { readonly abortSignal?: unknown }) =>
     options?.abortSignal instanceof AbortSignal
@@ -78,7 +78,7 @@ const untilAborted = (signal: AbortSignal, send: () => Promise<unknown>): Promis
     const abort = () =>
       reject(Object.assign(new Error('Request aborted', { cause: signal.reason }), { name: 'AbortError' }));
     if (signal.aborted) return abort();
-    // Concurrent calls may share one signal.
+    // Removes the listener limit, because many concurrent calls may share one signal.
     setMaxListeners(0, signal);
     signal.addEventListener('abort', abort);
     void send()

@@ -8,7 +8,7 @@ export type FlavorHandler = (event: unknown, context?: object) => Promise<object
 /** InfraKit's codes for health. */
 const NUMBERS: Readonly<Record<Health, number>> = { unknown: 0, healthy: 1, unhealthy: 2 };
 
-/** The timeout for one instance. It leaves time to answer within the control plane's ten seconds. */
+/** The timeout of one instance's health check. It leaves time to respond within the ten seconds that the control plane waits. */
 const EACH_MS = 8_000;
 
 /**
@@ -84,7 +84,10 @@ const prepared = async <Properties>(
   return { ...spec, Init: inits.join('\n'), Tags: { ...asObject(spec.Tags), ...tags } };
 };
 
-/** An exception or a timeout is no evidence about the instance, nor about the others. */
+/**
+ * Runs one instance's health check. An exception or a timeout gives `unknown`, because it says nothing about this instance, and
+ * must not affect the reports on the others.
+ */
 const healthOf = async <Properties>(
   definition: FlavorDefinition<Properties>,
   about: AboutInstance<Properties>,

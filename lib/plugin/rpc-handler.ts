@@ -2,7 +2,7 @@ import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
 import { METHOD_NOT_FOUND_CODE } from '../core/spec/flavor-rpc.js';
 import type { Allocation } from './definition.js';
 
-/** InfraKit's code for every other error. */
+/** InfraKit's JSON-RPC error code for every failure other than an unknown method. */
 const FAILED = -32000;
 
 export class NoSuchMethod extends Error {

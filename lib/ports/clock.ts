@@ -8,5 +8,5 @@ export interface Clock {
   sleep(milliseconds: number): Promise<void>;
 }
 
-/** The clock of a function, which also sets deadlines. */
+/** A clock that can also schedule timers, with which a Lambda function enforces deadlines. */
 export interface TimerClock extends Clock, TimerScheduler {}

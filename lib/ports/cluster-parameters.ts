@@ -5,7 +5,7 @@ import type { InstanceId, Instant } from '../core/base/ids.js';
  * secrets among them. `lib/core/cluster/parameter-names.ts` lists them.
  */
 export interface ClusterParameters {
-  /** The instances that have registered under `managers/`. */
+  /** Returns the instances that have registered under `<path>/managers/` as able to report on the whole cluster. */
   speakers(path: string): Promise<readonly InstanceId[]>;
   /** The instance that has claimed to found the cluster, and whether the cluster is founded. */
   claim(path: string): Promise<FoundingClaim>;

@@ -10,9 +10,15 @@ export interface AwsCallOutcomes {
   readonly answered: ReadonlySet<string>;
 }
 
-/** Watches every call to AWS, and limits what a service that hangs can cost (docs/internals/protocol/calls.md). */
+/**
+ * Records the outcome of every AWS call, and limits the time that a hanging service can take from an invocation
+ * (docs/internals/protocol/calls.md).
+ */
 export interface AwsCallMonitor {
-  /** Runs one invocation, which Lambda ends at `deadline`. Outside of one, nothing is watched. */
+  /**
+   * Runs one Lambda invocation, which times out at `deadline`, and records its AWS calls. Calls outside of `during` are not
+   * recorded.
+   */
   during<T>(deadline: Instant, work: (outcomes: () => AwsCallOutcomes) => Promise<T>): Promise<T>;
   /** Names the group that this invocation works on. */
   concerns(group: string): void;
@@ -21,7 +27,7 @@ export interface AwsCallMonitor {
     error: unknown,
     where: { readonly step: string; readonly group?: string; readonly isFatal?: boolean },
   ): void;
-  /** The call that has thrown this error or one of its causes. */
+  /** Returns the failed AWS call that threw this error, or that threw an error in its `cause` chain. */
   callOf(error: unknown): ControlPlaneFailure | undefined;
   /** The calls that have failed in this invocation, one for each action. */
   soFar(): readonly ControlPlaneFailure[];

@@ -12,7 +12,7 @@ export interface PluginInstance {
   readonly Properties: { readonly PrivateIpAddress?: string };
 }
 
-/** The subject of `Flavor.Prepare`: one slot, or all instances of a group with a `Size`. */
+/** The input of `Flavor.Prepare`, which builds the boot script for one logical ID, or for all instances of a group with a `Size`. */
 export interface FlavorPrepareInput {
   readonly group: GroupId;
   readonly allocation: Allocation;

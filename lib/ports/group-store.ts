@@ -28,14 +28,17 @@ export type UserCommandChange =
 
 /** The conditions of a write. An absent field is not checked. */
 export interface GroupWriteCondition {
-  /** The lease's fencing number. */
+  /** The write succeeds only if the group's lease still has this fencing number. */
   readonly fence?: number;
   readonly intent?: number;
-  /** The wake counter. Releasing a lease requires that the group was not woken in the meantime. */
+  /**
+   * The write succeeds only if the group's count of reconcile requests (wakes) still has this value. Releasing a lease requires
+   * that no request has arrived in the meantime.
+   */
   readonly wake?: number;
   /**
-   * The version of the shared fields, or 0 while the item has none. Both `update` and `command` raise it when they change a shared
-   * field.
+   * The expected version of the fields that both the reconciler (`update`) and user commands (`command`) write, or 0 while the item
+   * has none. Each write to such a field raises the version.
    */
   readonly edition?: number;
 }
@@ -83,11 +86,11 @@ export interface UnfinishedGroupsCommit {
   /** The time by which the original writer has timed out. */
   readonly until: Instant;
   readonly startedAt: Instant;
-  /** The origin to record in each group's history. */
+  /** The source of the commit, such as the API or a rollback, to record in each group's revision history. */
   readonly origin: RevisionOriginName;
   readonly by?: Actor;
   readonly requestId?: string;
-  /** The reason why the commit was admitted, if signatures are required. */
+  /** The signatures, or the exemption from them, that allowed the commit, if the control plane requires signatures. */
   readonly admission?: RevisionSignatureInfo;
   /** Replaces `admission` if the groups come from several files. */
   readonly admissions?: readonly RevisionSignatureInfo[];
@@ -97,7 +100,7 @@ export interface UnfinishedGroupsCommit {
     readonly id: GroupId;
     readonly specHash: SpecHash;
     readonly before: number;
-    /** The watch state that the commit saw. Absent for a new group, or if it is unknown. */
+    /** Whether the group was managed (watched) when the commit read it. Absent for a new group, or if the state is unknown. */
     readonly watch?: WatchState;
     /** The `Size` in the document. The stored spec may hold the group's current size instead. */
     readonly documentSize?: number;
@@ -105,10 +108,13 @@ export interface UnfinishedGroupsCommit {
     readonly limitsFallback?: true;
     /** The document is committed as a rollback. */
     readonly reverts?: true;
-    /** The document as it was written, if that rollback keeps `Max`. */
+    /**
+     * The hash of the spec as the user wrote it. Set if the commit is a rollback that keeps the group's current `Max` instead of
+     * the written one.
+     */
     readonly document?: SpecHash;
     readonly mark?: DocumentFingerprint;
-    /** The index of its file in `admissions`. */
+    /** The index of this group's file in the commit's `admissions` list. */
     readonly file?: number;
   }[];
 }
@@ -122,7 +128,7 @@ export interface UnfinishedGroupsCommit {
  * Reading a group, a spec or a launch request throws `DamagedItemError` if its item is invalid.
  */
 export interface GroupStore extends FailureStore {
-  /** Strongly consistent. */
+  /** Reads a group's record with a strongly consistent read. */
   read(id: GroupId): Promise<GroupRecord | undefined>;
   /**
    * Lists the groups that are not destroyed, sorted by ID. Eventually consistent. It omits a group with a newer schema,
@@ -142,7 +148,8 @@ export interface GroupStore extends FailureStore {
     now: Instant,
   ): Promise<GroupRecord | undefined>;
   /**
-   * Changes the group's record for the lease holder, without raising `intent`.
+   * Changes the group's record on behalf of the lease holder. Unlike `command`, it does not raise `intent`, the count of user
+   * commands.
    * @throws {ConflictError} when the guard does not hold.
    */
   update(
@@ -151,8 +158,8 @@ export interface GroupStore extends FailureStore {
     guard: GroupWriteCondition & { readonly fence: number },
   ): Promise<GroupRecord>;
   /**
-   * A user's write, or a fenced write that a pass makes on a user's behalf. It raises `intent`, and also the wake
-   * counter, so that a crash cannot lose the command.
+   * Stores a change that a user has requested, or that the lease holder makes on a user's behalf. The same write raises `intent`
+   * (the count of user commands) and requests a reconcile pass, so that a crash cannot lose the command.
    * @throws {ConflictError} when the guard does not hold, or the current revision is not `basedOn`.
    */
   command(
@@ -171,20 +178,23 @@ export interface GroupStore extends FailureStore {
   putLaunch(id: GroupId, hash: LaunchHash, request: LaunchRequest): Promise<void>;
   launch(id: GroupId, hash: LaunchHash): Promise<LaunchRequest | undefined>;
 
-  /** Strongly consistent. */
+  /** Reads the records of a group's instances with a strongly consistent read. */
   instances(id: GroupId): Promise<readonly InstanceRecord[]>;
   /**
-   * Writes whole records, and silently skips any that was stored with a higher fencing number. It keeps the stored
-   * `leavingBy`, `told` and hooks. It keeps `checks` only for a record with `proving`.
+   * Replaces instance records, and silently skips any that was stored with a higher fencing number. The stored `leavingBy`, `told`
+   * and hook fields are preserved. The stored `checks` are preserved only while a rollout verifies the instance (`proving`).
    */
   putInstances(id: GroupId, records: readonly InstanceRecord[], fence: number): Promise<void>;
   /** Deletes records, and silently skips any that was stored with a higher fencing number. */
   dropInstances(id: GroupId, ids: readonly InstanceId[], fence: number): Promise<void>;
-  /** Reads the index, which is eventually consistent. */
+  /** Finds an instance's group and record by instance ID. The lookup uses an index, so it is eventually consistent. */
   findInstance(
     id: InstanceId,
   ): Promise<{ readonly group: GroupId; readonly record: InstanceRecord } | undefined>;
-  /** Stores a notice that only events report. It has no effect on an instance without a record. */
+  /**
+   * Stores a notice that the instance is about to be interrupted, which only events report. Does nothing for an instance without a
+   * record.
+   */
   setLeaving(
     group: GroupId,
     id: InstanceId,
@@ -223,15 +233,21 @@ export interface GroupStore extends FailureStore {
   /** The finished rollouts, newest first. */
   rollouts(group: GroupId, limit: number): Promise<readonly Rollout[]>;
 
-  /** Replaces the group's unfinished health checks. It needs no guard: a lost entry only delays an answer. */
+  /**
+   * Replaces the list of the group's health check commands that have not finished yet. The write is unconditional, because losing a
+   * list item only delays that check's result.
+   */
   putLateCommands(group: GroupId, commands: readonly LateCheckCommand[]): Promise<void>;
   lateCommands(group: GroupId): Promise<readonly LateCheckCommand[]>;
 
-  /** Replaces the profile of the load source with this key. It needs no guard: the next pass reads again what an older one lacks. */
+  /**
+   * Replaces the stored history (profile) of one load source. The write is unconditional: if an older profile overwrites a newer
+   * one, the next reconcile pass reads the missing data again.
+   */
   putProfile(group: GroupId, key: string, profile: StoredLoadProfile): Promise<void>;
   profile(group: GroupId, key: string): Promise<StoredLoadProfile | undefined>;
 
-  /** Idempotent: a repeated event overwrites itself. */
+  /** Stores events. Storing an event again overwrites it, so the call is idempotent. */
   putEvents(events: readonly GroupEvent[]): Promise<void>;
   /**
    * Stores an event unless it exists.
@@ -252,11 +268,14 @@ export interface GroupStore extends FailureStore {
     },
   ): Promise<readonly GroupEvent[]>;
 
-  /** The open uploads of one file, or of all files with proposals last; at most `MAX_OPEN_UPLOADS`. Strongly consistent. */
+  /**
+   * Returns the uploads to the config bucket that are unfinished, refused or failed: for one file, or for all files with proposals
+   * last. The read is strongly consistent, and returns at most `MAX_OPEN_UPLOADS`.
+   */
   openUploads(key?: string): Promise<readonly UnfinishedUpload[]>;
-  /** Replaces the record of the same file and version. */
+  /** Stores the state of an upload, replacing any earlier state of the same file version. */
   putOpenUpload(upload: UnfinishedUpload): Promise<void>;
-  /** Succeeds even if the version has no record. */
+  /** Deletes the stored state of an upload. Succeeds even if none is stored. */
   dropOpenUpload(upload: UnfinishedUpload): Promise<void>;
 
   /** The commits that are being written, or were interrupted. */
@@ -264,8 +283,8 @@ export interface GroupStore extends FailureStore {
   /** Stores a commit under its ID; `undefined` deletes it. */
   putOpenCommit(id: string, commit: UnfinishedGroupsCommit | undefined): Promise<void>;
   /**
-   * Reserves `count` turns under a rate limit, one by default.
-   * @returns the time of the last turn, or `undefined` if the wait would be too long.
+   * Reserves time slots for `count` operations (one by default) under a shared rate limit.
+   * @returns the time of the last slot, or `undefined` if the wait would be too long.
    */
   joinLine(line: RateLimit, now: Instant, count?: number): Promise<Instant | undefined>;
 
@@ -284,7 +303,10 @@ export interface GroupStore extends FailureStore {
   putQuotaRefusals(refusals: readonly QuotaRefusal[]): Promise<void>;
   /** The pending health checks and the age of each group's health; empty before the first write. */
   checkLog(): Promise<SweepCheckLog>;
-  /** Replaces the log. It needs no guard: a lost write delays the results by one sweep. */
+  /**
+   * Replaces the periodic sweep's log of health checks. The write is unconditional, because a lost write only delays the results by
+   * one sweep.
+   */
   putCheckLog(log: SweepCheckLog): Promise<void>;
   /** When EC2 last showed the whole fleet; `undefined` before the first time. */
   seenAt(): Promise<Instant | undefined>;
@@ -294,7 +316,10 @@ export interface GroupStore extends FailureStore {
   sweepFailure(): Promise<SweepFailure | undefined>;
 }
 
-/** Holds one record for each function and action. Of two concurrent writes of one record, the last wins. */
+/**
+ * Stores the control plane's recent failures, with one record for each Lambda function and API action. Of two concurrent writes of
+ * a record, the last wins.
+ */
 export interface FailureStore {
   failures(): Promise<readonly ControlPlaneFailureSeries[]>;
   /** Deletes `ended`, then stores `changed`. */

@@ -5,6 +5,6 @@ export interface HookFunctionInvoker {
    * @throws {NotFoundError} {RefusedError} {ThrottledError} {UnansweredError}
    */
   ask(function_: string, question: object): Promise<void>;
-  /** A dry run of `ask`, which throws the same errors. */
+  /** Checks with a dry run that the function can be invoked. Throws the same errors as a real invocation (`ask`). */
   check(function_: string): Promise<void>;
 }

@@ -1,7 +1,10 @@
 import type { InstanceId } from '../core/base/ids.js';
 import type { NodeCommand, NodeOutput } from './flavor.js';
 
-/** Commands on nodes: SSM Run Command on AWS. A command is started and read later; nothing waits. */
+/**
+ * Runs commands on nodes, through SSM Run Command on AWS. No method waits for a command: the caller starts it, and reads its result
+ * later.
+ */
 export interface NodeShell {
   /** The instances whose agent is Online. */
   online(ids: readonly InstanceId[]): Promise<ReadonlySet<InstanceId>>;
@@ -13,8 +16,8 @@ export interface NodeShell {
   /** The command's current state on one node. */
   read(commandId: string, id: InstanceId): Promise<CommandStatusOnNode>;
   /**
-   * Reads the answers of a command's `nodes`, by default all. An answer longer than 2,500 characters takes a call of `readWhole`.
-   * An instance plugin cannot list a command's nodes, so it needs `nodes`.
+   * Reads a command's results on `nodes`, or on all its nodes by default. Output longer than 2,500 characters needs an additional
+   * call of `readWhole`. An instance plugin cannot list a command's nodes, so it requires `nodes`.
    */
   readAll(
     commandId: string,

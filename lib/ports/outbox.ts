@@ -4,33 +4,43 @@ import type { GroupEvent } from '../core/group/group-event.js';
 import type { InstanceState } from '../core/member/instance.js';
 import type { AlarmState } from '../core/scaling/follow-rules.js';
 
-/** The interval of the sweep. The sweep handles every timer that is at least this far ahead. */
+/**
+ * The interval of the sweep, the periodic check of all groups. A timer that is due at least this far in the future is left to the
+ * sweep.
+ */
 export const SWEEP_PERIOD_MS = 60_000;
 
-/** A request for a pass over a group. */
+/** A queue message that requests a reconcile pass over one group. */
 export interface WakeRequest {
   readonly group: GroupId;
   /** Whether the impaired instances that the sweep just saw match the group's record. */
   readonly impaired?: 'same' | 'changed';
-  /** The timer that this wake is for. The wake is dropped if the group has another timer by then. */
+  /** The due time of the group's timer that caused this request. The request is dropped if the group's timer has changed by then. */
   readonly due?: Instant;
   /** The state that an EC2 event reported. EC2's reads may lag behind it. */
   readonly expects?: { readonly instance: InstanceId; readonly state: InstanceState };
   /** Requests the completion of this interrupted commit instead of a pass. `group` is one of its groups. */
   readonly commit?: string;
-  /** Requests a launch check. A pass follows only if its result has changed. */
+  /**
+   * Requests a check of whether the group can still launch instances. A reconcile pass follows only if the check's result has
+   * changed.
+   */
   readonly checksLaunch?: true;
   /** EC2's scheduled events or checks of attached volumes differ from those on record, so the pass reads them. */
   readonly readsScheduled?: true;
   /**
-   * The time of the event that caused the wake, for the latency metric; or the time at which the sweep read `impaired`.
+   * The time of the event that caused this request, for the latency metric. In a request from the periodic sweep, it is the time at
+   * which the sweep listed the impaired instances.
    */
   readonly happenedAt?: Instant;
 }
 
-/** Requests passes. Delivery is at least once and unordered. The sweep makes up for a lost wake. */
+/**
+ * Queues requests for reconcile passes (wakes). Delivery is at least once and unordered, and the periodic sweep makes up for a lost
+ * request.
+ */
 export interface WakeQueue {
-  /** Delays are 0 to 900 whole seconds. */
+  /** Queues one request, with a delay of 0 to 900 whole seconds. */
   send(wake: WakeRequest, delaySeconds?: number): Promise<void>;
   /** Sends wakes in batches. A wake that cannot be queued is left to the next sweep. */
   sendAll(wakes: readonly WakeRequest[]): Promise<void>;

@@ -8,7 +8,7 @@ export interface NewSnapshotSet {
   readonly slot: string;
   readonly instance: InstanceId;
   readonly name: string;
-  /** The instance has volumes of `Volumes`, so its root disk is left out. */
+  /** The instance has the persistent volumes that its group declares in `Volumes`, so the snapshots omit its root disk. */
   readonly hasVolumes: boolean;
   /** Attached volumes to leave out. */
   readonly others: readonly VolumeId[];
@@ -18,7 +18,10 @@ export interface NewSnapshotSet {
 
 /** A control plane's EBS snapshots. Reads are eventually consistent, and throw `ThrottledError` and `UnansweredError`. */
 export interface SnapshotProvider {
-  /** Starts a crash-consistent set of an instance's disks. The call has no client token, so after `later` a set may exist. */
+  /**
+   * Starts crash-consistent snapshots of an instance's disks. The EC2 call has no client token, so the snapshots may exist even
+   * after a retryable failure (`later`).
+   */
   take(
     set: NewSnapshotSet,
   ): Promise<{ readonly kind: 'taken'; readonly ids: readonly string[] } | VolumeError>;
@@ -29,7 +32,10 @@ export interface SnapshotProvider {
     group: GroupId,
     which: { readonly slots: readonly string[] } | { readonly name: string },
   ): Promise<readonly SnapshotDescription[]>;
-  /** The group of this control plane that a snapshot's tags name; `undefined` for any other snapshot, and for none. */
+  /**
+   * Returns the ID of the group that a snapshot's tags name. Returns `undefined` if the snapshot does not exist, or belongs to no
+   * group of this control plane.
+   */
   groupOf(id: string): Promise<string | undefined>;
   /** Deletes a snapshot. One that is gone already counts as deleted. */
   remove(id: string): Promise<VolumeCallOutcome>;

@@ -30,7 +30,7 @@ export interface SpecParser {
    * @throws {InvalidInputError} when this code refuses what was stored.
    */
   revision(stored: StoredSpec, specHash: SpecHash, number: number): Revision;
-  /** Checks the pets' addresses against the pinned subnets. */
+  /** Checks the IP addresses that serve as logical IDs against the subnets that were resolved for the revision. */
   addresses(revision: Revision): readonly InputIssue[];
   /** Checks the boot scripts and tags that flavor plugins have prepared. `stored`: an earlier commit has accepted them. */
   prepared(revision: Revision, stored?: boolean): readonly InputIssue[];
@@ -42,7 +42,7 @@ export interface SpecParser {
 }
 
 /**
- * Returns every group of a file, or every error with its line and column. It is separate from the parser, because only
- * uploads need it.
+ * Parses a config file, and returns all its groups, or all its errors with line and column. It is separate from `SpecParser`,
+ * because only uploads need it.
  */
 export type DocumentReader = (text: string, file: string) => ParseResult<readonly ParsedSpec[]>;

@@ -23,7 +23,10 @@ export interface LocalProvider {
   close(): Promise<void>;
 }
 
-/** The guarantees of the local providers: guests run the agent of `guest/`, and a name is claimed atomically. */
+/**
+ * The guarantees that the Docker and Vagrant providers make: each container or VM runs the agent in `guest/`, and an instance's
+ * name is claimed atomically.
+ */
 export const LOCAL_PROVIDER_GUARANTEES: ProviderPromises = {
   uniqueNames: true,
   address: true,

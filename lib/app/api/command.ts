@@ -31,7 +31,10 @@ export interface GroupCommand<Answer> {
   }>;
 }
 
-/** Runs a user command on one group: read, decide, one conditional write that increments `intent`, then a wake. */
+/**
+ * Runs a user command on one group: reads the record, decides on a change, and stores it in one conditional write that counts the
+ * command (`intent`). It then requests a reconcile pass.
+ */
 export const runGroupCommand = async <Answer>(
   runtime: Runtime,
   { requestId, pretend, read, decide }: GroupCommand<Answer>,
@@ -63,7 +66,10 @@ export const runGroupCommand = async <Answer>(
   }
 };
 
-/** Wraps the `read` of a command after which its group is not found, so that a retry still gets the stored response. */
+/**
+ * Wraps the group read of a command that makes the group disappear, such as a destroy. The wrapper still returns the record to a
+ * retry of the same request, so that the retry gets the stored response.
+ */
 export const groupReaderForRetries =
   (
     { store }: Runtime,
@@ -104,8 +110,9 @@ const publishCommandEvent = async (
 const READS_AT_ONCE = 25;
 
 /**
- * Whether a command on the whole fleet was received before. It writes the fleet's item before any group's, so its repetition
- * must leave that item alone: a later command may have changed it.
+ * Whether a command for all groups, such as a fleet freeze, was already received with this request ID. The first attempt wrote the
+ * fleet's DynamoDB item before any group's. A repetition must not write that item again, because a later command may have changed
+ * it.
  */
 export const isRepeatedFleetCommand = async (
   { store }: Runtime,
@@ -129,7 +136,8 @@ const requireItemSpace = async (
 ): Promise<void> => {
   const changed: Partial<GroupRecord> = { ...record, ...change };
   if (reservedGroupItemBytes(changed, undefined) <= reservedGroupItemBytes(record, undefined)) return;
-  // An unwatch creates no more volumes, and must work for a spec that cannot be read.
+  // The spec is loaded only for a group that stays managed (watched). An unwatched group gets no more volumes, and unwatching must
+  // work even if the spec cannot be read.
   const revision = changed.watch === 'watched' ? await loadRevision(runtime, record) : undefined;
   const lack = whyItemTooLarge(record.id, { group: record, revision }, { group: changed, revision });
   if (lack !== undefined) throw new RefusedError(lack);

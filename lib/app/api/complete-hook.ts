@@ -72,7 +72,10 @@ const extendedDeadlineView = (
     ? { Until: isoTimestamp(hookTimesOutAt(wait, answer)) }
     : {};
 
-/** One message for everything that does not exist, so that the holder of one instance's token learns nothing about others. */
+/**
+ * The one message for an unknown group, instance or token, so that the holder of one instance's token cannot find out which others
+ * exist.
+ */
 const NO_HOOK_WAIT_TEXT =
   'no instance is waiting for this token: its hook has timed out, or the instance is terminated';
 
@@ -95,7 +98,10 @@ const findHookTarget = async (
   throw new InvalidInputError([{ path: 'Instance', message }]);
 };
 
-/** The hook's current wait. A `BeforeEnd` wait stays on the order after the drain has begun. */
+/**
+ * Returns the state of an instance's wait for a lifecycle hook. A `BeforeEnd` wait is stored in the instance's drain request
+ * (order), where it remains after the drain has begun.
+ */
 const waitOf = (
   hook: HookName,
   { orders }: GroupRecord,

@@ -27,8 +27,10 @@ interface ParsedCommitInput extends Pick<CommitRequest, 'signed'> {
 }
 
 /**
- * Parses the groups of a commit and determines its admission. Signatures are verified first, over the exact text that is then
- * parsed. @throws {NotSignedError} @throws {InvalidInputError} with every mistake.
+ * Parses the groups of a commit, and determines which signatures or which exemption allow it. Signatures are verified first, over
+ * the exact text that is then parsed.
+ * @throws {NotSignedError}
+ * @throws {InvalidInputError} with every mistake.
  */
 export const parseCommitInput = (runtime: Runtime, given: CommitInput): ParsedCommitInput => {
   const { Specs, Document, Documents, Pretend = false } = given;
@@ -73,7 +75,8 @@ const parseSignedFiles = (
     } catch (error) {
       if (!(error instanceof InvalidInputError)) throw error;
       issues.push(...error.issues.map((issue) => ({ ...issue, path: issue.path || name })));
-      // The size of a refused file's groups is unknown, so the budget does not bound the work.
+      // Parsing stops after too many errors, because invalid files do not count towards the commit's size limit, which therefore
+      // cannot bound the work.
       if (issues.length >= MAX_DOCUMENT_ISSUES) break;
     }
   }

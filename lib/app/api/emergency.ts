@@ -6,7 +6,10 @@ import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
 import { isoTimestamp } from './iso.js';
 
-/** Emergencies are stored as events under this ID. No group's event has the same name. */
+/**
+ * The pseudo group ID under which the events of emergencies are stored. A real group with this ID causes no confusion, because
+ * groups have no event of the same name.
+ */
 const EMERGENCY_EVENTS_ID = groupId('emergencies');
 
 /** How long the emergency role may commit without signatures. */

@@ -16,7 +16,10 @@ interface PlanFacts {
   readonly now: Instant;
 }
 
-/** The lines that a user confirms: the data that returns, the data that is left behind, and the software that will open it. */
+/**
+ * Returns the plan of a volume restore, for the user to confirm: which data is restored, which data is left behind, and which
+ * revision starts on the restored data.
+ */
 export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
   const { slot, sources, replaced, unchanged, lacking } = chosen;
   const { record, revision, members, now } = facts;

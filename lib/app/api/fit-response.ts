@@ -11,8 +11,8 @@ const SHORTENABLE_TEXTS = {
 };
 
 /**
- * The methods whose responses are never shortened, each with its advice. They return users' documents and tags, which may have any
- * key.
+ * The methods whose responses are never shortened, each with advice on how to request less. These responses contain users'
+ * documents and tags, whose keys could match those of the texts that are shortened.
  */
 const VERBATIM_METHOD_HINTS: Partial<Readonly<Record<ApiMethod, string>>> = {
   'Instance.DescribeInstances': 'ask for pages with Limit and After, or for fewer instances with Tags',
@@ -20,7 +20,10 @@ const VERBATIM_METHOD_HINTS: Partial<Readonly<Record<ApiMethod, string>>> = {
   'Volume.List': 'ask for one group with ID',
 };
 
-/** Shortens the plans and messages of a response that Lambda would not deliver. A list is never cut: it is refused. */
+/**
+ * Shortens the plans and messages of a response that exceeds Lambda's size limit. An oversized list is never truncated: an error is
+ * returned instead.
+ */
 export const fitResponseToLimit = (method: ApiMethod, response: RpcResponse): RpcResponse => {
   const bytes = jsonBytes(response);
   if (bytes <= MAX_RESPONSE_BYTES) return response;

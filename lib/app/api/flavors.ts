@@ -147,8 +147,8 @@ export const runFlavorHealthCheck = async (
 };
 
 /**
- * Validates a recovery request, to fail early, and passes it to `reconcile`. That function checks that the quorum is lost, right
- * before it recovers.
+ * Validates a request to recover a cluster, to fail early, and passes it to the Lambda function `reconcile`. That function checks
+ * that the quorum is lost, right before it recovers.
  */
 export const requestClusterRecovery = async (
   runtime: Runtime,
@@ -168,7 +168,8 @@ export const requestClusterRecovery = async (
   })) as ApiResult<'Flavor.Recover'>;
   const { group, revision } = cluster;
   const failing = result.AllEnded ? await otherGroupsInCluster(runtime, group.id, revision) : [];
-  // A recovery makes all other members fail at once. That is intended, so the breaker must not block their repair.
+  // A recovery makes all other members fail at once, as intended. The circuit breaker, which stops repairs when many members fail,
+  // is overridden so that they are still replaced.
   for (const id of [ID, ...failing]) await overrideBreakerForRepairs(runtime, id, 'the recovery');
   return result;
 };

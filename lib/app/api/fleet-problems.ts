@@ -20,9 +20,9 @@ const FLEET_PROBLEM_FINDERS: readonly FleetProblemFinder[] = [
   functionFailureProblems,
 ];
 
-/** The problems that no single group's record holds. */
+/** Returns the problems that are not stored in any group's record, such as failed uploads and orphaned instances. */
 export const fleetProblems: FleetProblemFinder = async (runtime, groups) => {
-  // Two finders need the sweep's log, which is read once.
+  // The periodic sweep's log of health checks is read once, and shared by the two functions below that need it.
   const log = runtime.store.checkLog();
   const store = { ...runtime.store, checkLog: () => log };
   const ofLog = [orphanedInstanceProblems, healthFreshnessProblems].map((find) => find({ store }, groups));

@@ -3,7 +3,10 @@ import { truncatedListText } from '../../core/text/first-of.js';
 
 const MAX_NAMED_DRAINING = 20;
 
-/** Returns a freeze's warnings about the members whose drain it interrupts. A pet gets no successor while its instance runs. */
+/**
+ * Returns a warning for each group with draining members, which stay out of service until the freeze ends. A member with a logical
+ * ID gets no replacement while its instance runs.
+ */
 export const freezeWarnings = (groups: readonly GroupRecord[]): { readonly Warnings?: readonly string[] } => {
   const Warnings = groups.flatMap(({ id, orders }) => {
     const draining = orders.flatMap((order) => (order.kind === 'drain' ? order.instance : []));

@@ -48,7 +48,10 @@ export const pinGroupSize = (
     },
   });
 
-/** Rejects `For`: a committed size does not expire. */
+/**
+ * Rejects the duration `For` in a request to resize a group that does not scale by load, because such a group's size does not
+ * expire.
+ */
 export const rejectSizeDuration = ({ ID, For }: ApiParams<'Group.SetSize'>): void => {
   if (For === undefined) return;
   const message = `group "${ID}" follows no load, so its size stays until somebody changes it: leave this out`;

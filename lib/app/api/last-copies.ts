@@ -42,8 +42,9 @@ const lastShardWarning = (ids: readonly InstanceId[]): string =>
   `${truncatedListText(ids, 5)} may have the last copy of a shard, which is on no volume: a named member that has failed is terminated even if Members does not print "Complete": true`;
 
 /**
- * The members whose termination loses their cluster's data, once `ids` are named too. The planner keeps a last copy for every cause
- * but a user's request (docs/internals/protocol/clusters.md#clusters-of-one), so the request has to say so.
+ * Returns the members that hold the last copies of the cluster's data, if terminating `ids` in addition to earlier requests would
+ * delete them all. Only a user's request can terminate a last copy (docs/internals/protocol/clusters.md#clusters-of-one), so the
+ * response has to warn of it.
  */
 const lastCopies = async (
   runtime: Runtime,
@@ -78,8 +79,8 @@ const lastCopies = async (
 };
 
 /**
- * Whether the member has volumes of its own. The group's record may list a volume of an earlier member, so it is not used. Without
- * `volumes`, the member's volume IDs are unknown, and it is assumed to have some.
+ * Whether persistent volumes belong to this member. The group's list of volumes is not consulted, because it may include a volume
+ * of an earlier member. A member whose volume IDs are unknown is assumed to have some.
  */
 const hasOwnVolumes = ({ disks }: InstanceRecord): boolean =>
   disks !== undefined && disks.volumes?.length !== 0;

@@ -11,8 +11,9 @@ export interface ClusterGroupContext {
 }
 
 /**
- * Returns the other groups whose members have the data of this group's cluster, including unwatched groups. A group that remembers
- * another cluster under the same path is omitted: its data must outlive a recovery of this cluster.
+ * Returns the other groups whose members have the data of this group's cluster, including groups that are no longer managed. A
+ * group with a different cluster ID under the same Parameter Store path is omitted, because its data must outlive a recovery of
+ * this cluster.
  */
 export const groupsSharingClusterData = async ({
   runtime,

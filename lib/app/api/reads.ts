@@ -95,8 +95,8 @@ export const listGroups = async (
 const READS_AT_ONCE = 25;
 
 /**
- * Adds to a group's summary whether its rollback target lacks signatures. The index has no history, so the record of a group that
- * would offer a rollback is read.
+ * Adds to a group's summary whether the revision that a rollback would restore lacks signatures. A summary has no revision history,
+ * so the full record is read for each group whose status may advise a rollback.
  */
 const withSignatures = async (runtime: Runtime, group: GroupSummary): Promise<GroupSummary> =>
   (group.status.rollbackCheck ?? group.status.toKeep) === undefined
@@ -195,7 +195,7 @@ export const listRevisionHistory = async (
 
 const EVENTS_A_PAGE = 100;
 
-/** The ID under which upload events are stored. It has no group record. */
+/** The pseudo group ID under which the events of config file uploads are stored. No group record has this ID. */
 const CONFIG_FILE_EVENTS_ID = groupId('config-files');
 
 /**

@@ -67,7 +67,10 @@ export const requireClusterOperation = <What extends 'recover' | 'rotate'>(
   );
 };
 
-/** The named survivor. @throws {RefusedError} when it is not a running member. */
+/**
+ * Returns the record of the member with this instance ID.
+ * @throws {RefusedError} when the instance is not a running member.
+ */
 export const requireRunningMember = ({ group, records }: LoadedCluster, instance: string): InstanceRecord => {
   const running = records.filter(({ state }) => state === 'running');
   const survivor = running.find(({ id }) => id === instance);
@@ -287,7 +290,7 @@ export const runClusterTask = async (
     if (node === undefined) throw new RefusedError(`${channel} reaches no node that could do it`);
     return { node, command: await shell.start([node], task.command) };
   };
-  /** Set once a command's result is lost. From then on, a refusal no longer proves that nothing was done. */
+  /** The error text of a command whose result was lost. Once it is set, a later refusal no longer proves that nothing was done. */
   let lost: string | undefined;
   const refuse = (error: unknown): never => {
     if (lost === undefined || !(error instanceof RefusedError)) throw error;

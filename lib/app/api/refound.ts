@@ -17,7 +17,7 @@ import { overrideBreakerForRepairs } from './lifecycle.js';
 import { type ClusterGroupContext, groupsSharingClusterData } from './partners.js';
 import { requireKnownGroup } from './require-group.js';
 
-/** The state of a node's command at the end of a call. */
+/** Whether a command on a node has finished by the time that the API call returns. */
 export interface NodeCommandState {
   readonly done: boolean;
   /** The id of the command on the node. */
@@ -33,9 +33,9 @@ interface RefoundingRequest extends Pick<RunningRecoveryOrRestore, 'kind' | 'ins
 const LONGEST_STORED_REASON = 400;
 
 /**
- * Runs a recovery or restore, and publishes its outcome if the node finishes within the call. It is first stored for every group of the
- * cluster, so that no other member begins one, and their passes accept the new ID even if the node outlasts this function. After a
- * failure in that step nothing has been sent, and a retry stores all again.
+ * Runs a recovery or restore, and publishes its outcome if the node finishes within the call. The operation is first stored in
+ * every group of the cluster, so that no other member begins one, and reconcile passes accept the new cluster ID even if the node
+ * outlasts this function. If that write fails, no command has been sent, and a retry writes every group again.
  */
 export const recreateCluster = async (
   subject: ClusterGroupContext,
@@ -68,8 +68,8 @@ export const recreateCluster = async (
       await saveRefounding(runtime, id, { ...permitted, open: stored }, (it) =>
         refuseConcurrentRecovery(runtime, it, instance, since),
       );
-    // The breakers of the other groups are overridden now, because all their members fail at once. A retry could not do this later,
-    // because the quorum is back by then.
+    // The other groups' circuit breakers are overridden before the command runs, because it makes all their members fail at once. A
+    // retry could not override them afterwards, because the quorum is back by then.
     for (const { id, watch } of partners)
       if (watch === 'watched') await overrideBreakerForRepairs(runtime, id, `the ${kind}`);
     ran = await work();
@@ -100,7 +100,7 @@ export const recoveryInProgressError = (group: string, instance: InstanceId): Re
 /**
  * Refuses a recovery or restore while one runs on another member, since each member would found a cluster. On the same member, the
  * second command waits for the first.
- * @param since when the caller checked the cluster. A command that began later has outdated that check.
+ * @param since when the caller checked the cluster. A recovery or restore that began later makes that check outdated.
  */
 export const refuseConcurrentRecovery = async (
   runtime: Runtime,
@@ -119,7 +119,10 @@ export const refuseConcurrentRecovery = async (
     );
 };
 
-/** Reads the progress of a command that outlasted its first call. It starts nothing. @returns `undefined` while it runs. */
+/**
+ * Reads the outcome of a recovery or restore that was still running when its first API call returned. No command is started.
+ * @returns `undefined` while the command runs.
+ */
 export const readResumedCommand = async (
   { runtime, group }: ClusterGroupContext,
   instance: InstanceId,
@@ -127,7 +130,7 @@ export const readResumedCommand = async (
 ): Promise<NodeCommandOutcome | undefined> => {
   const answer = await runtime.shell.read(resume, instance);
   if (answer.kind === 'running') return undefined;
-  // The outcome is published before the answer, so that a script that reads the events next finds it.
+  // The outcome's event is published before this call returns, so that a script that reads the events next finds it.
   await undefinedIfAwsCallFails({ runtime }, followRecoveryOrRestore(runtime, group));
   return nodeCommandOutcome(answer, instance);
 };

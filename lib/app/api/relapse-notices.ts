@@ -6,7 +6,10 @@ import type { FleetProblemView } from '../views/api-views.js';
 import { adviceStepView, commandsAmongSteps } from '../views/problem-views.js';
 import { isoTimestamp } from './iso.js';
 
-/** Explains the alarm of a group that is divergent at every sweep, but whose short pauses keep it from being `diverged`. */
+/**
+ * Returns a notice for each group that repeatedly differs from its declared state, with only short pauses. The notice explains the
+ * group's alarm, because the pauses keep its status from showing `diverged`.
+ */
 export const repeatedDivergenceNotices = async (
   { clock }: Pick<Runtime, 'clock'>,
   groups: readonly GroupSummary[],

@@ -4,14 +4,20 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import { quotedValue } from '../../core/text/schema-issues.js';
 import type { Runtime } from '../runtime.js';
 
-/** Reads a group, watched or not. @throws {NotFoundError} in InfraKit's words. */
+/**
+ * Reads a group's record, whether or not Holdfast still manages (watches) the group.
+ * @throws {NotFoundError} with InfraKit's message, if the group is unknown or destroyed.
+ */
 export const requireKnownGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> => {
   const record = await runtime.store.read(groupId(id));
   if (record === undefined || record.watch === 'destroyed') throw notWatched(id);
   return record;
 };
 
-/** Reads a watched group. @throws {NotFoundError} in InfraKit's words. */
+/**
+ * Reads the record of a group that Holdfast manages (watches).
+ * @throws {NotFoundError} with InfraKit's message, if the group is unknown or not managed.
+ */
 export const requireWatchedGroup = async (runtime: Runtime, id: string): Promise<GroupRecord> =>
   requireGroupIsWatched(await requireKnownGroup(runtime, id));
 

@@ -8,7 +8,7 @@ import { firstCommitResult } from './commits.js';
 import { parseAllSpecs } from './declared.js';
 import { requireWatchedGroup } from './require-group.js';
 
-/** Replaces every member. The spec stays the same, but its aliases are resolved again. */
+/** Replaces every member of a group. The spec stays the same, but its image aliases are resolved again. */
 export const restartGroup = async (
   runtime: Runtime,
   params: ApiParams<'Group.Restart'>,

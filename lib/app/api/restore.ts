@@ -48,8 +48,8 @@ export const requestClusterRestore = async (
 };
 
 /**
- * Refuses a restore while another member runs one: each would publish a cluster, and the later would replace the earlier. On the
- * same member, the second command waits.
+ * Refuses a restore while another member runs one, because each member would register a new cluster, and the later would replace
+ * the earlier. A second restore on the same member is allowed, and waits for the first.
  */
 const refuseIfAnotherRestores = async (cluster: LoadedCluster, member: InstanceRecord): Promise<void> => {
   for (const { id, watch, status } of [cluster.group, ...(await groupsSharingClusterData(cluster))]) {

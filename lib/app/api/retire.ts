@@ -16,8 +16,8 @@ import {
 import { requireGroupIdConfirmation } from './require-group.js';
 
 /**
- * Validates a request to remove a member that `Join` names, to fail early, and passes it to `reconcile`. The members check the
- * quorum, right before the removal.
+ * Validates a request to remove one of the servers that the flavor property `Join` lists, to fail early, and passes it to the
+ * Lambda function `reconcile`. The members check the quorum right before the removal.
  */
 export const requestMemberRetirement = async (
   runtime: Runtime,

@@ -11,7 +11,10 @@ type RollbackHistory = RevisionHistory &
   Pick<GroupRecord, 'id' | 'revision' | 'createdAgain'> &
   Partial<Pick<GroupRecord, 'status'>>;
 
-/** The default target of a rollback. @throws {RefusedError} naming the revisions to choose from, without those that `failed`. */
+/**
+ * Returns the revision that a rollback restores by default.
+ * @throws {RefusedError} if there is none. The message lists the revisions to choose from, except those in `failed`.
+ */
 export const requireRollbackTarget = (
   record: RollbackHistory,
   failed: readonly number[] = [],

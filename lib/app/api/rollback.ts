@@ -29,8 +29,8 @@ import { requireWatchedGroup } from './require-group.js';
 import { requireRollbackTarget, requireStoredRevision } from './revision-before.js';
 
 /**
- * Commits an earlier revision again with its pins. The default is the revision from `requireRollbackTarget`, with the changes that
- * came after the release.
+ * Commits an earlier revision again, with the images and other values that were resolved for it. By default it restores the
+ * revision from `requireRollbackTarget`, and keeps the changes that were made after the withdrawn release.
  */
 export const rollBackGroup = async (
   runtime: Runtime,
@@ -79,7 +79,8 @@ const commitRollbackSpec = async (
   { properties, pins, admission, says, targetConfig, keepsMax }: RollbackSpec,
 ): Promise<GroupCommitResult> => {
   const specs = parseAllSpecs(runtime, [{ ID: record.id, Properties: properties }], true);
-  // A subnet that the rollback preserves can recreate the withdrawn config, whose rollout must still end.
+  // A rollback may keep the current subnets, and its config can then equal the one that it withdraws. That config's rollout must
+  // still end, so the commit becomes a restart.
   const keepsConfig = targetConfig !== undefined && specs[0]?.spec.configHash === record.configHash;
   const resolvesOtherwise =
     good.spec.configHash === current.spec.configHash
@@ -93,7 +94,8 @@ const commitRollbackSpec = async (
     restores: good.number,
     targetConfig,
     keepsMax,
-    // The config hash does not cover pins, so only a restart replaces the instances.
+    // The config hash does not cover resolved values such as image IDs, so a change in those replaces the instances only if the
+    // commit is a restart.
     ...(resolvesOtherwise || keepsConfig ? { restart: true as const } : {}),
     says: [
       `rollback to revision ${good.number}`,
@@ -123,7 +125,8 @@ const commitRollbackSpec = async (
  * rollback to undo that release too.
  */
 const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string => {
-  // An unfinished restart or `Refresh` would make the revision before it the target, which has the current config.
+  // Restarts and image refreshes of the current config are ignored. An unfinished one would make its predecessor the rollback
+  // target, although that has the current config too.
   const history = record.history.filter(
     (it) => it.configHash !== record.configHash || !['restart', 'refresh'].includes(revisionOriginOf(it)),
   );

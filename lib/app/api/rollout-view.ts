@@ -60,7 +60,7 @@ export const rolloutFailureView = (failure: RolloutFailure | undefined): Pick<Ro
   };
 };
 
-/** A rollout's outcome, shown in the history beside its target revision. */
+/** Converts a rollout's outcome to the form that `Group.History` shows beside the rollout's target revision. */
 export const rolloutOutcomeView = (rollout: Rollout): NonNullable<RevisionView['Rollout']> => ({
   Status: rollout.status,
   Reason: rollout.reason,

@@ -17,7 +17,10 @@ const READ_MS = 2_000;
 type AlarmReadCache = Map<string, { readonly at: Instant; readonly states: AlarmStates }>;
 const recentAlarmReads = new WeakMap<Runtime['alarmReader'], AlarmReadCache>();
 
-/** The state of each scaling rule's alarm. Most changes of a state need no pass, so none is stored. */
+/**
+ * Reads the state of each scaling rule's CloudWatch alarm. The states are not stored with the group, because most state changes
+ * trigger no reconcile pass that could update them.
+ */
 export const scalingRuleViews = async (
   runtime: Runtime,
   { scaling }: GroupSpec,

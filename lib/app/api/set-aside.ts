@@ -22,7 +22,11 @@ import { isoTimestamp } from './iso.js';
 import { parseDurationUpToWeek } from './lifecycle.js';
 import { requireWatchedGroup } from './require-group.js';
 
-/** Sets or renews a set-aside, also at the request of the instance itself. @throws {InvalidInputError} for a non-member, or over a week. */
+/**
+ * Protects a member, puts it in standby or detaches it for a limited time, or renews that state. The instance itself may be the
+ * caller.
+ * @throws {InvalidInputError} for an instance that is not a member, or a duration of over a week.
+ */
 export const protectStandbyOrDetachMember = (
   runtime: Runtime,
   params: ApiParams<'Group.SetAside'>,
@@ -63,7 +67,7 @@ export const protectStandbyOrDetachMember = (
   });
 };
 
-/** Ends a set-aside early. A detached instance is adopted again. */
+/** Ends a member's protection, standby or detachment early. A detached instance becomes a member again. */
 export const returnMemberToNormalState = (
   runtime: Runtime,
   { ID, Instance, As, RequestId }: ApiParams<'Group.TakeBack'>,
@@ -94,7 +98,10 @@ export const returnMemberToNormalState = (
     },
   });
 
-/** Refuses a retained instance. It has begun to shut down, so it never returns to service. */
+/**
+ * Refuses the request for an instance that was retained after its `BeforeEnd` hook failed. Such an instance has begun to shut down,
+ * so it never returns to service.
+ */
 const refuseRetained = (record: GroupRecord, instance: InstanceId): void => {
   if (retainedInstanceIds(record).includes(instance))
     throw new RefusedError(

@@ -68,7 +68,7 @@ export const setInstanceHealth = (
   });
 };
 
-/** The reports on the other members that still exist. */
+/** Returns the stored `SetInstanceHealth` reports about the group's other members, omitting members that no longer exist. */
 const otherReports = async (
   { store }: Pick<Runtime, 'store'>,
   { id, reported = [] }: GroupRecord,

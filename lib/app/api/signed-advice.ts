@@ -5,8 +5,9 @@ import { isRevisionStillSigned } from '../commit/require-signed.js';
 import type { Runtime } from '../runtime.js';
 
 /**
- * Adds to a status that the rollback's target lacks signatures (docs/internals/protocol/health.md#advice). A pass cannot store that: it does
- * not know the signers, and a deployment changes them without a wake.
+ * Returns the status with a note if the revision that a rollback would restore lacks valid signatures
+ * (docs/internals/protocol/health.md#advice). A reconcile pass cannot store this note: it does not know the trusted keys, and a
+ * deployment changes them without triggering a pass.
  */
 export const flagUnsignedRollbackTarget = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,

@@ -108,7 +108,10 @@ export const requestSingleLaunch = async (
   })) as ApiResult<'Instance.Provision'>;
 };
 
-/** Enforces `limits.instances`. Commits count declared sizes, but a manual launch counts existing instances. */
+/**
+ * Refuses a manual launch once the fleet has `limits.instances` instances. It counts the existing instances, whereas a commit
+ * checks the same limit against the declared sizes.
+ */
 const requireBelowLimit = async ({ limits, instances }: Runtime): Promise<void> => {
   const most = limits?.instances;
   if (most === undefined) return;
@@ -203,7 +206,10 @@ export const terminateSingleInstances = async (
   return { Destroyed: outcomes.filter((outcome) => outcome.kind === 'ending').map((outcome) => outcome.id) };
 };
 
-/** Refuses a termination that would delete a persistent volume. No pass clears `DeleteOnTermination` in a group that is not watched. */
+/**
+ * Refuses a termination that would delete a persistent volume. Holdfast clears `DeleteOnTermination` only in the groups that it
+ * manages, and this instance's group is not one of them.
+ */
 const requireVolumesStay = async ({ volumes }: Runtime, instance: InstanceDescription): Promise<void> => {
   if (instance.deletedOnTermination === undefined) return;
   const [mapping] = mappingsDeletedOnTermination(

@@ -42,7 +42,10 @@ const refusalsOf = async ({ store }: Runtime, { id, setRequests }: GroupRecord, 
   );
 };
 
-/** The maximum number of open snapshot requests. A pass serves a request within seconds, so only a script's loop reaches it. */
+/**
+ * The maximum number of snapshot requests that may wait to start. A reconcile pass starts each within seconds, so only a script
+ * that loops reaches this limit.
+ */
 const MAX_REQUESTS = 10;
 
 /** Requests a manual snapshot set of one pet, or of every pet, from the reconciler, which alone may create snapshots. */
@@ -84,7 +87,8 @@ export const requestSnapshot = (
         );
       const at = Math.max(now, (earlier.at(-1)?.at ?? 0) + 1);
       const set = snapshotSetName('manual', contentHash([ID, at]).slice(0, 12));
-      // A completed request stays stored for a while, so that its command can still learn of a refusal.
+      // The most recent completed requests are kept too, so that the CLI command that made one can still read whether EC2 refused
+      // it.
       const retainedRequests = earlier.filter(
         (it, index) => open.includes(it) || index >= earlier.length - MAX_REQUESTS,
       );

@@ -27,8 +27,8 @@ export const changeForStackDeclaration = (
     : { stackResources: recordStackResourceRequest(stackResourcesOf(group), declaration) };
 
 /**
- * Writes a stack's request to the group's record. A commit that changes nothing writes nothing, so its request is recorded
- * separately.
+ * Writes a CloudFormation request to the group's record. This separate write is needed when the request's commit changes nothing,
+ * because such a commit stores nothing.
  */
 export const recordStackRequest = (
   runtime: Runtime,

@@ -71,7 +71,8 @@ export const rollBackStack = async (
       Groups: await commitGroups(runtime, {
         specs: parseAllSpecs(runtime, [{ ID, Properties: properties }], origin.again === true),
         pretend: Pretend,
-        // The basis ties this consent to the revision that the result was computed from.
+        // Confirming without the user is safe, because `basis` makes the commit fail if the group no longer has the revision that
+        // this undo was computed from.
         confirm: true,
         basis: unchangedGroupPrecondition(group),
         origin: {
@@ -112,8 +113,8 @@ interface UndoCommit {
 }
 
 /**
- * The commits to try in turn: the complete undo, then undos that restore fewer and fewer keys. `changed` has the keys that stay if
- * all are refused.
+ * The commits that may undo a stack's update, in the order to try them: the complete undo, then undos that restore fewer and fewer
+ * keys. `changed` lists the keys that stay unrestored if all are refused.
  */
 interface UndoCandidates {
   readonly inTurn: readonly UndoCommit[];
@@ -148,7 +149,8 @@ const commitFirstAcceptedUndo = async (
     try {
       return { committed: await commit(undo), unrestoredKeys: undo.unrestoredKeys, refusal };
     } catch (error) {
-      // The handler repeats a request that waits for a permission.
+      // Transient errors, such as a permission that has not propagated yet, are rethrown, because the custom resource's handler
+      // retries the request.
       if (!(error instanceof InvalidInputError) || error.issues.every((it) => it.transient)) throw error;
       refusal ??= error.message;
     }
@@ -163,8 +165,8 @@ const reportNotRestored = async (runtime: Runtime, id: GroupId, why: string): Pr
 };
 
 /**
- * Returns the configs that were committed since the first of these updates, except the config before it. They include a user's edit
- * of the update's config, which has the update's role too.
+ * Returns the hashes of the configs that were committed since the first of these stack updates, except the config that preceded it.
+ * A user's later edits are included, because they still use the IAM role that the update introduced.
  */
 const withdrawnConfigs = async (
   runtime: Runtime,
@@ -193,7 +195,8 @@ const undoCandidatesFor = async (
   const { id } = group;
   const current = await loadRevision(runtime, group);
   let { properties } = current;
-  // The revision whose pins belong to the config. An update of a group that was not watched replaced none.
+  // The revision whose resolved values, such as image IDs, belong to the restored config. It becomes `undefined` if an update found
+  // the group unmanaged, and so replaced no revision.
   let source: Revision | undefined = current;
   let isStored = true;
   for (const { committed, before } of updates) {
@@ -205,7 +208,7 @@ const undoCandidatesFor = async (
     });
     const earlier =
       before && (await loadRevision(runtime, { id, specHash: before.specHash, revision: before.number }));
-    // Such an update may have adopted instances, so its allocation stays.
+    // An update without a previous revision may have adopted instances, so the undo keeps that update's allocation.
     const restored = earlier?.properties ?? replaceAllocation(template.Properties, made.spec.allocation);
     const next = revertedProperties(properties, made.properties, restored);
     if (!hasSameConfig(next, properties) || restoresBucket(properties, next, restored)) source = earlier;
@@ -245,9 +248,9 @@ const restoresBucket = (from: Json, to: Json, earlier: Json): boolean =>
   configHashOf(to) === configHashOf(earlier);
 
 /**
- * Returns the name of the former volumes if these updates restored a cluster in place, which creates it again on renamed volumes,
- * and `properties` would roll the new cluster onto the former ones. After a restore that never started, the original cluster
- * resumes there instead.
+ * Returns the name of the old cluster's volumes if this undo would move a restored cluster back onto them. That can happen after an
+ * in-place restore, which recreates the cluster on renamed volumes. Returns `undefined` if the restored cluster never started,
+ * because the original cluster then resumes on those volumes.
  */
 const displacedVolume = async (
   runtime: Runtime,
@@ -269,7 +272,10 @@ const displacedVolume = async (
     .find((name) => volumes.some((it) => it.name === name));
 };
 
-/** Returns the origin of an undo's commit. `source` is the stored revision whose config the commit has, if there is one. */
+/**
+ * Returns the metadata (`CommitOrigin`) of the commit that undoes a stack's update. `source` is the stored revision with the same
+ * config, if there is one.
+ */
 const originOf = async (
   runtime: Runtime,
   group: GroupRecord,

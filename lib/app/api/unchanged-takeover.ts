@@ -8,7 +8,10 @@ import { lastDocumentSize } from '../../core/scaling/kept-size.js';
 import { loadRevisionIfReadable } from '../commit/draft-revision.js';
 import type { Runtime } from '../runtime.js';
 
-/** The group's properties in a new resource, their hash, and the hash of all the resource's properties. */
+/**
+ * The group properties that a new CloudFormation resource declares, with their hash (`document`) and the hash of all the resource's
+ * properties (`version`).
+ */
 interface TakeoverProperties {
   readonly properties: Json;
   readonly document: string | undefined;
@@ -17,7 +20,10 @@ interface TakeoverProperties {
 
 const ALLOCATION_SIZE_PATH = ['Allocation', 'Size'];
 
-/** Whether a new resource declares a watched group exactly as its predecessor does, or else its last document. The group may have changed since. */
+/**
+ * Whether a new CloudFormation resource declares a managed group exactly as the previous resource did or, failing that, as the
+ * group's last committed document did. The group itself may have changed since.
+ */
 export const isRedeclaredWithoutChange = async (
   runtime: Runtime,
   group: GroupRecord | undefined,
@@ -27,7 +33,8 @@ export const isRedeclaredWithoutChange = async (
   const { id, stackResources, stackUpdates, history } = group;
   const [predecessor] = declaringStackResources(stackResourcesOf(group));
   if (predecessor?.document !== undefined) return predecessor.document === document;
-  // The last request of a predecessor without a stored document may be on record. Its version differs in another stack.
+  // If the previous resource has no stored document hash, the version of its last request is compared instead. That version matches
+  // only within the same stack.
   const request = stackUpdates?.find(({ replaces }) => !stackResources?.some((it) => it.id === replaces));
   if (predecessor !== undefined && request?.version === version) return true;
   const current = await loadRevisionIfReadable(runtime, group);

@@ -4,7 +4,10 @@ import type { GroupStatus } from '../../core/group/group-status.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import type { Runtime } from '../runtime.js';
 
-/** The age at which the records count as stale: two sweep periods without an observation, since one sweep may fail or be late. */
+/**
+ * The age at which the stored state of the fleet counts as stale. It is two periods of the sweep that lists all instances, because
+ * a single sweep may fail or be late.
+ */
 const MAX_AGE_MS = 2 * SWEEP_PERIOD_SECONDS * 1000;
 
 /** When a sweep last observed the fleet, if that is too long ago; `undefined` while the records are fresh. */
@@ -16,7 +19,10 @@ export const fleetUnobservedSince = async ({
   return seenAt !== undefined && clock.now() - seenAt > MAX_AGE_MS ? seenAt : undefined;
 };
 
-/** Returns EC2's error if it currently makes the sweeps fail. Call it only while the fleet is not observed. */
+/**
+ * Returns the EC2 error that currently keeps the periodic sweep from listing the instances. Call it only while
+ * `fleetUnobservedSince` reports that the stored state is stale.
+ */
 export const currentSweepFailure = async ({
   store,
   clock,

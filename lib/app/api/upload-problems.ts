@@ -12,7 +12,10 @@ const UPLOAD_REMEDIES = {
   failed: () => 'Holdfast tries three times; if all fail, fix the cause and upload the file again',
 };
 
-/** Lists each file whose current version was refused or has failed. A proposal changes no group, so it is only a notice. */
+/**
+ * Returns a problem for each file in the config bucket whose current version was refused or has failed. A file that is only a
+ * proposal changes no group, so it gets a notice instead of a warning.
+ */
 export const uploadProblems = async (
   { store, clock }: Runtime,
   groups: readonly GroupSummary[],

@@ -5,7 +5,10 @@ import { lastAppliedFile } from './last-applied.js';
 import type { CommitOrigin } from './origin.js';
 import type { CommitProposal } from './propose-commit.js';
 
-/** Returns the change that clears the problems which a commit resolves, even if it changes no spec. */
+/**
+ * Returns the change to the group's record that clears the reported problems which this commit resolves, such as a failed rollout.
+ * It applies even if the commit leaves the spec unchanged.
+ */
 export const changeToClearResolvedProblems = (proposal: CommitProposal): GroupChange => ({
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
   ...((proposal.origin.name === 'api' || proposal.origin.upload) &&
@@ -13,8 +16,9 @@ export const changeToClearResolvedProblems = (proposal: CommitProposal): GroupCh
 });
 
 /**
- * Returns the change that clears two notices of a stack: a skipped Delete, since a commit shows that the group is still wanted, and
- * a rollback that left the group different from its template. A scale or a `Refresh` may be automatic, and clears neither.
+ * Returns the change that clears two CloudFormation notices from a group's record: that a Delete was skipped, and that a stack's
+ * rollback left the group different from its template. A commit clears them because it shows that the group is still wanted. A
+ * scale or an image `Refresh` clears neither, because it may be automatic.
  */
 export const changeToClearStackNotices = (record: GroupRecord | undefined): GroupChange => {
   const [{ unrestored, ...newest } = { version: '' }, ...older] = record?.stackUpdates ?? [];
@@ -25,8 +29,9 @@ export const changeToClearStackNotices = (record: GroupRecord | undefined): Grou
 };
 
 /**
- * Whether a document changes from the config that failed to the one that an automatic rollback has restored. After a failed `Refresh`, restart or edit, the
- * previous document has that config too, and a mere sync must not hide the failure.
+ * Whether the user's document changes from the config whose rollout failed to the config that an automatic rollback has restored.
+ * An unchanged document does not count: after a failed `Refresh`, restart or edit it already has the restored config, and
+ * committing it again must not hide the failure.
  */
 const takesBackFailure = ({ record, origin, parsed: { spec } }: CommitProposal): boolean => {
   if (record?.rollout?.failedRevision === undefined || record.acknowledged === record.rollout.number)
@@ -38,7 +43,10 @@ const takesBackFailure = ({ record, origin, parsed: { spec } }: CommitProposal):
   return previous.configHash === (failed ?? previous).configHash;
 };
 
-/** Returns the revision of the previous document. For a file, that is its own last version, whatever others have committed since. */
+/**
+ * Returns the revision that the group's previous document created. If the commit comes from a tracked file, that is the revision of
+ * the file's last version, even if others have committed since.
+ */
 const previousDocument = (record: GroupRecord, { mark }: CommitOrigin): CommittedRevision | undefined => {
   const file = mark && lastAppliedFile(record);
   return record.history.find((it) => (file ? it.number === file.revision : isFromDocument(it)));

@@ -12,8 +12,9 @@ import type { RevisionDraft } from './draft-revision.js';
 import { type CommitFindings, mergeFindings } from './findings.js';
 
 /**
- * Raises the size to the number of the group's own cattle, as a scale would: the group had scaled or surged before it was unwatched, or
- * before its record was lost. A size that the load or a schedule already gives needs no change.
+ * Raises the draft's `Size` to the number of instances that this control plane had launched for the group and now adopts again.
+ * There can be more than declared if the group had scaled or surged before it was unwatched, or before its record was lost. Nothing
+ * changes if the load or a schedule already gives that size.
  */
 export const raiseSizeToAdoptedCount = (
   runtime: Runtime,
@@ -43,8 +44,8 @@ const sizeInForce = ({ clock }: Runtime, { revision, record }: RevisionDraft): n
   );
 
 /**
- * Returns the draft with another size, or unchanged if the flavor refuses the size, as a quorum refuses an even one. A group that
- * follows a load starts again from the new size.
+ * Returns the draft with another size, or unchanged if the flavor refuses that size, such as an even size for a quorum. A group
+ * that scales by load starts again from the new size.
  */
 const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): RevisionDraft => {
   const { record } = draft;
@@ -68,8 +69,8 @@ const draftAtSize = ({ parser }: Runtime, draft: RevisionDraft, size: number): R
 };
 
 /**
- * Returns the findings about adopted instances beyond `Max`, which are scaled in. That needs consent unless they are a surge: the
- * document may be outdated, or a stopped instance still wanted.
+ * Returns the warning for adopted instances beyond `Max`, which will be terminated. Unless they are only a rollout's surge, the
+ * user must also confirm that, because the document may be outdated, or a stopped instance may still be wanted.
  */
 const surplusFindings = (
   { revision: { spec }, origin }: RevisionDraft,

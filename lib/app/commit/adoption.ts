@@ -27,7 +27,10 @@ import { isOfAnotherControlPlane } from './explain/explain-namesakes.js';
 export interface InstanceAdoption {
   /** Instances that the next pass adopts. */
   readonly ids: readonly InstanceId[];
-  /** How many adopted instances are in the warm pool or retained, and so fill no place. */
+  /**
+   * The number of adopted instances that do not count towards the group's size, because they are in the warm pool or were retained
+   * after a failed hook.
+   */
   readonly warm?: number;
   /** Adopted instances whose config differs from the declared one. They are not replaced. */
   readonly others: readonly InstanceId[];
@@ -35,20 +38,27 @@ export interface InstanceAdoption {
   readonly hasOwn?: boolean;
   /** Instances with this group's ID that belong to other control planes. */
   readonly namesakes?: readonly InstanceDescription[];
-  /** The number of places that the instances fill, if all are cattle with this control plane's tag. */
+  /**
+   * The number of members after the adoption, not counting the warm pool. Set only if the group has a `Size`, and all adopted
+   * members already have this control plane's tag.
+   */
   readonly ownCattle?: number;
   /** Some adopted instances outside the warm pool are stopped. */
   readonly hasStopped?: boolean;
-  /** Records of members have outlived the group's item. */
+  /** The table still has records of members, although the group's own DynamoDB item is gone. */
   readonly hasLeftovers?: boolean;
-  /** Former pets that are shutting down. They are recorded too, so that their logical IDs stay empty until they are terminated. */
+  /**
+   * Former members with a logical ID that are shutting down. They get a record too, so that no replacement launches under their
+   * logical ID until they are terminated.
+   */
   readonly ending?: readonly InstanceId[];
 }
 
 /**
- * Finds the instances that a commit or watch adopts: they carry the group's tag, and have either no owner or no record (after an
- * unwatch or a lost table). Once a group is watched, a new instance with both tags is unmanaged, unless it is a missing pet. More
- * instances than declared are refused, unless all are this control plane's own cattle; so is a pet without a free logical ID.
+ * Finds the instances that a commit adopts: those with the group's tag that no control plane owns, or that have no record (after an
+ * unwatch or a lost table). In an already managed group, an unrecorded instance that has this control plane's tag is adopted only
+ * if it has a declared logical ID that no member holds. The commit is refused if an instance has no free logical ID, or if there
+ * are more instances than declared, unless the group has a `Size` and all have this control plane's tag.
  */
 export const findInstancesToAdopt = async (
   runtime: Runtime,
@@ -102,9 +112,9 @@ export const findInstancesToAdopt = async (
 };
 
 /**
- * Reads the former members that the list of live instances omits, and returns the pets among them that are shutting down.
- * @throws {RefusedError} while one may be running. EC2 is eventually consistent, so either read can be the outdated one: the list
- * may lack a member that was launched just before the unwatch, and the read by ID may not show yet that a pet is shutting down.
+ * Looks up the former members that the list of live instances omits, and returns those with a logical ID that are shutting down.
+ * @throws {RefusedError} while a former member may be running. EC2 is eventually consistent: the list may lack a member that was
+ * launched just before the group was unwatched, and the lookup by ID may not show yet that an instance is shutting down.
  */
 const endingPets = async (
   { instances, stack }: Runtime,
@@ -133,8 +143,9 @@ const hasPlace = (instance: InstanceDescription, places: readonly LogicalId[] = 
 };
 
 /**
- * Whether this is a pet that was missed when its group was watched, because it had lost a tag. No replacement can launch while it
- * holds the address. An instance that one of the group's orders launched is not missing: it is about to be recorded.
+ * Whether this instance has a logical ID that no member holds, and was overlooked at adoption because it had lost a tag. No
+ * replacement can launch while it holds the IP address. An instance from one of the group's own launch requests does not count,
+ * because it is about to be recorded.
  */
 const isMissing = (
   instance: InstanceDescription,
@@ -167,7 +178,10 @@ const tooManyToAdoptError = (
   );
 };
 
-/** Refuses to adopt a pet without a declared and free logical ID. It would be terminated as surplus, or block every rollout. */
+/**
+ * Refuses to adopt an instance whose logical ID is missing, undeclared or already taken. Such an instance would be terminated as
+ * surplus, or would block every rollout.
+ */
 const requireFreeLogicalIds = (
   group: GroupId,
   adopted: readonly InstanceDescription[],

@@ -3,9 +3,9 @@ import type { GroupId } from '../../core/base/ids.js';
 import type { GroupRecord, WatchState } from '../../core/group/group-record.js';
 
 /**
- * The source of a commit's specs. A `document` replaces whatever is in force. Specs that were derived from a
- * stored revision are written only while the group still has that revision and watch state: later they would undo a commit,
- * an unwatch or a destroy.
+ * The condition under which a commit may be written. A user's `document` has none, and replaces whatever is current. A spec that
+ * was derived from a stored revision requires that the group still has that revision and watch state, or it could undo a later
+ * commit, unwatch or destroy.
  */
 export type CommitPrecondition = 'document' | StoredBasis;
 
@@ -35,7 +35,10 @@ export const isPreconditionMet = (basis: CommitPrecondition, record: GroupRecord
 
 const MAX_STALE_BASIS_TRIES = 4;
 
-/** Runs a command again from its first read when it lost a race. For commands that mean the same on any revision. */
+/**
+ * Runs a command again from the start if another command changed the group in between. Use it only for commands that mean the same
+ * on any revision.
+ */
 export const retryOnLatestRevision = async <Answer>(run: () => Promise<Answer>): Promise<Answer> => {
   for (let tries = 1; ; tries += 1) {
     try {

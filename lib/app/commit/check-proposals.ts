@@ -20,8 +20,8 @@ const JOINT_CHECKS: readonly JointCheck[] = [
 ];
 
 /**
- * Returns the refusals of one group: the issues from `COMMIT_CHECKS`, the open questions of a strict commit, and a lack of space in
- * its item. They apply before every write.
+ * Returns the errors that refuse one group's commit: those from `COMMIT_CHECKS`, unconfirmed consequences under `--strict`, and a
+ * lack of space in the group's DynamoDB item. They are checked before every write.
  */
 export const groupCommitIssues = (
   runtime: Runtime,
@@ -34,10 +34,9 @@ export const groupCommitIssues = (
 ];
 
 /**
- * Returns the refusals that concern `proposals` together. The `accepted` groups of the same commit count at their new revisions,
- * whether they are written yet or not, and are not judged again.
- *
- * These checks do not apply to an open commit: it promises that all its groups will be written.
+ * Returns the errors that arise from several groups together, such as an exceeded fleet limit. The `accepted` groups of the same
+ * commit count with their new revisions, written or not, and are not checked again. Callers skip these checks for a commit that is
+ * already recorded as accepted, because all its groups must then be written.
  */
 export const crossGroupIssues = async (
   runtime: Runtime,

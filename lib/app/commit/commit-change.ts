@@ -55,8 +55,8 @@ export const groupChangeForCommit = async (
 };
 
 /**
- * Whether the commit restores a group whose record was lost. An empty group adopts nothing, so it counts as restored if the fleet
- * is frozen and its commit restores another group.
+ * Whether the commit restores a group whose record was lost, which shows in its adopting this control plane's own instances. An
+ * empty group adopts nothing, so it counts as restored if the fleet is frozen and the same commit restores another group.
  */
 const restoresSpec = (
   { origin, restoresGroups }: CommitRequest,
@@ -67,7 +67,10 @@ const restoresSpec = (
   (origin.mark ?? origin.stack) === undefined &&
   Boolean(adoption.hasOwn || (restoresGroups && fleetFreeze));
 
-/** Records a document as the group's last file. */
+/**
+ * Returns the change that records this document as the file last applied to the group, which the next `--changed` commit or upload
+ * is compared with.
+ */
 export const changeToRecordAppliedFile = (
   record: GroupRecord | undefined,
   { name, mark, upload }: CommitOrigin,
@@ -110,9 +113,9 @@ const stackUpdatesAfter = (
 };
 
 /**
- * Returns the CloudFormation resources that declare the group after the commit. A new group starts with none, unless the group is
- * restored or a stack's request names no resource. A restore adopts this control plane's instances. An empty group has none, so the
- * fleet's freeze is the sign of its restore.
+ * Returns the change that records which CloudFormation resources declare the group after the commit. A new group starts with none,
+ * but they count as unknown if a stack's request names no resource, or if the group is restored after the loss of its record. A
+ * restore is recognized by its adopting this control plane's instances or, for an empty group, by a frozen fleet.
  */
 const stackResourcesAfter = (
   { origin: { stack } }: CommitRequest,
@@ -209,13 +212,16 @@ export const groupItemSizeIssues = (
 };
 
 /**
- * Returns the spec as it was sent. A proposal's spec may have a size or an encryption step that it took over from the revision in
- * force.
+ * Returns the group's spec as the caller sent it. `parsed` may differ from it, because it can keep the size or the encryption
+ * setting of the current revision.
  */
 export const specAsSent = (request: CommitRequest, parsed: ParsedSpec): ParsedSpec =>
   request.specs.find((sent) => sent.spec.id === parsed.spec.id) ?? parsed;
 
-/** Prepends an answer to the stored ones, which make retries of a request idempotent. */
+/**
+ * Returns the change that stores a request's response in the group's record, so that a retry with the same request ID gets the same
+ * response.
+ */
 export const changeToStoreResponse = (
   record: GroupRecord | undefined,
   requestId: string | undefined,

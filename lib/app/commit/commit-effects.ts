@@ -28,7 +28,7 @@ import { rollbackAdvice } from './rollback-advice.js';
 /** A drafted revision, and its effects on the group's members. */
 export interface CommitEffects extends RevisionDraft {
   readonly now: Instant;
-  /** The members, without the warm pool and retained instances. */
+  /** The records of the group's members, without the warm pool and the instances retained after a failed hook. */
   readonly records: readonly InstanceRecord[];
   readonly adoption: InstanceAdoption;
   /** The group's volumes; absent if it cannot have any. */
@@ -43,7 +43,7 @@ export interface CommitEffects extends RevisionDraft {
   readonly rolledBackTo?: RollbackExemption;
   /** The commit begins a rollout. */
   readonly beginsRollout: boolean;
-  /** InfraKit's plan string. */
+  /** The first line of the plan, in InfraKit's wording. */
   readonly headline: string;
   readonly aside: CommitFindings;
   readonly fallback: FallbackRevision | undefined;
@@ -67,7 +67,8 @@ export const determineCommitEffects = async (
   const retained = retainedInstanceIds(record);
   const records = all.filter((member) => member.warm === undefined && !retained.includes(member.id));
   const rollsAnew = origin.restart === true || before?.spec.configHash !== parsed.spec.configHash;
-  // A rollback that cannot restore the target's encryption needs other members.
+  // The target's config hash is dropped if the rollback cannot restore the target's encryption setting, because members with that
+  // hash must then be replaced too.
   const targetConfig =
     parsed.spec.configHash === draft.written.spec.configHash ? origin.targetConfig : undefined;
   const rolledBackTo =

@@ -21,15 +21,19 @@ import { isRollbackOrigin } from './origin.js';
 import { isRevisionStillSigned } from './require-signed.js';
 import { teamLaunchRefusal } from './team-limits.js';
 
-/** The steady revision, from which missing instances are launched until the committed one is verified. */
+/** The last converged revision, from which missing instances are launched until the newly committed one is verified. */
 export interface FallbackRevision {
   readonly revision: Revision;
   readonly limit: SteadyRevisionInstanceLimit | undefined;
-  /** A rollback has withdrawn this revision, and a release has interrupted that rollback. */
+  /** A rollback has withdrawn this revision, but a newer release interrupted that rollback, so this revision is still used. */
   readonly isWithdrawn?: boolean;
 }
 
-/** Decides whether the caller could roll back to the fallback. The answer is stored, because a pass knows neither signers nor teams. */
+/**
+ * Returns the revision from which missing instances launch until the commit is verified, and a limit on those launches if the
+ * caller may not roll back to that revision. The limit is stored, because a reconcile pass knows neither the trusted signers nor
+ * the teams.
+ */
 export const fallbackRevisionForCommit = async (
   runtime: Runtime,
   draft: RevisionDraft,
@@ -73,7 +77,7 @@ const fallbackTo = async (
   const { number, specHash, configHash } = steady;
   const revision = await loadRevisionIfReadable(runtime, { id: record.id, specHash, revision: number });
   if (revision === undefined) return undefined;
-  // A commit that keeps the config, such as a scale, does not lift the limit.
+  // An earlier limit on launches from the fallback revision stays in force if the commit keeps the config, as a scale does.
   const earlier =
     before.spec.configHash === spec.configHash ? maxInstancesOfEarlierConfig(record, configHash) : undefined;
   if (mayUse(runtime, record, origin, revision) && earlier === undefined)

@@ -62,12 +62,12 @@ export const commitGroups = async (
   ];
   if (issues.length > 0)
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);
-  // A proposal in the bucket needs no signatures, because it is reviewed before it is signed.
+  // A file under `proposed/` in the config bucket needs no signatures, because it is reviewed before it is signed.
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireProposalsSigned(fresh);
   if (request.pretend) return first.map(plannedOf);
   requirePlansCurrent(request.basedOn, fresh);
   requireCommitConfirmed(request, fresh);
-  // An upload needs no open commit: Lambda retries an interrupted one.
+  // An upload's commit is not recorded for completion after a crash, because Lambda retries an interrupted upload.
   const open =
     request.origin.upload === undefined ? await recordCommitBeforeWrites(runtime, fresh, request) : undefined;
   const allProposals = resumes || open !== undefined ? 'open' : fresh;
@@ -122,8 +122,8 @@ const plannedOf = (proposal: CommitProposal): GroupCommitResult => ({
 });
 
 /**
- * Writes one group's proposal. After a write conflict, it proposes and checks again. `allProposals` has the proposals of all groups
- * of the commit, unless the commit is open.
+ * Writes the planned commit of one group. After a write conflict, it plans and checks the commit again. `allProposals` has the
+ * plans of all groups for the cross-group checks, or is `'open'` if the commit is already recorded as accepted.
  */
 export const commitOneGroup = async (
   runtime: Runtime,
@@ -209,8 +209,8 @@ const writeProposal = async (
   await runtime.store.putSpec(revision.specHash, stored);
   const entry = historyEntryOf(runtime, request, revision, now);
   const change = await groupChangeForCommit(runtime, request, proposal, entry, committed);
-  // Leftover records refuse a write with a lower fencing number than their own. The current time exceeds any count of passes, so it
-  // is a safe start.
+  // Instance records that outlived an earlier group item reject writes with a lower fencing number than theirs. The current time
+  // exceeds any such number, which counts reconcile passes, so it is a safe starting value.
   const fence = proposal.adoption.hasLeftovers ? now : 0;
   if (record === undefined) await runtime.store.create({ ...newGroup(id, entry, now), fence, ...change });
   else

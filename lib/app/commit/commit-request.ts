@@ -15,15 +15,15 @@ export interface CommitRequest {
   readonly asksToGrow?: boolean;
   readonly requestId?: string;
   readonly origin: CommitOrigin;
-  /** For groups from several files: what the signatures of each group's own file prove. */
+  /** The result of the signature check for each group's own file, if the groups come from several files. */
   readonly signed?: ReadonlyMap<GroupId, Pick<CommitOrigin, 'admission' | 'rejected'>>;
-  /** With `--changed`: the mark of each group's document. */
+  /** The fingerprint of each group's document, for a commit with `--changed`. */
   readonly marks?: ReadonlyMap<GroupId, DocumentFingerprint>;
-  /** A text for the history. */
+  /** The user's message, which is stored in the revision history. */
   readonly message?: string | undefined;
   /** Instances to terminate, stored in the same write, so that a scale-in removes these and no others. */
   readonly naming?: readonly DestroyRequest[];
-  /** A group of this commit has no record, and adopts this control plane's instances. */
+  /** The commit restores a group whose record was lost: the group has no record, and adopts instances with this control plane's tag. */
   readonly restoresGroups?: boolean;
   readonly basis: CommitPrecondition;
   /** The revisions of the plan that the user has seen. */

@@ -16,9 +16,9 @@ export interface MemberComparison {
   /** Members with another config that are not replaced, because they were or are being adopted. */
   readonly asAdopted: readonly InstanceId[];
   readonly adopts: boolean;
-  /** Members plus pending launches. */
+  /** The members and the pending launches, which together count towards the group's size. */
   readonly filled: MembersAndPendingLaunches;
-  /** The value of `filled` once a pass has processed the last commit. */
+  /** The members and pending launches that are expected once a reconcile pass has processed the previous commit. */
   readonly expected: MembersAndPendingLaunches;
 }
 
@@ -62,8 +62,8 @@ export const compareMembersToConfig = (
 };
 
 /**
- * Returns the places that are filled after the next pass. It launches up to the declared size, or only up to `basis` during a
- * rollout: a group grows after it has rolled.
+ * Returns the members and pending launches that will exist after the next reconcile pass. The pass launches up to the declared size
+ * or, during a rollout, only up to the earlier allocation (`basis`), because a group grows after its rollout.
  */
 const afterNextPass = (
   { basis, declared }: GroupRecord,

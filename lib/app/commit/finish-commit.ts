@@ -94,8 +94,8 @@ const basisOf = ({ before, watch }: UnfinishedGroupsCommit['groups'][number]): C
 });
 
 /**
- * Proposes one group of the commit again. It proposes nothing for a group that has this spec, or that was committed, unwatched or
- * destroyed since.
+ * Plans the commit of one group of an interrupted commit again. Returns nothing if the group already has this spec, or was
+ * committed, unwatched or destroyed since.
  */
 const proposeAgain = async (
   runtime: Runtime,

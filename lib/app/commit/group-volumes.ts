@@ -7,15 +7,18 @@ import { isOfAnotherControlPlane } from './explain/explain-namesakes.js';
 
 /** The volumes that have a group's tag. */
 export interface GroupVolumes {
-  /** The volumes of this control plane, or of none. */
+  /** The volumes that are tagged for this control plane, or for no control plane. */
   readonly ours: readonly VolumeDescription[];
-  /** `ours`, without copies and the volumes that a restore has replaced or left unused. */
+  /** The volumes in `ours` that belong to a member: without copies, and without those that a restore has replaced or left unused. */
   readonly petVolumes: readonly VolumeDescription[];
   /** The volumes of other control planes. */
   readonly theirs: readonly VolumeDescription[];
 }
 
-/** Reads a group's volumes, if it declares some, has some on record, or adopts pets that it knows nothing about. */
+/**
+ * Reads the EBS volumes with a group's tag. It skips the call unless the group declares or has recorded volumes, or adopts
+ * instances with logical IDs without having a stored revision.
+ */
 export const readGroupVolumes = async (
   { volumes, stack }: Runtime,
   { record, current, revision, isPlugin }: RevisionDraft,

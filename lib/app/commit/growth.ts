@@ -26,7 +26,10 @@ interface RevisionPair {
   readonly revision: Revision;
 }
 
-/** Checks growth against the limits; a group already over one may stay or shrink. Reads the store only for `limits.instances`. */
+/**
+ * Refuses a commit whose growth exceeds the control plane's limit for one group, or for all instances. A group that is already over
+ * a limit may keep its size or shrink. The table is read only if `limits.instances` is set.
+ */
 export const fleetLimitIssues = async (
   { limits, store }: Pick<Runtime, 'limits' | 'store'>,
   proposals: readonly RevisionPair[],

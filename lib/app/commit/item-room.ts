@@ -32,7 +32,10 @@ export const whyItemTooLarge = (
   return `the state of group "${id}" could grow to ${kilobytes(bytes)} KB, and DynamoDB stores at most ${kilobytes(MAX_ITEM_BYTES)} KB: ${itemSizeRemedy(id, after)}`;
 };
 
-/** The number of leftover volumes from which the advice names them as the cause of a full item. */
+/**
+ * If a group's DynamoDB item is too large and lists at least this many undeclared volumes, the error message names them as the
+ * cause.
+ */
 const MANY_VOLUMES = 25;
 
 const itemSizeRemedy = (id: string, { group, revision }: GroupItemState): string => {

@@ -40,9 +40,9 @@ const ENCRYPTION_UNKNOWN_WARNING =
   'Without Encryption, new members of this running cluster do not encrypt. Clusters are encrypted by default: if this one is, add "Encryption": "required"';
 
 /**
- * Decides a cluster's encryption. A new cluster is encrypted unless its file says otherwise. A running cluster keeps its setting,
- * or moves one step when its file asks: members that are two steps apart cannot communicate. A cluster that is adopted or joined
- * is not encrypted by default.
+ * Decides the encryption setting with which a cluster is committed. By default a new cluster is encrypted, but an adopted or joined
+ * one is not. A running cluster keeps its setting or, if its file asks, moves one step along `none`, `allowed`, `preferred`,
+ * `required`, because members two steps apart cannot communicate.
  */
 export const decideEncryption = async (
   runtime: Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'store'>,
@@ -87,15 +87,15 @@ export const decideEncryption = async (
 };
 
 /**
- * Returns the encryption after a rollback, which moves it back by one step. If the target is further away, the rollback restores
- * everything except encryption.
+ * Returns the encryption setting after a rollback: the target revision's, if that is at most one step from the current one.
+ * Otherwise the current setting stays, and the rollback restores everything else.
  */
 const encryptionAfterRollback = (from: EncryptionStep, stored: EncryptionStep): EncryptionStep =>
   nextEncryptionStep(from, stored) === stored ? stored : from;
 
 /**
- * Returns why the cluster cannot move to this encryption step now. Members also launch from the steady revision, so a cluster stays
- * within one step of it, and may always return to it.
+ * Returns why the cluster cannot move to this encryption setting now. Members may also launch from the last converged revision, so
+ * the setting must stay within one step of that revision's, and may always return to it.
  */
 const transitionProblem = async (
   { store }: Pick<Runtime, 'store'>,

@@ -17,11 +17,14 @@ interface StoredSizeContext {
   readonly record: GroupRecord | undefined;
   readonly current: Revision | undefined;
   readonly origin: CommitOrigin;
-  /** With `--changed`: the `Allocation` is that of the last document. */
+  /** The document declares the same `Allocation` as the last applied one. Only a commit with `--changed` can know this. */
   readonly repeatsAllocation: boolean;
 }
 
-/** Gives a document the group's current size, if the document does not ask for another. */
+/**
+ * Returns the document with the group's current size in place of its own, unless the document asks for a different size than
+ * before.
+ */
 export const carryOverCurrentSize = (
   runtime: Runtime,
   requested: ParsedSpec,
@@ -73,7 +76,8 @@ const sizeToKeep = (
   const size = sizeToCarryOver(record, current.spec, requested.spec);
   if (size === undefined) return {};
   const last = lastDocumentSize(record);
-  // The plan says nothing for a group that keeps following a load, because the declared size has no effect on it.
+  // The plan line is omitted if the group scales by load both before and after the commit, because the declared size then has no
+  // effect.
   const lines = (line: string) =>
     scalesOnLoadOrAlarms(current.spec.scaling) && scalesOnLoadOrAlarms(requested.spec.scaling) ? [] : [line];
   if (last === written)

@@ -23,8 +23,8 @@ export const lastAppliedFile = ({ applied, upload, history }: GroupRecord): Appl
 };
 
 /**
- * Returns the last version of the same uploaded file, for a stored upload that lacks `applied`. Such a file follows its own last
- * version, whatever was committed since.
+ * Returns the last committed version of the same uploaded file, if the record's `applied` field does not cover it. The new upload
+ * is compared with that version, whatever else was committed since.
  */
 const lastUpload = ({ applied, upload }: GroupRecord, origin: CommitOrigin): AppliedDocument | undefined =>
   upload?.document &&
@@ -33,7 +33,10 @@ const lastUpload = ({ applied, upload }: GroupRecord, origin: CommitOrigin): App
     ? { ...upload.document, file: `s3:${upload.key}` }
     : undefined;
 
-/** The properties of a document, at any size. Without `specHash`, they are unknown once its revision is pruned and the group differs. */
+/**
+ * Returns the properties of a previously applied document, ignoring its size. They are unknown (`undefined`) if the document has no
+ * `specHash`, the history has dropped its revision, and the live spec differs from it.
+ */
 export const appliedDocumentProperties = async (
   { store }: Pick<Runtime, 'store'>,
   { id, history }: GroupRecord,
@@ -48,8 +51,9 @@ export const appliedDocumentProperties = async (
 };
 
 /**
- * The document that `--changed` compares `written` with. Before the first such commit, it is reconstructed from the newest revision
- * from a document, whose stored spec may have taken over a size and an encryption step.
+ * Returns the previous document, with which a `--changed` commit compares `written`. Before the group's first such commit, it is
+ * reconstructed from the newest revision that came from a document, whose stored spec may have another size and encryption setting
+ * than that document.
  */
 export const lastAppliedDocument = async (
   { store }: Pick<Runtime, 'store'>,
@@ -74,8 +78,8 @@ export const lastAppliedDocument = async (
 };
 
 /**
- * Returns the newest revision that came from a document. If the stored history lacks it, the oldest revision after the gap stands
- * for it.
+ * Returns the newest revision that came from a user's document. If the stored history has dropped that revision, the oldest
+ * revision after the gap is used instead.
  */
 const newestDocument = ({ history, revision }: GroupRecord): CommittedRevision | undefined => {
   const document = history.find(isFromDocument);
@@ -100,13 +104,14 @@ const hadAllocation = (
       { ...comparableAllocation(allocation) },
       [],
     );
-  // An edit in the console also sets `lastDocument`, and only a spec with `Scaling` differs from its document.
+  // `lastDocument` is not trusted after an edit in the console, which sets it too. The stored spec is then used if it has no
+  // `Scaling`, because its size equals its document's.
   const isExact =
     getAtPath(stored, ['Scaling']) === undefined &&
     history.some((it) => it.edited && it.number > entry.number);
   if (allocation.kind === 'size' && lastDocument !== undefined && !isExact)
     return allocation.size === lastDocument.size;
-  // Without any record of the document's allocation, the group keeps its own.
+  // If nothing records the previous document's allocation, it is assumed to be unchanged, so the group keeps its current one.
   return (
     ['scale', 'shrink'].includes(revisionOriginOf(entry)) ||
     areEqualAtPath(stored, properties, ['Allocation'])

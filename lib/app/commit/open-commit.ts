@@ -12,7 +12,10 @@ export const COMMIT_WRITES_AT_ONCE = 25;
 /** The margin that is added to a function's timeout, during which its writes may still arrive. */
 export const LATE_WRITE_MARGIN_MS = 10_000;
 
-/** The time for a commit's writes, after which `finishInterruptedCommit` takes over. Both write conditionally, so they may overlap. */
+/**
+ * The time allowed for a commit's writes, after which `finishInterruptedCommit` writes the remaining groups. The original writer
+ * may still be running then, which is safe because both write conditionally.
+ */
 const WRITING_MS = 60_000;
 
 /** Records a commit of several groups before the first write, so that it can be finished after a crash. One group needs no record. */
@@ -38,7 +41,8 @@ export const recordCommitBeforeWrites = async (
     const admission = signed?.get(spec.id)?.admission;
     return admission === undefined ? {} : { file: admissions.indexOf(admission) };
   };
-  // The mark omits the file name, because the names of a thousand groups might not fit into the item. The next commit stores them.
+  // The stored fingerprint omits the file name, because the names of a thousand groups might not fit into the DynamoDB item. The
+  // next commit stores them.
   const markOf = ({ spec }: CommitProposal['parsed']) => {
     const mark = marks?.get(spec.id);
     return mark && { mark: { allocation: mark.allocation, rest: mark.rest } };
@@ -75,7 +79,7 @@ export const recordCommitBeforeWrites = async (
   return commit;
 };
 
-/** Whether an earlier try of this request opened a commit that includes every change of `proposals`. */
+/** Whether an earlier attempt of this request has already recorded an unfinished commit that includes every change in `proposals`. */
 export const isCommitAlreadyRecorded = async (
   runtime: Runtime,
   requestId: string | undefined,

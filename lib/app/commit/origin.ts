@@ -7,7 +7,10 @@ import type { StackDeclaration } from '../../core/revision/stack-resources.js';
 import type { StackUpdate } from '../../core/revision/stack-updates.js';
 import type { ValuesResolvedAtCommit } from '../../core/spec/group-spec.js';
 
-/** Where a commit comes from. An upload carries its object, so that it is applied once and in order. */
+/**
+ * The source of a commit, and the options that follow from it. An upload includes its S3 key and sequencer, so that it is applied
+ * once and in order.
+ */
 export interface CommitOrigin {
   readonly name: RevisionOriginName;
   readonly upload?: {
@@ -19,27 +22,33 @@ export interface CommitOrigin {
   };
   /** Everything launched before now is replaced, whatever its config. A rollback keeps the members that run its target. */
   readonly restart?: true;
-  /** The pins of the revision to restore, so that a rollback launches the same images. */
+  /** The resolved values, such as image IDs, of the revision to restore, so that a rollback launches the same images. */
   readonly pins?: ValuesResolvedAtCommit;
   /** The number of the revision that a rollback restores. */
   readonly restores?: number;
-  /** The config hash of the restored revision, if a preserved subnet changes the hash. */
+  /**
+   * The config hash of the revision that a rollback restores. Set if the rollback keeps a current subnet, so that the committed
+   * config has a different hash.
+   */
   readonly targetConfig?: ConfigHash;
-  /** The rollback keeps `Scaling.Max`. */
+  /** The rollback keeps the group's current `Scaling.Max` instead of restoring the earlier one. */
   readonly keepsMax?: true;
-  /** The signatures or exemption that admit the commit, where signing is required. */
+  /** The signatures, or the exemption from them, that allow the commit, if the control plane requires signatures. */
   readonly admission?: RevisionSignatureInfo;
-  /** Why other signatures do not count. */
+  /** The reason for each signature that was rejected. */
   readonly rejected?: readonly string[];
-  /** The commit repeats a stored revision, possibly with another size. `admission` is that revision's. */
+  /** The commit repeats a stored revision, possibly with another size, and reuses that revision's signatures (`admission`). */
   readonly again?: true;
-  /** The caller of the interrupted commit that this one completes may not launch from the fallback revision. */
+  /**
+   * Launches from the last converged revision are limited, because the original caller was not allowed to roll back to it. Set when
+   * this commit completes an interrupted one.
+   */
   readonly limitsFallback?: true;
   /** The document is an edit of the stored spec. Its author saw the current size, so another `Size` counts as a scale. */
   readonly edited?: true;
-  /** The history records an edit, but the commit follows the rules of a document. */
+  /** The spec comes from an editor. The history records it as an edit, but it is checked like a document from a file. */
   readonly fromEditor?: true;
-  /** The commit uses `--changed`, and records this mark of the group's document. */
+  /** The fingerprint of the group's document, which a commit with `--changed` stores for the next comparison. */
   readonly mark?: DocumentFingerprint;
   /** With `--strict`: a conflict is refused, and a plan fails if its commit would. */
   readonly strict?: true;
@@ -59,17 +68,20 @@ export interface CommitOrigin {
     | { readonly update: StackUpdate; readonly declaration?: StackDeclaration | undefined }
     | {
         readonly remaining: readonly StackUpdate[];
-        /** The config hashes for `Committed.Withdrawn`. */
+        /** The hashes of the configs that the stack's rollback withdraws, which the commit's result reports as `Withdrawn`. */
         readonly withdrawn: readonly string[];
         readonly documentSize: number | undefined;
       };
-  /** The shrink names every member that has its cluster's data. */
+  /** The user has asked to terminate every member that has the cluster's data, as part of a shrink. */
   readonly namesLastCopy?: true;
   /** Plan lines that describe the command. */
   readonly says?: readonly string[];
 }
 
-/** Returns the key of the uploaded file. For a proposal, it is the key of the file of the same name under `groups/`. */
+/**
+ * Returns the S3 key of the uploaded file. For a file under `proposed/`, it returns the key that the file would have under
+ * `groups/`.
+ */
 export const groupFileKeyOf = ({ upload }: CommitOrigin): string | undefined =>
   upload?.key.startsWith(PROPOSED_UPLOADS_PREFIX)
     ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_UPLOADS_PREFIX.length)}`

@@ -28,15 +28,15 @@ const ENCRYPTED_ROOT =
   "Encrypted root volumes: if the account's default EBS key is customer managed, it must be in volumeKeys";
 
 interface LaunchDefaultsContext {
-  /** The revisions that the group launches from: the current one, then the steady one. Empty for a new group. */
+  /** The revisions that the group launches from: the current one, then the last converged one. Empty for a new group. */
   readonly running: readonly Revision[];
   readonly origin: CommitOrigin;
 }
 
 /**
- * Pins the launch defaults for a config that is new to the group: a metadata hop limit of 1 for a cluster, and encrypted root
- * volumes. A config that the group already runs keeps its pins: a rollback compares only hashes and images, so it could not undo a
- * default that a restart had added.
+ * Chooses the launch defaults to store with a config that is new to the group: a metadata hop limit of 1 for a cluster, and
+ * encrypted root volumes. A config that the group already runs keeps its stored defaults. Otherwise a restart could add a default
+ * that no rollback undoes, because a rollback compares only config hashes and images.
  */
 export const chooseLaunchDefaults = async (
   runtime: Runtime,
@@ -71,7 +71,8 @@ export const chooseLaunchDefaults = async (
   return {
     pins: pinned,
     says: explainDefaults(properties, pinned, running[0]),
-    // A lower hop limit is refused, because no health check notices that containers have lost the role.
+    // The commit is refused instead of lowering the hop limit by default. Containers would lose access to the instance's IAM role,
+    // and no health check would notice.
     issues:
       lowersLimit && !isGroupOrStackRollback(origin)
         ? [{ path: HOP_LIMIT_PATH, message: STATE_THE_LIMIT }]
@@ -116,7 +117,10 @@ const runsContainers = (runtime: Runtime, { plugin, properties }: PluginSpec): b
   );
 };
 
-/** Names each default that the current revision does not apply. A new group outside a cluster keeps InfraKit's plan of one line. */
+/**
+ * Returns a plan line for each launch default that the current revision does not already apply. A new group that is not a cluster
+ * gets none, so that its plan stays the single line that InfraKit prints.
+ */
 const explainDefaults = (
   properties: Json,
   pins: ValuesResolvedAtCommit,

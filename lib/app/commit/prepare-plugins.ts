@@ -31,8 +31,9 @@ interface PluginSlot extends FlavorToPrepare {
 }
 
 /**
- * Has flavor plugins validate a group and prepare its slots. Pinned results are kept, so that a group whose plugin is down can
- * still be scaled. No plugin is called for a revision that was committed before.
+ * Has flavor plugins validate a group, and prepare the boot script and tags for each logical ID, or once for a group with a `Size`.
+ * Stored results are reused, so that a group whose plugin is down can still be scaled. No plugin is called for a revision that was
+ * committed before.
  * @throws {InvalidInputError} when a plugin rejects the spec, or a required plugin does not respond.
  */
 export const prepareByFlavorPlugins = async (
@@ -132,7 +133,10 @@ const tryToPrepare = async (
   }
 };
 
-/** Reports that a plugin now prepares instances differently. A new plugin version replaces nothing by itself. */
+/**
+ * Returns a plan line if a flavor plugin now returns another boot script or other tags than the stored ones. A new plugin version
+ * replaces no instance until the group is restarted.
+ */
 const explainDrift = async (
   runtime: Runtime,
   spec: ParsedSpec['spec'],

@@ -7,12 +7,12 @@ import { type CommitRequest, commitRequestForGroup } from './commit-request.js';
 import { type CommitProposal, proposeCommit } from './propose-commit.js';
 import { runtimeWithSharedReads } from './shared-reads.js';
 
-/** The number of concurrent proposals; each waits for a few reads. */
+/** The number of groups whose commits are planned concurrently. Planning one group mostly waits for a few reads. */
 const PROPOSALS_AT_ONCE = 16;
 
 /**
- * Proposes the commit of each group, concurrently. Read-only.
- * @throws {InvalidInputError} with the issues of all groups, if any of them cannot be proposed.
+ * Plans the commit of each group concurrently, and writes nothing.
+ * @throws {InvalidInputError} with the errors of all groups, if any of them cannot be planned.
  */
 export const planCommitOfAllGroups = async (
   runtime: Runtime,

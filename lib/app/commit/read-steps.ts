@@ -2,7 +2,10 @@ import type { GroupRecord, SteadyRevision } from '../../core/group/group-record.
 import type { RevisionStep } from '../../core/revision/revision-step.js';
 import type { Runtime } from '../runtime.js';
 
-/** The changes since a revision, newest first. The specs are not parsed, so one that this release refuses is no obstacle. */
+/**
+ * Returns each later revision with the properties before and after it, newest first. The stored specs are not parsed, so this works
+ * even for a spec that this version of Holdfast would reject.
+ */
 export const readChangesSinceRevision = async (
   { store }: Pick<Runtime, 'store'>,
   { id, history }: Pick<GroupRecord, 'id' | 'history'>,

@@ -46,7 +46,10 @@ export const requirePlansCurrent = (
     throw new ConfirmationNeededError(truncatedListText(stale, MAX_LISTED), baseRevisionsOf(proposals));
 };
 
-/** Refuses a stale plan of a command that is not a commit. `plan` has the lines of its new plan, if the control plane makes it. */
+/**
+ * Refuses a command other than a commit if the group has changed since the user saw its plan. `plan` has the lines of the new plan,
+ * for the error message.
+ */
 export const requireGroupPlanCurrent = (
   basedOn: BaseRevisionsByGroup | undefined,
   record: GroupRecord,

@@ -30,13 +30,22 @@ export interface RollbackSpec {
   readonly properties: Json;
   readonly pins: ValuesResolvedAtCommit;
   readonly admission: RevisionSignatureInfo;
-  /** The target's config hash, if a preserved subnet changes the hash. */
+  /**
+   * The config hash of the revision to restore. Set if the rollback keeps a current subnet, so that the committed config has a
+   * different hash.
+   */
   readonly targetConfig?: ConfigHash;
-  /** The target's `Max`, or its `Size` if it has no `Scaling`, is below the size in force. */
+  /**
+   * The rollback keeps the current `Max` or size, because the restored revision's `Max` (or its `Size`, without `Scaling`) is below
+   * the group's desired size.
+   */
   readonly keepsMax?: true;
   /** Plan lines that list the values that differ from the target's. */
   readonly says: readonly string[];
-  /** The later changes are dropped, because every spec that keeps them is invalid. */
+  /**
+   * This spec drops the changes that were made after the withdrawn release. It is used only if every spec that keeps them is
+   * invalid.
+   */
   readonly isFallback?: true;
 }
 
@@ -63,8 +72,8 @@ export const rollbackSpecForRevision = (rollback: RollbackContext): RollbackSpec
 };
 
 /**
- * The specs that undo a release and keep later changes, best first. The caller commits the first valid one.
- * `counts` says whether a revision's signatures still count.
+ * Returns the specs that undo a release and keep later changes, best first; the caller commits the first valid one. The callback
+ * `counts` says whether a revision's signatures are still valid.
  */
 export const rollbackSpecCandidates = async (
   runtime: Pick<Runtime, 'store'>,
@@ -78,7 +87,8 @@ export const rollbackSpecCandidates = async (
   });
   const span = { target: good.properties, current: current.properties, steps };
   const wasScaled = wasScaledSince(record, good.number);
-  // A later commit has confirmed the release's growth, and may rely on it.
+  // If the group was scaled after the release, the rollback does not shrink it: that later commit confirmed the larger size, and
+  // may rely on it.
   const wouldShrink =
     countShrinkTerminations(current.spec.allocation, good.spec.allocation, { count: record.declared }) > 0;
   const keepsSize =
@@ -137,7 +147,7 @@ const buildRollbackSpec = (
   const { record, good, current } = rollback;
   const { allocation } = current.spec;
   const size = declaredSize(allocation);
-  // Each pet has its own interface, so the list belongs to the allocation.
+  // A rollback that keeps the current logical IDs also keeps `NetworkInterfaceIds`, because each logical ID has its own interface.
   const keepsInterfaces =
     keepsSize &&
     good.interfaces !== undefined &&

@@ -1,4 +1,4 @@
-/** The archive that a group's data comes from (docs/internals/protocol/clusters.md#backups-and-recoveries). */
+/** Determines from which log archive a group's data was restored (docs/internals/protocol/clusters.md#backups-and-recoveries). */
 
 import type { RestoreOrigin } from '../../core/group/group-record.js';
 import { isOfDestroyedGroup, restoreOriginOf } from '../../core/revision/history.js';
@@ -39,8 +39,8 @@ const resumesData = (draft: RevisionDraft): boolean => {
 };
 
 /**
- * The `Restore` with which a destroyed group was last created, if the commit returns to that group's data. If the record
- * lacks it, the group's oldest revision in the history stands in.
+ * Returns the `Restore` setting with which a destroyed group was last created, if the commit returns to that group's data. If the
+ * record lacks it, the setting of the group's oldest revision in the history is used.
  */
 export const archiveRestoreOfDestroyedGroup = async (
   runtime: Runtime,
@@ -55,7 +55,10 @@ export const archiveRestoreOfDestroyedGroup = async (
   return declaredArchiveRestore(runtime, stored && (await loadRevisionIfReadable(runtime, stored)));
 };
 
-/** The value of `restoredFrom` for a commit that creates its group. It is absent unless the data is known to come from that archive. */
+/**
+ * Returns the log archive to record as the source of the group's data, for a commit that creates the group. Returns `undefined`
+ * unless the data is known to come from that archive.
+ */
 export const restoreSourceForNewGroup = async (
   runtime: Runtime,
   draft: RevisionDraft,
@@ -66,7 +69,7 @@ export const restoreSourceForNewGroup = async (
   const restore = declaredArchiveRestore(runtime, revision);
   const recorded = record && restoreOriginOf(record);
   if (restore === undefined && recorded === undefined) return undefined;
-  // A deleted volume stays on record, and one that is not on record may have data.
+  // The volumes are listed in EC2, because the group's record keeps deleted volumes, and may lack one that has data.
   const recordsOfVolumes = (await existingDeclaredVolumes(runtime, revision)).map(({ id }) =>
     record?.volumes?.find((it) => it.id === id),
   );

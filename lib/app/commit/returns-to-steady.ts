@@ -9,7 +9,8 @@ export const returnsToLastConvergedConfig = ({
   parsed,
 }: RevisionDraft): boolean => {
   const steady = record?.steady?.configHash;
-  // A preserved subnet or a step of encryption changes the hash of the requested config, so each variant is compared.
+  // Three hashes are compared, because keeping a current subnet or the current encryption setting changes the hash of the requested
+  // config.
   const requestedHashes = [origin.targetConfig, written.spec.configHash, parsed.spec.configHash];
   return steady !== undefined && steady !== current?.spec.configHash && requestedHashes.includes(steady);
 };

@@ -11,8 +11,9 @@ import { loadRevisionIfReadable } from './draft-revision.js';
 import type { CommitOrigin } from './origin.js';
 
 /**
- * Turns a document into a rollback if an alarm would refuse it and it returns to the config of the default rollback target,
- * `fileRevertTarget` or `revisionLeftForNewerConfig`. That alarm may not clear before the release is undone.
+ * Returns the origin that commits a document as a rollback, if a firing alarm would refuse it and it returns to the config of a
+ * rollback target. The alarm may not clear until the release is undone, and a rollback ignores alarms. The targets are those of
+ * `rollbackTarget`, `fileRevertTarget` and `revisionReplacedByRevert`.
  * @returns `undefined` for any other commit.
  */
 export const rollbackOriginForRevertedFile = async (

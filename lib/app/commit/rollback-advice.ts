@@ -5,7 +5,10 @@ import { revisionReplacedByRevert, rollbackTarget } from '../../core/revision/ro
 import type { Runtime } from '../runtime.js';
 import { isRevisionStillSigned } from './require-signed.js';
 
-/** Names a rollback that would be accepted, for the refusal of a document with this config. `undefined` if there is none. */
+/**
+ * Returns advice that names a rollback command which would be accepted, to append to the error for a refused document with this
+ * config. Returns `undefined` if there is no such rollback.
+ */
 export const rollbackAdvice = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: GroupRecord | undefined,

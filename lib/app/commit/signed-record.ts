@@ -10,7 +10,7 @@ export const signersOrExemptionText = ({ again, admission = {} }: CommitOrigin):
   return admission.signatures?.length ? `, signed by ${signerNamesText(admission.signatures)}` : '';
 };
 
-/** The time of the newest signature that the group has accepted. It never decreases. */
+/** Returns the change that stores the time of the newest signature which the group has accepted. That time never decreases. */
 export const changeToStoreSignatureTime = (
   record: GroupRecord | undefined,
   origin: CommitOrigin,
@@ -19,7 +19,10 @@ export const changeToStoreSignatureTime = (
   return newest === undefined ? {} : { signedAt: Math.max(newest, record?.signedAt ?? newest) };
 };
 
-/** The sequencers that order later uploads of the same file, or of its signatures. */
+/**
+ * Returns the S3 sequencers to store for an upload, against which later uploads of the same file or of its signature file are
+ * ordered.
+ */
 export const uploadSequencers = (
   record: GroupRecord | undefined,
   { key, sequencer, bySignature }: NonNullable<CommitOrigin['upload']>,

@@ -23,9 +23,12 @@ export const redirectSignatureUpload = (
 
 interface SignatureCheck {
   readonly origin: Pick<CommitOrigin, 'admission' | 'rejected'>;
-  /** The requirement that the file must still meet before it may be committed. */
+  /** Describes the signatures that the file still lacks before it may be committed. */
   readonly lack?: string;
-  /** A valid signature is present but was made for something else, so the file is refused instead of waiting. */
+  /**
+   * A signature is authentic, but names another control plane or a future time. The file is then refused instead of waiting for
+   * more signatures.
+   */
   readonly misused: boolean;
 }
 
@@ -38,7 +41,7 @@ export const verifyUploadSignatures = async (
   const { signers, bucket, clock } = runtime;
   if (signers === undefined) return { origin: {}, misused: false };
   const armored = await bucket.read(`${key}${SIGNATURE_FILE_SUFFIX}`).catch((error: unknown) => {
-    // An oversized or binary file holds no signature. A file that S3 denies must be reported.
+    // An oversized or binary signature file is treated as empty. An S3 access error is rethrown, so that it is reported.
     if (error instanceof RefusedError && error.cause === undefined) return { text: '' };
     throw error;
   });

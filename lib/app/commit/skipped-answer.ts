@@ -32,8 +32,8 @@ const hasRolledBackConfig = ({ record, applied, written }: SkippedGroup): boolea
 };
 
 /**
- * Returns the commit result of a skipped group: how it differs from its file, and the revision to wait for if an earlier commit
- * with this `message` made it.
+ * Returns the commit result for a group that is skipped because its file is unchanged. It says how the group differs from the file,
+ * and names the revision to wait for if an earlier commit with the same `message` created one.
  */
 export const skippedGroupResult = async (
   runtime: Runtime,
@@ -61,8 +61,8 @@ export const skippedGroupResult = async (
 };
 
 /**
- * Whether the caller should wait for the revision that an earlier commit with the same message made. A job that runs again reports
- * the outcome of its first run. Once its revision has converged, later changes are not its concern.
+ * Whether the caller should wait for the revision that an earlier commit with the same message created, so that a rerun CI job
+ * reports the outcome of its first run. It need not wait if that revision converged, was not rolled back, and has been superseded.
  */
 const isAwaited = ({ record, applied }: SkippedGroup, message: string | undefined): boolean => {
   const entry = record.history.find(({ number }) => number === applied.revision);
@@ -99,7 +99,8 @@ export const howToApplyDocument = async (
   const live = (await runtime.store.spec(record.id, record.specHash))?.properties ?? null;
   if (record.watch !== 'watched' || driftedPaths(written.properties, live).length > 0)
     return written.spec.allow.includes('overwrite') ? anyChange : 'add "Allow": ["overwrite"]';
-  // A later change of `Allocation` outlasts every document that repeats its own.
+  // A document that repeats its previous `Allocation` never overrides a later change of it, so the user must first upload the live
+  // logical IDs.
   return exchangesPets(written.properties, live)
     ? `upload it first with the LogicalIDs that holdfast group inspect ${record.id} shows`
     : undefined;

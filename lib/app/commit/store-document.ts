@@ -15,7 +15,10 @@ export const storeDocument = async (
   return hash;
 };
 
-/** Stores a reverted document whose revision has another `Max`. @returns `undefined` for any other commit. */
+/**
+ * Stores a reverted document as the user wrote it, if its revision keeps the group's current `Max` instead.
+ * @returns the stored document's hash, or `undefined` for any other commit.
+ */
 export const storeRevertedDocument = async (
   runtime: Runtime,
   { reverts, keepsMax, resumed }: CommitOrigin,

@@ -32,8 +32,8 @@ import type { Runtime } from '../runtime.js';
 import type { CommitOrigin } from './origin.js';
 
 /**
- * Which instances a new value acts on. A team may introduce it only if these have one of its profiles and are in one of its
- * clusters. `none`: the value gives no access to an instance's role or data.
+ * For each kind of value in a document, the instances whose IAM role or data it gives access to: `running` ones, `new` ones or
+ * `none`. A team may add such a value only if those instances have one of its instance profiles, and are in one of its clusters.
  */
 const AFFECTED_INSTANCES_BY_KIND: Readonly<Record<DocumentKeyKind, 'running' | 'new' | 'none'>> = {
   'node command': 'running',
@@ -57,7 +57,7 @@ const AFFECTED_INSTANCES_BY_KIND: Readonly<Record<DocumentKeyKind, 'running' | '
 
 interface TeamCommit {
   readonly record: GroupRecord | undefined;
-  /** The stored revision, also of a group that is not watched. */
+  /** The group's stored revision, even if Holdfast no longer manages (watches) the group. */
   readonly current: Revision | undefined;
   readonly revision: Revision;
   readonly origin: CommitOrigin;
@@ -86,7 +86,8 @@ export const requireTeamMayCommit = async (runtime: Runtime, commit: TeamCommit)
   if (joined.length > 0) await requireOwnAddresses(runtime, team, revision.spec.id, joined);
   const acting = differing.find(actsOnRunning);
   if (acting === undefined || record === undefined || record.watch === 'destroyed') return;
-  // A rollback to a revision that the team could not have committed brings back commands of an administrator.
+  // The members are not checked in a rollback to a revision that the team could not have committed, because its commands are an
+  // administrator's.
   if (teamLaunchRefusal(runtime, team, revision) === undefined)
     await requireOwnMembers(runtime, team, record, stored, acting);
 };
@@ -140,8 +141,8 @@ const ROLL_FIRST =
   "first commit one of the team's profiles and clusters, and wait until the group has converged";
 
 /**
- * Checks that the group's members, and the revisions that it may launch from, have the team's profiles and clusters. Members keep
- * their profile until they are replaced, and a paused rollout launches more from the steady revision.
+ * Checks that the group's members, and the revisions that it may launch from, have the team's instance profiles and clusters.
+ * Members keep their profile until they are replaced, and a paused rollout launches more from the last converged revision.
  */
 const requireOwnMembers = async (
   runtime: Runtime,

@@ -6,14 +6,20 @@ import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import { type CommitOrigin, isGroupOrStackRollback } from './origin.js';
 
-/** Resolves to `undefined` if the EC2 call is refused or fails transiently. A commit then goes on without the answer. */
+/**
+ * Returns the result of an EC2 lookup, or `undefined` if the call is refused or fails transiently, so that a commit can continue
+ * without it.
+ */
 export const undefinedIfEc2Unavailable = <Answer>(lookup: Promise<Answer>): Promise<Answer | undefined> =>
   lookup.catch((error: unknown) => {
     if (isTransientError(error) || error instanceof RefusedError) return undefined;
     throw error;
   });
 
-/** Pins the zones in which no volume may be created. A rollback and an unchanged document keep the pins that they have. */
+/**
+ * Adds to the resolved values the zones that offer none of the group's instance types, so that no volume is created there. A
+ * rollback and an unchanged document keep their stored values.
+ */
 export const addZonesLackingInstanceTypes = async (
   runtime: Pick<Runtime, 'pins'>,
   { spec, properties }: ParsedSpec,

@@ -3,9 +3,9 @@ import type { Runtime } from '../runtime.js';
 import type { CommitOrigin } from './origin.js';
 
 /**
- * Compares an upload with the last one that the group recorded; `undefined` when they are different files. Sequencers of one length
- * compare as text. Copies of S3's User Guide ("Event message structure") disagree on which side to pad a shorter one, so two lengths
- * are `unordered`.
+ * Compares an upload's S3 sequencer with that of the last upload which the group recorded; `undefined` if they are different files.
+ * Sequencers of equal length compare as text. Different lengths are `unordered`, because copies of S3's User Guide ("Event message
+ * structure") disagree on which side to pad.
  */
 export const compareUploadOrder = (
   record: GroupRecord | undefined,

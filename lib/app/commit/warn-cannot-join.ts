@@ -4,7 +4,10 @@ import { groupsRunSameClusterSoftware, otherGroupRevisions, otherVoterGroups } f
 import type { Runtime } from '../runtime.js';
 import type { CommitProposal } from './propose-commit.js';
 
-/** Adds a warning to each proposal that enters another group's cluster and cannot join it, such as a copy that has kept its `Cluster`. */
+/**
+ * Adds a warning to the plan of each group that newly names another group's cluster but cannot join it, such as a copied document
+ * that kept its `Cluster` name.
+ */
 export const addCannotJoinClusterWarnings = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],

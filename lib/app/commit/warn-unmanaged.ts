@@ -4,7 +4,7 @@ import type { Runtime } from '../runtime.js';
 import { otherRevisionsWithNodeChecks, revisionsOfUnreconciledGroups } from './check/check-cluster-size.js';
 import type { CommitProposal } from './propose-commit.js';
 
-/** Adds a warning to each proposal that joins a cluster which no group founds: its nodes would wait forever. */
+/** Adds a warning to the plan of each group that joins a cluster which no group creates, because its nodes would wait forever. */
 export const addMissingClusterWarnings = async (
   runtime: Runtime,
   proposals: readonly CommitProposal[],

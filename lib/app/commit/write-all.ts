@@ -18,8 +18,9 @@ const EVENT_BATCH_SIZE = 100;
 type GroupWriteOutcome = GroupCommitResult | { readonly id: GroupId; readonly error: HoldfastError };
 
 /**
- * Writes every group of a commit concurrently. If one is refused because it changed meanwhile, the others are still written, and
- * the error says how many. `open` is the commit's record: it stays when `finishInterruptedCommit` must retry some groups.
+ * Writes all groups of a commit concurrently. If one is refused because it changed meanwhile, the others are still written, and the
+ * error says how many. The stored record of the unfinished commit (`open`) is deleted afterwards, unless `finishInterruptedCommit`
+ * must retry some groups.
  */
 export const writeAllGroupsOfCommit = async (
   runtime: Runtime,
@@ -59,8 +60,8 @@ export const isTransientWriteError = ({ name }: HoldfastError): boolean =>
   name === 'Throttled' || name === 'Unanswered';
 
 /**
- * Buffers events and wakes to send them in batches. Wakes go last, so that no pass slows the commit. Each group's write has
- * already marked it as due, so the sweep finds it if a crash loses the wake.
+ * Buffers a commit's events and reconcile requests, to send them in batches. The requests are sent last, so that no reconcile pass
+ * slows the commit. If a crash loses them, the periodic sweep still finds each group, because its write has marked it as due.
  */
 const batchingOutbox = (runtime: Runtime, open: UnfinishedGroupsCommit | undefined) => {
   const stored = new Set<string>(open?.groups.map(({ specHash }) => specHash));
@@ -72,7 +73,8 @@ const batchingOutbox = (runtime: Runtime, open: UnfinishedGroupsCommit | undefin
       ...runtime,
       store: {
         ...runtime.store,
-        // The cached fleet is dropped when a group is read again after a conflict, which a freeze of the fleet may have caused.
+        // Reading a group again, as happens after a write conflict, drops the cached fleet record, because a new fleet freeze may
+        // have caused the conflict.
         read: (id: GroupId) => {
           fleet = undefined;
           return runtime.store.read(id);

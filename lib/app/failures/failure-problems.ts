@@ -15,7 +15,10 @@ import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
 import { adviceStepView } from '../views/problem-views.js';
 
-/** One problem for each lasting failure, and one for each function whose alarm no such failure explains. */
+/**
+ * Returns a problem for each persistent failure of the control plane's Lambda functions, and for each function whose error alarm is
+ * raised without such a failure on record.
+ */
 export const functionFailureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {
   const now = runtime.clock.now();
   const lasting = (await runtime.store.failures()).filter((it) => isLastingFailure(it, now));

@@ -21,9 +21,10 @@ export interface FailureRecorderRuntime extends Pick<Runtime, 'clock' | 'failure
 const MAX_PRUNED_FAILURES = 20;
 
 /**
- * Creates the wrapper of a function's invocations, which stores their failures for `status`. An invocation without a failure makes no
- * call for this, unless it ends one that this process has stored. `everyMs` is the longest regular pause between two attempts.
- * An invocation fails if the table cannot store its failures or keeps failing itself, so that the function's alarm fires.
+ * Creates a wrapper for a Lambda function's invocations that stores their failures for `holdfast status`; `everyMs` is the longest
+ * regular pause between two attempts. A successful invocation causes no table access, unless it resolves a failure that this
+ * process has stored. If the failures cannot be stored, or table calls keep failing, the invocation throws, so that the function's
+ * alarm fires.
  */
 export const createFailureRecorder = (
   { clock, failures: watch, store }: FailureRecorderRuntime,
@@ -75,7 +76,8 @@ export const createFailureRecorder = (
     watch.during(deadline, async (outcomes) => {
       const result = await work().catch(async (error: unknown) => {
         watch.report(error, { step: 'invocation', isFatal: true });
-        // The invocation fails in any case, and its own error says more.
+        // An error while storing the failures is ignored, because the invocation fails anyway, and its original error is more
+        // informative.
         await record(outcomes()).catch(() => undefined);
         throw error;
       });

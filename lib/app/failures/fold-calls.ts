@@ -4,7 +4,10 @@ import type { AttentionItem } from '../views/attention.js';
 
 type NonEmptyAttentionItems = readonly [AttentionItem, ...AttentionItem[]];
 
-/** Whether the item follows from the call, or is the same failure in another function. */
+/**
+ * Whether a problem in `holdfast status` (`item`) is caused by the given failing AWS call, or is the same failure in another Lambda
+ * function.
+ */
 const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: AttentionItem): boolean => {
   if (item.Stack !== Stack || Call === undefined) return false;
   const kind = item.Diagnosis?.Kind ?? '';
@@ -13,7 +16,7 @@ const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: Att
   return item.Diagnosis?.Calls?.includes(Call.Action) === true;
 };
 
-/** Merges the entries that one failing call has caused, at the position of the first. */
+/** Merges the problems in `holdfast status` that one failing AWS call has caused into one list, at the position of the first. */
 export const mergeProblemsOfSameAwsCall = (
   entries: readonly NonEmptyAttentionItems[],
 ): readonly NonEmptyAttentionItems[] =>
@@ -27,7 +30,10 @@ export const mergeProblemsOfSameAwsCall = (
         .map((it): NonEmptyAttentionItems => (it === first ? [...it, ...others.flat()] : it));
     }, entries);
 
-/** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. An entry without a cause gets their steps. */
+/**
+ * Returns the problem `root` with the errors of the failing AWS calls in `items` appended to its cause. The steps that grant
+ * missing permissions come before its own steps. A problem with an unknown cause gets only the calls' steps.
+ */
 export const appendFailingCallsToProblem = (
   root: AttentionItem,
   items: NonEmptyAttentionItems,

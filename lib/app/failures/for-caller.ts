@@ -1,7 +1,10 @@
 import { HoldfastError } from '../../core/base/errors.js';
 import type { Runtime } from '../runtime.js';
 
-/** The error of a command as its caller gets it. If a call to AWS has failed, the message names the action and has AWS's words. */
+/**
+ * Converts a command's error to the one that the API's caller gets. If a failed AWS call caused it, the message names the API
+ * action and includes AWS's error text.
+ */
 export const errorForCaller = ({ failures }: Pick<Runtime, 'failures'>, error: unknown): unknown => {
   const call = failures.callOf(error);
   if (call === undefined) return error;

@@ -16,7 +16,10 @@ import { type ProbeRuntime, runHealthProbe } from './run-probe.js';
 
 type BootScriptRuntime = ProbeRuntime & Pick<Runtime, 'flavors'>;
 
-/** Returns the command that reads the boot script's result, if EC2's status checks alone judge the revision's members. */
+/**
+ * Returns the command that reads a boot script's result from a node, or `undefined` unless EC2's status checks are the revision's
+ * only health check.
+ */
 export const bootScriptResultCommand = (
   { flavors }: Pick<Runtime, 'flavors'>,
   { spec, pins, targetGroups }: Revision,
@@ -42,7 +45,10 @@ export const readBootScriptResults = async (
   return { boots, isThrottled: [...failedCalls.values()].some(({ throttled }) => throttled) };
 };
 
-/** Combines the healthy reports of the members that a rollout waits for with the results of their boot scripts. */
+/**
+ * Returns the health reports, with the boot script's result taken into account for each healthy member whose boot script a rollout
+ * waits for.
+ */
 export const applyBootScriptResultsToHealth = async (
   runtime: BootScriptRuntime,
   revision: Revision,

@@ -3,7 +3,10 @@ import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
 
 export interface ThrottleBackoffOptions {
-  /** The pause after a throttled call. It doubles until a call succeeds. A caller with a longer pause gives way to the others. */
+  /**
+   * The first pause after a throttled call; it doubles until a call succeeds. A longer pause gives other callers of the same API
+   * priority.
+   */
   readonly pauseMs: number;
   /** No pause lasts beyond this time. */
   readonly retryUntil: Instant;
@@ -11,7 +14,10 @@ export interface ThrottleBackoffOptions {
   readonly until?: Instant;
 }
 
-/** Makes one call in its turn. @throws {ThrottledError} if the call was not accepted in time. */
+/**
+ * A function that makes an AWS call once the calls queued before it allow that, and retries it if it is throttled.
+ * @throws {ThrottledError} if the call was not accepted in time.
+ */
 export type CallPacer = <Result>(call: () => Promise<Result>) => Promise<Result>;
 
 const MAX_CALLS_AT_ONCE = 10;
@@ -19,8 +25,9 @@ const MAX_CALLS_AT_ONCE = 10;
 const MAX_THROTTLE_PAUSES = 4;
 
 /**
- * Paces one invocation's calls to one operation with an unknown rate limit, in the order of their arrival. Nothing waits until a call
- * is throttled. Then all calls pause, and resume one at a time. AWS's token bucket refills meanwhile, so a short pause loses no calls.
+ * Creates a pacer for one invocation's calls to an API operation with an unknown rate limit. Calls run in order of arrival without
+ * delay until one is throttled; then all pause, and resume one at a time. AWS's token bucket refills meanwhile, so a short pause
+ * costs no throughput.
  */
 export const createCallPacer = (
   clock: Pick<Clock, 'now' | 'sleep'>,

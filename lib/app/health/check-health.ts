@@ -19,26 +19,27 @@ export interface RolloutCheckRequest {
   readonly group: GroupId;
   readonly rollout: RolloutId;
   readonly execution: number;
-  /** When the execution of the health-check machine began. */
+  /** When the execution of the health-check state machine began. */
   readonly startedAt: Instant;
 }
 
 export interface RolloutCheckResult {
-  /** The planner has something to decide, or its periodic pass is due. */
+  /** The health-check loop should end, because the planner has a decision to make, or the rollout's periodic reconcile pass is due. */
   readonly settled: boolean;
   /** The wait until the next check. */
   readonly seconds: number;
 }
 
 /**
- * The longest time for which the health-check machine loops. A rollout gets a pass at least this often, so that a dead execution is
- * noticed soon.
+ * The longest time for which the health-check state machine loops. A rollout therefore gets a reconcile pass at least this often,
+ * which soon notices an execution that has died.
  */
 export const MAX_CHECK_LOOP_MS = 110_000;
 
 /**
- * Checks the health of all new instances of a rollout in one batch and records the results. It decides nothing: the planner judges
- * the records, and gives up at `HealthTimeout`. It needs no lease, since it is the only writer of `checks`.
+ * Checks the health of all new instances of a rollout in one batch, and stores the results in their records. The planner acts on
+ * those records later, and gives up on an instance at `HealthTimeout`. No lease is needed, because this is the only writer of the
+ * field `checks`.
  */
 export const checkRolloutHealth = async (
   runtime: Runtime,
@@ -93,7 +94,8 @@ export const checkRolloutHealth = async (
           graceEndAfterCopy(record, patience.graceSeconds * 1000, now),
         ),
   );
-  // A member that waits to be admitted or released ends the loop, because only a pass can do either.
+  // The loop ends if a member waits for permission to join the cluster, or to start with stale data, because only a reconcile pass
+  // can give it.
   const heldForStaleData = cluster?.kind === 'read' ? membersHeldForStaleData(notes) : [];
   const isWaiting = proving.some(
     (record) => isWaitingToJoin(cluster, record) || heldForStaleData.includes(record.id),
@@ -112,7 +114,7 @@ const asRunning = (record: InstanceRecord): InstanceRecord =>
 const isProving = (record: InstanceRecord, rollout: RolloutId): boolean =>
   record.proving === rollout && record.absentSince === undefined && isLiveMember(record);
 
-/** The instances that the current rollout's health checks cover. Passes do not check them. */
+/** Returns the instances whose health the current rollout checks itself. Reconcile passes skip them in their own health checks. */
 export const instancesCheckedByRollout = (
   records: readonly InstanceRecord[],
   rollout: { readonly id: RolloutId } | undefined,

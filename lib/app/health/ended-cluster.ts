@@ -14,7 +14,10 @@ type EndedClusterRuntime = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 
 
 type ClusterPathRuntime = Pick<Runtime, 'flavors' | 'stack'>;
 
-/** The parameter path under which a group's nodes share their cluster's details; `undefined` when they form no cluster. */
+/**
+ * Returns the Parameter Store path under which a group's nodes share their cluster's details, with whether the group may create
+ * that cluster. Returns `undefined` if they form no cluster.
+ */
 export const clusterLocationOfRevision = (
   runtime: ClusterPathRuntime,
   revision: Revision,
@@ -39,8 +42,8 @@ export const clusterAddressesToJoin = (
 ): readonly string[] => flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
 
 /**
- * Whether any of the instances is alive. A read may predate the launch of another group's member, so for one that EC2 omits the
- * record decides.
+ * Whether any of the instances is alive. For an instance that EC2 does not list, its stored record decides, because EC2's answer
+ * may be older than the launch.
  */
 export const isAnyInstanceAlive = async (
   { instances, store }: Pick<Runtime, 'instances' | 'store'>,
@@ -56,8 +59,8 @@ export const isAnyInstanceAlive = async (
 };
 
 /**
- * Returns the test of whether a member may have joined the cluster. An adoption only presumes that a member has been healthy; a
- * health check in which it reports no data refutes that.
+ * Returns a predicate for whether a member may have joined the cluster, which holds if it was ever healthy. That is only presumed
+ * for an adopted member, so it does not count if its health check reports no data.
  */
 const mayHaveJoined = (notes: HealthCheckStderrByNode = new Map()) => {
   const data = parseMemberDataReports(notes);
@@ -67,9 +70,9 @@ const mayHaveJoined = (notes: HealthCheckStderrByNode = new Map()) => {
 };
 
 /**
- * Reports the cluster as lost when no original member is left: it was founded, its founder and all speakers are terminated, and
- * the group's members have never joined it, so they would wait forever. Otherwise returns `view`, also when volumes
- * hold the cluster's data, since the instance that gets them restores the cluster.
+ * Returns a view that reports the cluster as lost if its founder and all its registered nodes are terminated, and no current member
+ * has joined it: those members would wait forever. Otherwise it returns the given view. It also does so if volumes still hold the
+ * cluster's data, because the instance that gets them restores the cluster.
  */
 export const markClusterLostIfAllTerminated = async (
   runtime: EndedClusterRuntime,

@@ -1,7 +1,7 @@
 import type { ExpiringCertificate } from '../../core/cluster/certificate.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
 
-/** The line that `certificates.sh` writes to standard error. */
+/** Matches the line with which the node script `certificates.sh` reports an expiring certificate on standard error. */
 const CERTIFICATE_END_NOTE = /^holdfast: certificate (\S{1,64}) ends (\S{20,30})$/gm;
 
 /** The certificates that nodes report as expiring within 14 days. */

@@ -3,7 +3,10 @@ import type { CertificateReports } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { HealthCheckStderrByNode } from './node-notes.js';
 
-/** The results of a health check that the members' records do not hold. The rest of the pass does not change them. */
+/**
+ * The results of a health check that are not stored in the members' records. They stay unchanged for the rest of the reconcile
+ * pass.
+ */
 export interface HealthFindings {
   readonly undecided: ReadonlySet<InstanceId>;
   /** The cluster as its members have reported it. */

@@ -27,7 +27,7 @@ import type { TargetGroupReadings } from './read-target-groups.js';
 
 type HookRuntime = HookDeliveryRuntime & Pick<Runtime, 'random'>;
 
-/** The maximum number of concurrent writes of hook waits. */
+/** The maximum number of instance records whose lifecycle hook state is written concurrently. */
 const HOOK_WRITES_AT_ONCE = 25;
 
 const HOOK_FROZEN_REPORT: HealthReport = {
@@ -37,9 +37,9 @@ const HOOK_FROZEN_REPORT: HealthReport = {
 };
 
 /**
- * Keeps members out of service until the `BeforeService` hook admits them. The hook is invoked when the flavor first reports a
- * member healthy, and the member is unknown until it answers. Both passes and rollout health checks call this: the wait is stored
- * conditionally before the hook is invoked, so only one of them begins it. No wait begins for a pet that a freeze keeps out of service.
+ * Keeps members out of service until their `BeforeService` hook completes: it is invoked when the flavor first reports a member
+ * healthy, and the member's health is unknown meanwhile. Reconcile passes and rollout checks both call this, so the wait is stored
+ * conditionally first, and only one of them invokes the hook. No hook starts for a pet that a freeze keeps out of service.
  */
 export const applyBeforeServiceHook = async (
   runtime: HookRuntime,
@@ -94,7 +94,10 @@ export const applyBeforeServiceHook = async (
   return reports;
 };
 
-/** Whether the wait is stored but the hook was not invoked: a process crashed in between, or the function call failed. */
+/**
+ * Whether the member's wait for the hook is stored, but its event or function call is still due, because a process crashed in
+ * between or the call failed.
+ */
 const needsInvoking = ({ serviceWait }: InstanceRecord, named: string | undefined): boolean =>
   isHookWaitOpen(serviceWait) && needsHookDelivery(serviceWait, named);
 
@@ -126,7 +129,10 @@ const invokeHooks = async (
   });
 };
 
-/** Publishes and stores the end of these waits, which tells a handler that is still working that its answer is no longer awaited. */
+/**
+ * Publishes and stores the end of these members' waits for `BeforeService`. The event tells a hook handler that is still working
+ * that its answer is no longer needed.
+ */
 const endWaits = async (
   runtime: HookRuntime,
   group: GroupId,

@@ -12,15 +12,18 @@ import type { Runtime } from '../runtime.js';
 import { isCommandAborted, readNodeAnswers, type StartedCommand } from './start-command.js';
 
 /**
- * The pause before a check that is still running is read again. With the waits of both checks, it covers the 30 s for which a
- * check's document may run.
+ * The pause before the result of a still running health check is read again. Together with the waits of the two reads, it covers
+ * the 30 s for which the check's SSM document may run.
  */
 export const UNFINISHED_CHECK_RETRY_SECONDS = 20;
-/** The age of an unfinished command at which its node counts as silent. */
+/** The age at which an unfinished health check command makes its node count as unresponsive. */
 export const COMMAND_OVERDUE_MS = 35_000;
 const VALID_MS = 120_000;
 const VALID_IN_QUORUM_MS = 60_000;
-/** How long an unfinished command stays stored. This outlasts the time between two checks of a silent member. */
+/**
+ * How long an unfinished health check command stays stored. This is longer than the interval between two checks of an unresponsive
+ * member.
+ */
 const LATE_COMMAND_RETENTION_MS = 300_000;
 /** The maximum number of stored commands. At 50 nodes each, the item stays below 150 KB. */
 const MAX_LATE_COMMANDS = 100;
@@ -33,7 +36,10 @@ export interface LateCheckResults {
   readonly aborted: ReadonlySet<InstanceId>;
 }
 
-/** Stores the `unfinished` commands of a check, and reads the earlier ones of their nodes. */
+/**
+ * A function that stores the `unfinished` commands of a health check, and returns the results that earlier unfinished commands on
+ * the same nodes have produced since.
+ */
 export type LateHealthResultReader = (
   shell: NodeShell,
   command: NodeCommand,
@@ -41,7 +47,10 @@ export type LateHealthResultReader = (
   sentAt: Instant,
 ) => Promise<LateCheckResults>;
 
-/** Creates the reader of a group's late answers. A check with an `occasion` uses only the commands of checks with the same one. */
+/**
+ * Creates the reader for results that arrived after their health check had stopped waiting. If an `occasion` label is given, only
+ * results of checks with the same label are used.
+ */
 export const createLateHealthResultReader =
   (
     { store, clock }: Pick<Runtime, 'store' | 'clock'>,
@@ -58,7 +67,8 @@ export const createLateHealthResultReader =
     const added = unfinished.slice(0, Math.max(0, MAX_LATE_COMMANDS - earlier.length));
     await store.putLateCommands(spec.id, [...earlier, ...added.map((it) => ({ ...it, sentAt, key }))]);
     const changes = new Map(records.map((record) => [record.id, changedAt(record)]));
-    // In a quorum, each answer also describes the other members.
+    // In a quorum, a result is usable only if no member has changed since it was requested, because it also describes the other
+    // members.
     const oldest = quorum
       ? Math.max(now - VALID_IN_QUORUM_MS, ...records.map(lastMemberChangeAt))
       : now - VALID_MS;
@@ -78,8 +88,8 @@ export const createLateHealthResultReader =
 const nodesOf = (commands: readonly StartedCommand[]) => commands.flatMap(({ targets }) => targets);
 
 /**
- * Returns when the member's health or rollout checks last changed. An answer to an earlier command would undo newer knowledge, or
- * count twice among a rollout's checks.
+ * Returns when the member's health or rollout checks last changed. The result of a command sent before then is ignored, because it
+ * would overwrite newer information, or count twice in a rollout.
  */
 const changedAt = ({ healthSince, checks }: InstanceRecord): Instant =>
   Math.max(healthSince, (checks?.healthy ? checks.at : checks?.notHealthyAt) ?? 0);

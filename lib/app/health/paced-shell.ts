@@ -4,7 +4,10 @@ import type { Runtime } from '../runtime.js';
 import { createCallPacer, type ThrottleBackoffOptions } from './call-pacer.js';
 import { MAX_COMMAND_TARGETS } from './start-command.js';
 
-/** A shell that retries throttled calls. Each operation has its own pace, so reads and commands run side by side. */
+/**
+ * Returns a `NodeShell` that retries throttled calls. Each API operation backs off separately, so throttled reads do not delay the
+ * sending of commands.
+ */
 export const shellWithThrottleRetries = (
   { shell, clock }: Pick<Runtime, 'shell' | 'clock'>,
   pace: ThrottleBackoffOptions,
@@ -22,7 +25,8 @@ export const shellWithThrottleRetries = (
     start: (ids, command) => send(() => shell.start(ids, command)),
     read,
     readAll: async (command, nodes) => {
-      // A failed read of truncated output must not slow the list calls of other commands.
+      // Errors from fetching truncated output are collected and thrown afterwards. Thrown inside the list call, they would make the
+      // list calls of other commands back off too.
       const failures: unknown[] = [];
       const readFullOutput: NodeShell['read'] = (_, id) =>
         read(command, id).catch((error: unknown) => {

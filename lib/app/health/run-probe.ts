@@ -18,29 +18,35 @@ import {
 
 export interface ProbeRuntime
   extends Pick<Runtime, 'instances' | 'shell' | 'clock' | 'clusters' | 'plugins'> {
-  /** Reads the answers of earlier checks. Without it, an answer that comes after the wait is lost. */
+  /** Reads the results of earlier health checks that finished late. Without it, a result that arrives after the wait is lost. */
   readonly late?: LateHealthResultReader;
-  /** A longer wait, for a caller that has the time and stores nothing. */
+  /**
+   * Overrides how long the check waits for nodes. A caller that has the time, and does not store unfinished commands, can wait
+   * longer.
+   */
   readonly waitMs?: number;
 }
 
 export type CommandProbe = Extract<HealthProbe, { kind: 'each' | 'speakers' }>;
 
-/** The wait for a command on nodes. A pass needs the rest of its minute to act. */
+/** How long a health check waits for its command on nodes. A reconcile pass lasts a minute, and needs the rest to act. */
 const MAX_WAIT_MS = 10_000;
 const POLL_MS = 500;
-/** The pause after a throttled call: a quarter of the sweep's, so that passes and rollouts get their turns first. */
+/**
+ * The pause after a throttled call. It is a quarter of the periodic sweep's pause, so that reconcile passes and rollouts have
+ * priority.
+ */
 const PAUSE_MS = 250;
-/** How many speakers are queried at once: one answer is enough, but a command is sometimes lost. */
+/** How many nodes are asked at once for a report on the whole cluster. One answer is enough, but a command is sometimes lost. */
 export const MAX_QUERIED_NODES = 3;
 
-/** Why a probe has no answer about some members. */
+/** The members about which a health check has no answer, grouped by the reason. */
 export interface MembersWithoutCheckResult {
   /** The command was sent, and returned nothing. */
   readonly unanswered: Set<InstanceId>;
-  /** The member's own agent is not Online, or returned nothing. */
+  /** The members whose SSM agent is not Online, or returned nothing. */
   readonly unreached: Set<InstanceId>;
-  /** This command or a recent one was aborted, so the missing answer does not show that the node is silent. */
+  /** The members on which this command or a recent one was aborted, so that the missing answer does not prove the node unresponsive. */
   readonly aborted: Set<InstanceId>;
   /** The command may still finish in time, and the next check reads it. */
   readonly running: Set<InstanceId>;
@@ -48,7 +54,10 @@ export interface MembersWithoutCheckResult {
   readonly failedCalls: Map<InstanceId, HealthReadFailure>;
 }
 
-/** Runs a probe and waits for its answer. A part that fails with any error has an empty answer, and the other parts still run. */
+/**
+ * Runs a flavor's health check (probe), and waits for its answer. If one part of the check fails with any error, that part has an
+ * empty answer, and the other parts still run.
+ */
 export const runHealthProbe = async (
   runtime: ProbeRuntime,
   probe: HealthProbe,
@@ -133,7 +142,10 @@ const runCommand = async (
   return { kind: 'output', byInstance, unstarted };
 };
 
-/** The commands whose answers are still needed. One speaker's answer is enough. */
+/**
+ * Returns the commands whose results are still needed. For a report on the whole cluster, none is needed once one node has
+ * succeeded.
+ */
 const unfinishedCommands = (
   probe: CommandProbe,
   started: readonly StartedCommand[],
@@ -165,7 +177,7 @@ const awaitFinishedAnswers = async (
   const byInstance = new Map<InstanceId, CommandStatusOnNode>();
   const isRunning = (id: InstanceId) => !byInstance.has(id);
   for (const start = clock.now(); ; ) {
-    // Reads can be slow, so the last round is the one that begins at the end of the wait.
+    // The last round of reads is chosen by the time at which it begins, so that slow reads cannot end the wait early.
     const isLast = clock.now() + POLL_MS > start + waitMs;
     for (const { command, targets } of started.filter((it) => it.targets.some(isRunning)))
       for (const [id, read] of await readNodeAnswers(shell, command, targets.filter(isRunning)))

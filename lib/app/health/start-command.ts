@@ -48,7 +48,7 @@ export const readNodeAnswers = async (
 };
 
 /**
- * Whether a command has ended without a result, but not because its node is silent. For example, only a living agent reports
+ * Whether a command has ended without a result, although its node is responsive. For example, only a live agent reports
  * `ExecutionTimedOut` (Systems Manager User Guide, "Understanding command timeout values").
  */
 export const isCommandAborted = (answer: CommandStatusOnNode | undefined): boolean =>

@@ -13,7 +13,7 @@ const instancesWith = (
     : [];
 };
 
-/** The instances on which EC2's status checks have no verdict. */
+/** Returns the instances whose EC2 status checks are inconclusive: one has insufficient data, and neither has failed. */
 export const inconclusiveStatusCheckIds = (answer: ProbeAnswer): readonly InstanceId[] =>
   instancesWith(answer, areStatusChecksInconclusive);
 
@@ -21,7 +21,10 @@ export const inconclusiveStatusCheckIds = (answer: ProbeAnswer): readonly Instan
 export const failedStatusCheckIds = (answer: ProbeAnswer): readonly InstanceId[] =>
   instancesWith(answer, ({ instance, system }) => instance === 'impaired' || system === 'impaired');
 
-/** Returns a hash of the instances without a verdict, which a pass stores and the sweep compares. */
+/**
+ * Returns a hash of the instances with inconclusive status checks. A reconcile pass stores it, and the periodic sweep compares it
+ * to detect a change.
+ */
 export const inconclusiveInstancesHash = (ids: Iterable<InstanceId>): string | undefined => {
   const sorted = [...ids].sort();
   return sorted.length === 0 ? undefined : contentHash(sorted);

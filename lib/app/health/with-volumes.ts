@@ -8,7 +8,10 @@ import {
 } from '../../core/volumes/disks.js';
 import type { Runtime } from '../runtime.js';
 
-/** Combines the flavor's reports with the members' volumes. A member is not healthy without them, and a new one does not fail for them. */
+/**
+ * Adjusts the flavor's health reports for the members' volumes. A member is not healthy until it has its volumes, and a new member
+ * does not count as failed while it waits for them.
+ */
 export const applyVolumeStateToHealth = async (
   runtime: Pick<Runtime, 'instances'>,
   revision: Revision,
@@ -33,8 +36,8 @@ export const applyVolumeStateToHealth = async (
 };
 
 /**
- * Returns the members that fail an EC2 status check. A failed host may never take a volume, and the health checks of clusters read
- * no status checks. After a failed call it returns none, and the next check reads again.
+ * Returns the members that fail an EC2 status check, or none if the call fails. A volume may never attach on a failed host, and the
+ * health checks of clusters do not read status checks themselves.
  */
 const impairedOf = async (
   { instances }: Pick<Runtime, 'instances'>,

@@ -7,14 +7,18 @@ import type { Runtime } from '../runtime.js';
 import { buildFlavorContext, type FlavorCheckRuntime } from './ask-flavor.js';
 import { MAX_QUERIED_NODES, runHealthProbe } from './run-probe.js';
 
-/** The usual time for a worker to join. A worker that joins within it costs no command of its own. */
+/** The usual time for a worker to join its cluster. Only a worker that takes longer is sent a command that asks why. */
 const USUAL_BOOT_MS = 120_000;
-/** The wait for the workers' answers. It is short, because the managers' check may have taken ten seconds of the pass already. */
+/**
+ * How long to wait for the workers' answers. It is short, because the managers' health check may already have taken ten seconds of
+ * the reconcile pass.
+ */
 const WAIT_MS = 5_000;
 
 /**
- * Adds what the boot scripts of the oldest missing workers wait for. Managers report a worker's health, and know nothing about one that
- * has not joined. Their check prints the boot's note on any node. Only that note is read, so a worker decides no member's health.
+ * Appends to the health reports of the oldest workers that have not joined what their boot scripts are waiting for. The managers,
+ * which report the workers' health, know nothing about such a worker, so their check command is run on the worker itself. Only its
+ * boot message is read, so a worker cannot affect any member's health.
  */
 export const addWorkerBootStatusToReports = async (
   runtime: FlavorCheckRuntime & Pick<Runtime, 'flavors'>,

@@ -49,8 +49,8 @@ const DESTROYS_AT_ONCE = 10;
 const DESTROYING_MS = 4_000;
 
 /**
- * An instance plugin as an `InstanceProvider`. It keeps less of the port's promises than EC2: a token may launch twice, and an instance
- * that `byIds` omits may be running. `Pins.capabilities` tells a pass what to rely on.
+ * Adapts an instance plugin to the `InstanceProvider` interface. It guarantees less than EC2: a token may launch twice, and an
+ * instance that `byIds` omits may be running. The plugin's stored `capabilities` say which guarantees hold.
  */
 export const pluginInstanceProvider = (
   { clock, stack }: Pick<Runtime, 'clock' | 'stack'>,
@@ -76,11 +76,13 @@ export const pluginInstanceProvider = (
         (one) => hasIdDerivedFromLaunchToken(one) && groups.some((group) => group === one.tags[GROUP_TAG]),
       ),
     fleet: async () => liveInstancesOf(await session.recent()),
-    // Adoption only reads, because the candidates have Holdfast's tags already.
+    // Adopting an instance needs no call that changes it, because the only candidates are instances that already have Holdfast's
+    // tags.
     adopt: byIds,
     launch: async (call) => [{ ...(await provisionByPlugin(session, call)), launchedAt: clock.now() }],
     terminate: async (ids, context = 'terminate') => {
-      // The instances are listed again, because an ID can pass to another user's instance while the pass waits for a drain.
+      // The instances are listed again first, because the provider may have given a deleted instance's ID to another user's
+      // instance during a drain.
       const listing = await session.list();
       const until = clock.now() + DESTROYING_MS;
       return mapConcurrently(DESTROYS_AT_ONCE, ids, async (id): Promise<TerminateOutcome> => {
@@ -116,11 +118,14 @@ const checksOf = ({ state, said }: PluginInstance): StatusChecks => {
   return { instance: state === 'pending' ? 'initializing' : checked, system: 'not-applicable' };
 };
 
-/** Whether the member was launched so recently that a provider's direct lookup may still deny it. */
+/** Whether the member was launched so recently that the provider's lookup by ID may still report that it does not exist. */
 const isJustLaunched = ({ unlisted, absentSince }: InstanceRecord, now: Instant): boolean =>
   unlisted === true && now < (absentSince ?? now) + ABSENT_TO_GONE_MS;
 
-/** Describes the instances that the plugin lists, and as `terminated` the members that its direct lookup denies. */
+/**
+ * Describes the instances that the plugin lists. An unlisted member is described as `terminated` if the plugin's lookup by ID
+ * confirms that it does not exist.
+ */
 const describePluginInstances = async (
   session: PluginSession,
   ids: ReadonlySet<InstanceId>,
@@ -185,7 +190,7 @@ const provisionByPlugin = async (
 
 const launchError = (plugin: string, error: Error): Error => {
   const [message, options] = [`${plugin}: ${error.message}`, { cause: error }];
-  // The function did not run if it is missing or may not be called.
+  // If the plugin's Lambda function is missing or may not be invoked, it did not run, so the launch counts as refused.
   if (!(error instanceof PluginError))
     return isInconclusiveError(error) && !isTransientError(error)
       ? new LaunchRefusedError('refused', message, options)
@@ -197,8 +202,8 @@ const launchError = (plugin: string, error: Error): Error => {
 };
 
 /**
- * Destroys only an instance that the list shows with our tags, since a provider may give the ID of a deleted instance to another. The
- * exception is one that `Provision` has named and no list has shown.
+ * Destroys an instance only if the plugin lists it with Holdfast's tags, since a provider may reuse the ID of a deleted instance.
+ * The exception is an instance whose ID `Provision` has returned, and that no listing has shown yet.
  */
 const destroyListedInstance = async (
   session: PluginSession,

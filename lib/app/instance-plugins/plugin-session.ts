@@ -19,27 +19,33 @@ export interface PluginListing {
   /** The plugin's IDs of instances that it has confirmed not to exist. */
   readonly gone: ReadonlySet<string>;
   readonly scope: string | undefined;
-  /** The members of the session's group, read just before. */
+  /** The stored records of the group's members, as read just before this listing. */
   readonly records: readonly InstanceRecord[];
 }
 
-/** The calls of one pass, request or sweep to one instance plugin. */
+/** A client for one instance plugin that remembers its last listing. It lasts for one reconcile pass, API request or sweep. */
 export interface PluginSession {
   readonly plugin: string;
   call<Method extends InstanceMethod>(
     method: Method,
     params: InstanceRpc[Method]['params'],
   ): Promise<JsonObject>;
-  /** Lists the instances, and has the plugin look up `missing`. @throws {NotObservedError} for anything but a usable list. */
+  /** Lists the instances, and has the plugin look up `missing`. @throws {UnusableInstanceListError} for anything but a usable list. */
   list(missing?: readonly string[]): Promise<PluginListing>;
-  /** The last list if it is a moment old, so that one observation and its health checks share a call; otherwise a new one. */
+  /**
+   * Returns the last listing if it is at most two seconds old, and otherwise a new one, so that an observation and its health
+   * checks share one call.
+   */
   recent(): Promise<PluginListing>;
   /** The last list, however old. */
   last(): PluginListing | undefined;
 }
 
 export interface PluginSessionOptions {
-  /** The group whose records distinguish its members from duplicates, and name the scope that a list must have. */
+  /**
+   * The group whose member records the session reads. They tell its members from duplicate instances, and name the provider scope
+   * that a listing must come from.
+   */
   readonly group?: GroupId;
   /** No call starts after this time. */
   readonly until?: Instant;
@@ -95,8 +101,8 @@ export const pluginIdsByInstance = (
   new Map(instances.flatMap(({ id, provider }) => (provider === undefined ? [] : [[id, provider.id]])));
 
 /**
- * Refuses a list from another scope than the members were launched in. A plugin that points at another engine or account would
- * report every member as gone.
+ * Refuses a listing from another provider scope, such as a server or an account, than the one in which the members were launched. A
+ * plugin that points at the wrong scope would report every member as gone.
  */
 const requireScope = (
   plugin: string,

@@ -10,7 +10,10 @@ import { type PluginSession, pluginIdsByInstance } from './plugin-session.js';
 /** The maximum length of a command's output. Systems Manager cuts an output there, and flavors are written for that. */
 const MAX_OUTPUT = 24_000;
 
-/** `Instance.Run` and `Instance.ReadRun` as a `NodeShell`. The plugin's kit derives a command's deadline from `TimeoutSeconds`. */
+/**
+ * Returns a `NodeShell` that runs commands through a plugin's `Instance.Run` and `Instance.ReadRun`. The plugin kit derives each
+ * command's deadline from `TimeoutSeconds`.
+ */
 export const pluginShell = (
   { clock, random }: Pick<Runtime, 'clock' | 'random'>,
   session: PluginSession,

@@ -6,7 +6,10 @@ import { pluginInstanceProvider } from './plugin-instances.js';
 import { createInstancePluginSession, type PluginSessionOptions } from './plugin-session.js';
 import { pluginShell } from './plugin-shell.js';
 
-/** The runtime for one pass or request about a group: its instances and commands go to the group's plugin. For EC2, `runtime` itself. */
+/**
+ * Returns a runtime whose instance calls and node commands go to the group's instance plugin. For a group on EC2, it returns
+ * `runtime` unchanged.
+ */
 export const runtimeForGroup = (runtime: Runtime, spec: Pick<GroupSpec, 'id' | 'instance'>): Runtime => {
   const plugin = instancePluginOf(spec);
   return plugin === undefined ? runtime : runtimeForPlugin(runtime, plugin, { group: spec.id });
@@ -26,7 +29,10 @@ export const runtimeForPlugin = (
   };
 };
 
-/** The resolver for a plugin's group, which resolves nothing: a plugin's properties are opaque. */
+/**
+ * A resolver that looks up no images, subnets or types, for a group with an instance plugin, whose properties Holdfast cannot
+ * interpret.
+ */
 const NO_PINS: LaunchValueResolver = {
   resolve: async () => ({ images: {}, subnets: [] }),
   missing: async () => [],

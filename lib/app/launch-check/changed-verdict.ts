@@ -8,10 +8,13 @@ import type { Runtime } from '../runtime.js';
 import { canCheckLaunches } from './check-launch.js';
 import { checkReplacementLaunches } from './check-places.js';
 
-/** The time reserved for the pass that follows a check. */
+/** The time that a launch check leaves for the reconcile pass that may follow it in the same invocation. */
 const PASS_MS = 25_000;
 
-/** Runs a periodic check without the lease, so that it delays no repair. @returns the verdict if a pass has to store it. */
+/**
+ * Checks whether EC2 would still accept the group's launches. It takes no lease, so that it delays no repair.
+ * @returns the result if it differs from the stored one, so that a reconcile pass must store it.
+ */
 export const runPeriodicLaunchCheck = async (
   runtime: Runtime,
   id: GroupId,

@@ -8,8 +8,8 @@ const CHECK_MINUTES = 60;
 const RECHECK_MINUTES = 5;
 
 /**
- * The launch checks of this minute's sweep: each group once an hour, and a refused one every five minutes. Either kind gets a third of
- * the dry runs, so in a large fleet the periods grow.
+ * Returns the requests for the launch checks that are due this minute: each group is checked once an hour, or every five minutes
+ * after a refusal. Each of the two kinds may use a third of the dry-run rate, so the intervals grow in a large fleet.
  */
 export const dueLaunchChecks = (
   { dryRunIntervalMs, observes }: Pick<Runtime, 'dryRunIntervalMs' | 'observes'>,

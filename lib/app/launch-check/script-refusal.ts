@@ -8,7 +8,7 @@ import type { VolumeRecord } from '../../core/volumes/volume.js';
 import { renderLaunchRequestOfRevision } from '../render-launch.js';
 import type { Runtime } from '../runtime.js';
 
-/** The scripts that a built-in flavor gives two pets differ by less than this. */
+/** An upper bound on the difference in size between the boot scripts that a built-in flavor builds for two pets of a group. */
 const PET_BYTES = 512;
 
 /**
@@ -17,7 +17,10 @@ const PET_BYTES = 512;
  */
 const bootScriptSizes = new WeakMap<Revision['spec'], { readonly volumes: number; readonly bytes: number }>();
 
-/** Why EC2 would refuse a revision's boot script. A flavor's part of it may have grown since the commit. */
+/**
+ * Returns a refusal if a revision's boot script exceeds EC2's size limit. The part that the flavor adds may have grown since the
+ * commit.
+ */
 export const bootScriptRefusal = (
   runtime: Runtime,
   revision: Revision,

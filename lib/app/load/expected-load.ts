@@ -5,7 +5,10 @@ import { unpackLoadProfile } from '../../core/scaling/pattern/stored-profile.js'
 import type { MetricPoints } from '../../core/scaling/read-points.js';
 import type { Runtime } from '../runtime.js';
 
-/** The load in instances that a group's profiles expect from minute `from` on; `undefined` while it uses no pattern. */
+/**
+ * Returns the load that the group's learned patterns predict, in instances, for `count` minutes from the minute `from`. Returns
+ * `undefined` while the group uses no pattern.
+ */
 export const readExpectedLoad = async (
   { store }: Pick<Runtime, 'store'>,
   { id, status }: GroupRecord,
@@ -19,7 +22,7 @@ export const readExpectedLoad = async (
     const histories = stored.flatMap((profile) => unpackLoadProfile(profile)?.history ?? []);
     return histories.length === 0 ? undefined : expectedLoad(histories, from, count);
   } catch (error) {
-    // The rest of a chart is worth showing without the expected load.
+    // A transient error is ignored, so that the rest of the size history is still shown.
     if (isTransientError(error)) return undefined;
     throw error;
   }

@@ -18,8 +18,9 @@ import { runtimeWithFixedClock } from './read-metrics.js';
 import { readDueLoadProfileUpdates, renewLoadProfiles } from './renew-profiles.js';
 
 /**
- * Updates the group's stored forecast with the newer points of its loads; `undefined` without `Short`. A source that the group has
- * not learned from yet is read three days back. Only a pass `renews` the profiles that are due, because that writes.
+ * Updates the group's load forecast with the newest metric points; `undefined` without `Scaling.Short`. For a new load source,
+ * three days of history are read. With `renews`, it also updates the stored load profiles that are due; only a reconcile pass sets
+ * that, because it writes.
  */
 export const forecastGroupLoad = async (
   runtime: Runtime,
@@ -59,11 +60,11 @@ export const forecastGroupLoad = async (
   const found = learnFromLoadReadings(learned, settings, readings, now);
   if (record === undefined || renewals.length === 0) return found;
   const renewed = await renewLoadProfiles(reading, record.id, { settings, learned: found.learned }, renewals);
-  // The sweep will continue from the new outlooks, so this pass decides by them too.
+  // The forecast is computed again from the renewed patterns, so that this pass decides as the next periodic sweep will.
   return learnFromLoadReadings(renewed, settings, readings, now);
 };
 
-/** Records the minute from which the CPU use of each sampled member counts. */
+/** Returns the learned state with the minute from which each member's CPU use counts towards the load, which is after its warm-up. */
 export const recordCpuWarmUpEnds = (
   learned: LearnedLoadState,
   { track }: ScalingSpec,

@@ -56,7 +56,8 @@ export const readRevisionPeriods = async (
   const found: RevisionPeriod[] = [];
   for (const [index, entry] of history.entries()) {
     const end = history[index - 1]?.at ?? until;
-    // The revisions after a gap in the history have no known end.
+    // Only the most recent revisions are used, because the history has gaps beyond them, so the end of an older revision is
+    // unknown.
     if (end <= from || index >= RECENT_REVISIONS_LISTED) break;
     const revision = await revisionIfStored(runtime, {
       id,

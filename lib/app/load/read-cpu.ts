@@ -21,7 +21,7 @@ export const cpuQuery = (id: InstanceId): MetricQuery => ({
   periodSeconds: 60,
 });
 
-/** The current CPU use of these groups. */
+/** Reads the recent total CPU use of the group behind each source. */
 export const readCpu = async (
   runtime: LoadReaderRuntime,
   sources: readonly CpuSource[],

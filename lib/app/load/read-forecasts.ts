@@ -17,17 +17,20 @@ import { CPU_LOOKBACK_MINUTES, readCpuPoints } from './read-cpu.js';
 import { loadReadErrorLogger, loadSourceKey, readLoad } from './read-load.js';
 import { readMetricPoints, runtimeWithFixedClock } from './read-metrics.js';
 
-/** A group with `Scaling.Short`. Its CPU source already names the sampled members. */
+/**
+ * A group that scales by a load forecast (`Scaling.Short`). If it tracks CPU, `settings` already lists the members whose CPU use is
+ * sampled.
+ */
 export interface ForecastingGroup {
   readonly settings: ForecastSettings;
   readonly learned: LearnedLoadState;
-  /** The group's size in the minutes before its log of members in service begins. */
+  /** Returns the group's size in a minute that is older than its log of in-service member counts. */
   readonly sizeAt?: ((minute: number) => number) | undefined;
 }
 
 /**
- * Reads the minutes that these groups have not learned from yet, at most `maxMinutes`, and returns their forecasts. CloudWatch
- * charges by the metric, so a longer period costs no more.
+ * Reads the metric points that these groups' forecasts have not processed yet, going back at most `maxMinutes`, and returns the
+ * updated forecasts. CloudWatch charges per metric, so a longer period costs no more.
  */
 const readForecasts = async (
   given: LoadReaderRuntime,
@@ -46,7 +49,10 @@ const readForecasts = async (
   );
 };
 
-/** Reads at least this many minutes of each group's sources, each source once. The runtime's clock must stand still. */
+/**
+ * Reads at least this many minutes of each group's load sources, and a shared source only once. The runtime's clock must be fixed
+ * (`runtimeWithFixedClock`), so that all series end at the same minute.
+ */
 export const readForecastSources = async (
   runtime: LoadReaderRuntime,
   groups: readonly ForecastingGroup[],
@@ -103,10 +109,16 @@ const cpuReading = (
   };
 };
 
-/** How far back a sweep reads: an hour between two stored states, and the minutes that were not final at the first. */
+/**
+ * How many minutes of load the periodic sweep reads at most. That covers the hour between two saves of the forecast's state, and
+ * the minutes whose values were not final at the earlier save.
+ */
 const SWEEP_MINUTES = 90;
 
-/** The sweep's reading: the totals of each group's sources, with their forecasts if the group has `Short`. */
+/**
+ * Reads the current value of each group's load sources for the periodic sweep, with forecasts for the groups that have
+ * `Scaling.Short`.
+ */
 export const readFleetLoads = async (
   runtime: LoadReaderRuntime,
   groups: readonly { readonly load: LoadTrackingState; readonly learned: LearnedLoadState | undefined }[],

@@ -19,14 +19,17 @@ type LoadReadErrorHandler = (source: LoadSource, error: unknown) => void;
 interface MetricSourceQuery {
   readonly source: LoadSource;
   readonly query: MetricQuery;
-  /** A metric that reports as long as the source exists, with or without load. */
+  /** A second metric that has data as long as the source exists. It shows whether a gap in the load metric means zero load. */
   readonly alive?: MetricQuery;
 }
 
 const PERIOD_SECONDS = 60;
 const BALANCERS_AT_ONCE = 10;
 
-/** A runtime whose reads all end at `now`, however long they take. A point's minute follows from its position. */
+/**
+ * Returns a runtime whose clock stays at `now`, so that all metric reads end at the same minute. The minute of a data point is
+ * derived from its position in the series.
+ */
 export const runtimeWithFixedClock = (
   { clock, log, metricReader, queues, targetGroups }: LoadReaderRuntime,
   now: Instant,
@@ -42,7 +45,10 @@ export const readMetricLoads = async (
     (points) => points && recentLoadOf(points),
   );
 
-/** Reads the sources' last full minutes in one request. A second request reads `alive` for sources with gaps. */
+/**
+ * Reads the last `count` full minutes of the sources' metrics in one request. For a source with gaps, a second request reads a
+ * metric that shows whether the gaps mean zero load.
+ */
 export const readMetricPoints = async (
   runtime: LoadReaderRuntime,
   sources: readonly LoadSource[],

@@ -39,15 +39,21 @@ type ProfileRuntime = LoadReaderRuntime & Pick<Runtime, 'store'>;
  */
 const HISTORY_MINUTES = 15 * MINUTES_PER_DAY - 30;
 
-/** A load profile that is due for renewal, with the minutes that it lacks. */
+/** A stored load history (profile) that is due for its periodic update, with the minutes that it lacks. */
 export interface PendingLoadProfileUpdate {
   readonly key: string;
   readonly profile: LoadProfile | undefined;
-  /** The minutes read from CloudWatch; absent if the outlook has all that the profile lacks. */
+  /**
+   * The missing minutes that were read from CloudWatch. Absent if the recent minutes in the group's status (its outlook) cover all
+   * that the profile lacks.
+   */
   readonly missed?: LoadRootHistory | 'unreadable';
 }
 
-/** Reads the profiles that are due. CloudWatch is asked only for minutes that neither a profile nor its outlook has. */
+/**
+ * Reads the stored load histories (profiles) that are due for an update. CloudWatch is asked only for the minutes that are neither
+ * in the profile nor among the recent minutes in the group's status.
+ */
 export const readDueLoadProfileUpdates = async (
   runtime: ProfileRuntime,
   id: GroupId,
@@ -97,7 +103,10 @@ export const readDueLoadProfileUpdates = async (
   return renewals;
 };
 
-/** Adds the outlooks' minutes to their profiles, stores these, and returns the state with new outlooks. */
+/**
+ * Adds the recent minutes from the group's status to each due load history (profile), and stores it. Returns the learned state with
+ * new predictions (outlooks) from those profiles.
+ */
 export const renewLoadProfiles = async (
   runtime: ProfileRuntime,
   id: GroupId,
@@ -138,7 +147,8 @@ const renewOneProfile = async (
   },
 ): Promise<LoadPatternSummary> => {
   const { key, missed } = renewal;
-  // The next renewal reads these minutes from CloudWatch too, so it need not come sooner than usual.
+  // If the update fails, the unsaved minutes are dropped. The next update reads them from CloudWatch, so it need not come sooner
+  // than usual.
   let next: LoadPatternSummary = { key, through: outlook.through, unsaved: [] };
   if (missed === 'unreadable') return next;
   try {

@@ -43,14 +43,17 @@ import { CPU_LOOKBACK_MINUTES } from './read-cpu.js';
 const MINUTE_MS = 60_000;
 const WARM_UP_MINUTES = 5;
 
-/** The start of a load that has no dates: a Monday, 00:00 UTC. */
+/** The start time that is assumed for recorded load without dates: a Monday, 00:00 UTC. */
 export const UNDATED_LOAD_START: Instant = Date.UTC(2024, 0, 1);
 
 export interface LoadReplayInput {
   readonly spec: GroupSpec & { readonly scaling: ScalingSpec };
   /** The group's total in each minute, for each source under `Track`. All have the same length. */
   readonly loads: readonly MetricPoints[];
-  /** The load that one instance can really take of each source, if that is not what `Track` says. Short minutes count against it. */
+  /**
+   * The load that one instance can really handle for each source, if that differs from the target in `Track`. The minutes with too
+   * few instances are measured against it.
+   */
   readonly capacities?: readonly number[];
   readonly startsAt: Instant;
   readonly bootSeconds: number;
@@ -59,18 +62,18 @@ export interface LoadReplayInput {
 
 export type LoadReplayResult = ReplayResult & LearnedPatterns & { readonly needs: MetricPoints };
 
-/** The patterns that a group with `Short` has learned from its loads. */
+/** The recurring load patterns that a group with `Scaling.Short` has learned during the simulation. */
 interface LearnedPatterns {
   /** The load profiles at the end of the replay, by the key of the source's model. */
   readonly profiles: Map<string, LoadProfile>;
-  /** The scored minutes in which a pattern was in use. */
+  /** The number of minutes, from `scoreFrom` on, in which the forecast used a learned pattern. */
   patternMinutes: number;
 }
 
 /**
- * Simulates past loads against a spec, with the functions that decide in the sweep and in a pass. The group begins at its declared
- * size and has no history. CloudWatch has a minute's point one minute after its end, no alarm fires, and a step of a scale-in takes
- * a minute.
+ * Simulates how a spec would have scaled under past loads, using the control plane's real scaling functions. The group begins at
+ * its declared size, with no history. The simulation assumes that a metric point arrives a minute after its period, that no alarm
+ * fires, and that each scale-in step takes a minute.
  */
 export const replayLoad = (replay: LoadReplayInput): LoadReplayResult =>
   runGeneratorToEnd(replayByDay(replay));
@@ -89,7 +92,7 @@ export function* replayByDay(replay: LoadReplayInput): Generator<void, LoadRepla
   return { ...played, ...patterns, needs };
 }
 
-/** The instances that the largest load fills in each minute. */
+/** Returns the number of instances that the most demanding load source needs in each minute. */
 const needsOf = ({ spec, loads, capacities }: LoadReplayInput): MetricPoints =>
   Array.from(loads[0] ?? [], (_, minute) =>
     spec.scaling.track.reduce<number | undefined>((most, { perInstance }, index) => {
@@ -147,10 +150,13 @@ const controlPlane = (
   };
 };
 
-/** The length of an outlook. Its plan has to last until the next renewal, which a late source and a long `Every` delay. */
+/**
+ * How many minutes ahead a load prediction (outlook) reaches. It must last until the next renewal, which a late metric or a long
+ * `Every` can delay.
+ */
 const OUTLOOK_MINUTES = PLAN_RENEWAL_MINUTES + 30;
 
-/** Brings the profiles up to date once an hour, as a pass does. */
+/** Adds the recent minutes to the learned load histories (profiles) once an hour, as the real control plane does. */
 const withRenewedProfiles = (
   learned: LearnedLoadState,
   settings: ForecastSettings,

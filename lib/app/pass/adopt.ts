@@ -15,8 +15,8 @@ import { publishEvents } from '../publish-events.js';
 import { type PassState, publishPassEvent, saveGroupRecord, saveMemberRecords } from './pass-state.js';
 
 /**
- * Adopts the instances that the last commit or watch chose: tags and records them. An instance that a lagging read omits stays
- * chosen for five minutes; until then the pass acts on nothing else.
+ * Tags and records the instances that the last commit chose for adoption. If EC2's listing lags and omits one, it is retried for
+ * five minutes, during which reconcile passes do nothing else.
  */
 export const adoptChosenInstances = async (state: PassState): Promise<void> => {
   const { watch } = state.group;
@@ -26,7 +26,8 @@ export const adoptChosenInstances = async (state: PassState): Promise<void> => {
   if (state.group.adopting.length === 0) return;
   const { adopting, id } = state.group;
   const now = clock.now();
-  // Before its first pass, a group has only the records of this adoption. Any other has outlived a deleted item of the group.
+  // Before a group's first reconcile pass, only the records of this adoption are valid. Any other record is left over from an
+  // earlier group whose DynamoDB item was deleted.
   const isOwn = ({ adoptedUnder }: InstanceRecord) =>
     state.group.status.revision !== undefined ||
     (adoptedUnder !== undefined && adoptedUnder <= state.group.revision);
@@ -40,7 +41,7 @@ export const adoptChosenInstances = async (state: PassState): Promise<void> => {
     state.runtime,
     records.map((record) => adoptedEvent(state, record, now)),
   );
-  // In observe mode they stay chosen, and the first pass that may write tags them.
+  // In observe-only mode the instances stay listed for adoption, so that they are tagged once the control plane may write.
   if (observes) return;
   const since = state.group.adoptingSince ?? now;
   const unseen = adopting.filter((instance) => !seen.some((shown) => shown.id === instance));
@@ -53,8 +54,8 @@ const holdsPlace = ({ state, logicalId }: InstanceRecord): boolean =>
   state === 'shutting-down' && logicalId !== undefined;
 
 /**
- * Tags the chosen instances. If one has another owner by now, the rest are still adopted.
- * @returns the instances that this call saw: a second read might show one more, which has not been tagged.
+ * Adds this control plane's tag to the instances to adopt. If one has another owner by now, the rest are still adopted.
+ * @returns the instances that the tagging call saw. A second read could show more, which would not be tagged.
  */
 const tagAsOurs = async (state: PassState): Promise<readonly InstanceDescription[]> => {
   const { adopting, id } = state.group;
@@ -67,7 +68,8 @@ const tagAsOurs = async (state: PassState): Promise<readonly InstanceDescription
     const lost = (await instances.byIds(adopting)).filter(
       ({ tags }) => tags[GROUP_TAG] !== id || (tags[STACK_TAG] !== undefined && tags[STACK_TAG] !== stack),
     );
-    // No instance is at fault, so a permission is missing. Fail, rather than launch duplicates of the chosen instances.
+    // If no instance has another owner, the refusal means a missing permission. The pass fails, so that it does not launch
+    // duplicates of the instances to adopt.
     if (lost.length === 0) throw error;
     return keepOthers(state, lost);
   }

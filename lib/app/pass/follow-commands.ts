@@ -9,12 +9,16 @@ import type { Runtime } from '../runtime.js';
 import { readRolloutAlarms, readScalingInputs } from './look/read-loads.js';
 import type { PassState } from './pass-state.js';
 
-/** Loads the revision that the group's item names now, and reads its loads and alarms, which may differ. */
+/**
+ * Reloads the pass's revision if a commit has changed it, and reads that revision's load sources and alarms, which may be different
+ * ones.
+ */
 export const reloadRevision = async (state: PassState): Promise<void> => {
   const { group, revision } = state;
   if (revision.specHash === group.specHash && revision.number === group.revision) return;
   const next = await loadRevision(state.runtime, group);
-  // The group was destroyed and declared anew, and this pass's runtime belongs to the earlier plugin.
+  // The instance plugin differs only if the group was destroyed and created again. The pass must end, because its runtime calls the
+  // earlier plugin.
   if (next.spec.instance.plugin !== revision.spec.instance.plugin)
     throw new ConflictError('the instance plugin has changed');
   state.revision = next;
@@ -38,7 +42,7 @@ export const retryOnUserCommand = async <T>(state: PassState, work: () => Promis
 };
 
 /**
- * Rereads the group, so that a user's command also stops the calls that are still to come.
+ * Rereads the group, so that a reconcile pass stops making calls once a user's command has changed the group.
  * @throws {ConflictError} when a user has issued a command since the last read, or the lease was lost.
  */
 export const requireNoNewUserCommand = async (state: PassState): Promise<void> => {

@@ -6,8 +6,9 @@ import { dropAllMemberRecords } from './finish.js';
 import { type PassState, publishPassEvent, saveGroupRecord } from './pass-state.js';
 
 /**
- * Stores that the group's plugin gave no usable list, so the pass planned nothing. The group counts as divergent until a pass observes it
- * again. An unwatch is completed all the same after five minutes: it is the way out when a plugin is gone for good.
+ * Records that the group's instance plugin returned no usable listing, so that nothing could be planned. The group counts as
+ * divergent until a listing succeeds. A pending unwatch still completes after five minutes, because it is the only way to give up a
+ * group whose plugin is gone for good.
  */
 export const markGroupNotObserved = async (
   state: PassState,

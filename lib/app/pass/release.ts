@@ -25,8 +25,9 @@ const TERMINATED_MEMBER_RECHECK_MS = 10_000;
 const LONGEST_DELAY_MS = 900_000;
 
 /**
- * Stores the pass's results and releases the lease. If the group was woken since the observation began, it keeps the lease and
- * returns false, and the caller observes again. The `last` observation releases the lease anyway and sends a wake.
+ * Stores a reconcile pass's results, and releases the group's lease. If another reconcile request has arrived since the observation
+ * began, it keeps the lease and returns false, so that the caller observes again. With `last`, it releases the lease anyway, and
+ * queues a new request.
  */
 export const saveResultsAndReleaseLease = async (
   state: PassState,
@@ -68,8 +69,8 @@ export const saveResultsAndReleaseLease = async (
     if (!(error instanceof ConflictError)) throw error;
     return releaseWoken(state, change, last);
   }
-  // A group that waits to launch sets its own timer. The sweep would wake all such groups at one moment, and most would find no
-  // turn.
+  // A group that waits for the launch rate limit sets its own timer. The periodic sweep would wake all such groups at once, and
+  // most would get no slot.
   const waitsToLaunch = state.lacksTurn || reservedLaunchesOfGroup(state).from > state.runtime.clock.now();
   await setTimer(
     state.runtime,
@@ -100,7 +101,7 @@ const terminatedMemberCheckDueAt = ({
   return Math.min(FAR_FUTURE, ...unmanaged.map((it) => Math.max(soon, it.absentSince + MAX_READ_LAG_MS)));
 };
 
-/** When an execution without a heartbeat counts as dead, so that a new one must take over. */
+/** Returns when the rollout's state machine execution counts as dead for lack of a heartbeat, so that a new one must take over. */
 const executionDeadAt = (rollout: Rollout | undefined): Instant =>
   isRolloutRunning(rollout) ? rollout.beatBy + EXECUTION_DEAD_AFTER_MS : FAR_FUTURE;
 
@@ -132,7 +133,8 @@ export const releaseLeaseAfterError = async (
   const lookAgainAt = clock.now() + waitAfterThrottle(runtime, group.throttles);
   try {
     await store.update(group.id, { lease: undefined, lookAgainAt, throttles }, { fence: group.fence });
-    // The pass consumed the wakes without finishing its observation, so mark the group as woken again.
+    // The group is marked as due again, because this pass has acknowledged its reconcile requests without finishing the
+    // observation.
     await store.wake(group.id);
     await setTimer(runtime, group.id, lookAgainAt);
   } catch (failure) {
@@ -153,7 +155,10 @@ const LONGEST_WAIT_MS = 60_000;
 const waitAfterThrottle = ({ random }: Pick<Runtime, 'random'>, before: number): number =>
   Math.round(Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** Math.min(before, 10)) * (1 + random.fraction()));
 
-/** Queues a delayed wake if the next pass is due soon. The sweep covers for a timer that cannot be sent. */
+/**
+ * Queues a delayed reconcile request if the next pass is due within `within`. If the message cannot be sent, the periodic sweep
+ * triggers that pass.
+ */
 const setTimer = async (
   runtime: Runtime,
   group: GroupId,

@@ -28,14 +28,14 @@ import { reportThrottledPass } from './report/report-problems.js';
 import type { RolloutExecutionStep } from './rollout/pace-machine.js';
 
 /**
- * How a pass ended: `busy` when another holds the lease, `dropped` when the wake is out of date, `lost` after a write conflict,
- * `later` after a transient error.
+ * How a reconcile pass ended. `busy`: another pass holds the lease; `dropped`: the request is out of date; `lost`: a write
+ * conflict; `later`: a transient error.
  */
 export type ReconcilePassOutcome = 'done' | 'busy' | 'dropped' | 'lost' | 'later';
 
-/** The margin that is added to the holder's deadline, so that the lease outlives the handler and never the other way round. */
+/** The margin by which a lease outlasts its holder's Lambda deadline, so that the lease never expires while the holder runs. */
 const LEASE_MARGIN_MS = 10_000;
-/** A pass observes again when a wake arrives meanwhile, up to this many times in all. */
+/** The maximum number of observations in one reconcile pass, which observes again whenever a new request arrives meanwhile. */
 const MAX_OBSERVATIONS = 3;
 const CHECK_AGAIN_SECONDS = 90;
 
@@ -61,12 +61,15 @@ export const runReconcilePass = async (
   return outcome;
 };
 
-/** The longest that a commit takes. With less time left, the refresh waits for the next pass, a minute later. */
+/**
+ * The longest time that an image refresh's commit takes. With less time left, the refresh waits for the next reconcile pass, a
+ * minute later.
+ */
 const REFRESH_MS = 30_000;
 
 /**
- * One observe-decide-act cycle over one group, under its lease. Level-triggered: the wake only says that something may have
- * changed. `step` is set when a rollout's state machine requested the pass.
+ * Runs one observe-decide-act cycle over one group, under its lease. It is level-triggered: the request (`wake`) only says that
+ * something may have changed. `step` is set if a rollout's state machine requested the pass.
  */
 export const runPassUnderLease = async (
   runtime: Runtime,
@@ -84,8 +87,8 @@ export const runPassUnderLease = async (
   const lease = { holder: invocation.id, until: invocation.deadline + LEASE_MARGIN_MS };
   const group = await runtime.store.takeLease(wake.group, lease, runtime.clock.now());
   if (group === undefined) {
-    // The wake is sent again, because the pass that holds the lease knows neither the launch check's verdict nor the scheduled
-    // events.
+    // The request is queued again, because the pass that holds the lease knows neither the launch check's result nor that scheduled
+    // events must be read.
     if (verdict !== undefined || wake.readsScheduled) await runtime.wakes.send(wake, CHECK_AGAIN_SECONDS);
     return { outcome: 'busy' };
   }
@@ -111,8 +114,8 @@ export const runPassUnderLease = async (
     await releaseLeaseAfterError(runtime, group, error);
     if (error instanceof ConflictError) return { outcome: 'lost' };
     if (!isTransientError(error)) throw error;
-    // Only a failed call to AWS is reported for the function. A plugin's silence and Holdfast's own pacing are problems of the
-    // group.
+    // Only a failed AWS call counts as a failure of this Lambda function. An unresponsive plugin and Holdfast's own rate limits are
+    // reported as problems of the group.
     if (runtime.failures.callOf(error)) runtime.failures.report(error, { step: 'pass', isFatal: true });
     return { outcome: 'later' };
   }
@@ -142,14 +145,17 @@ const stateOf = async (
   };
 };
 
-/** The age from which a wake is worth a read to see whether it is still needed. */
+/** The age from which a reconcile request is first checked for whether it is still needed, at the cost of one read. */
 const BACKLOG_MS = 30_000;
-/** The margin by which an observation must follow a wake's cause, because clocks differ and EC2's reads lag behind its events. */
+/**
+ * How long after a request's cause an observation must have begun to cover it, because clocks differ, and EC2's reads lag behind
+ * its events.
+ */
 const SETTLED_MS = 10_000;
 
 /**
- * Whether a pass has observed the group since the wake's cause. While the queue has a backlog, each sweep and event adds another wake
- * for the same change, and their passes would prolong the backlog.
+ * Whether a reconcile request is obsolete, because a pass has observed the group since its cause. During a queue backlog, each
+ * sweep and event adds another request for the same change, and running them all would prolong the backlog.
  */
 const isOvertaken = async (
   { store, clock }: Runtime,
@@ -163,7 +169,10 @@ const isOvertaken = async (
 const isStillDue = async (runtime: Runtime, id: GroupId, due: number): Promise<boolean> =>
   (await runtime.store.read(id))?.lookAgainAt === due;
 
-/** Steps 2 to 6 of docs/internals/protocol/orders.md#one-pass; the caller has taken the lease. They repeat when the group was woken meanwhile. */
+/**
+ * Runs steps 2 to 6 of a reconcile pass (docs/internals/protocol/orders.md#one-pass), and repeats them if another request has
+ * arrived meanwhile. The caller must hold the lease.
+ */
 const observeAndAct = async (
   state: PassState,
   wake: WakeRequest,

@@ -24,17 +24,17 @@ export interface RolloutStepAnswer {
   readonly checkName: string;
 }
 
-/** The wait while another pass holds the lease, which it releases soon. */
+/** How long the rollout's state machine waits while another reconcile pass holds the lease, which is released soon. */
 const BUSY_SECONDS = 2;
 const LATER_SECONDS = 10;
 /** The wait after a health check that returned early, for any reason. Repeating it at once would be a busy loop. */
 const RUSHED_SECONDS = 10;
-/** Steps follow the back-off of a throttled pass up to this time, which is within the margin of their heartbeat. */
+/** The longest that a rollout step waits for a throttled pass's back-off. It stays within the margin of the execution's heartbeat. */
 const THROTTLED_SECONDS = 30;
 
 /**
- * One step of a rollout: runs a pass over its group and returns what the state machine does next. An execution whose number is no
- * longer the rollout's hands over; one that finds the lease taken waits.
+ * Runs one step of a rollout's state machine: a reconcile pass over its group, after which it returns what the state machine does
+ * next. An execution that a newer one has replaced ends with `hand-over`, and one that finds the lease taken waits.
  */
 export const stepRollout = async (
   runtime: Runtime,
@@ -73,7 +73,7 @@ const waitStepAnswer = (seconds: number, rollout: Rollout | undefined): RolloutS
   checkName: '',
 });
 
-/** The answer that ends this execution; `undefined` when it continues. */
+/** Returns the answer that ends this state machine execution, or `undefined` if it continues. */
 const endOf = (group: GroupRecord | undefined, step: RolloutStepInput): RolloutStepAnswer | undefined => {
   const rollout = group?.rollout;
   const isOther = rollout === undefined || rollout.id !== step.rollout;

@@ -4,8 +4,8 @@ import type { Runtime } from '../runtime.js';
 import type { PassState } from './pass-state.js';
 
 /**
- * Awaits a step that the pass can do without (docs/internals/protocol/calls.md). An error of the table still ends the pass, which then
- * no longer knows what is stored.
+ * Awaits an optional step of a reconcile pass, and only reports a failed AWS call (docs/internals/protocol/calls.md). A DynamoDB
+ * error is rethrown, because the pass then no longer knows what is stored.
  * @returns `undefined` if a call to AWS has failed.
  */
 export const undefinedIfAwsCallFails = async <T>(
@@ -25,8 +25,8 @@ export const undefinedIfAwsCallFails = async <T>(
 };
 
 /**
- * Awaits a step like `unlessCallFails`, and schedules another pass soon if a call fails. It is for work that the plan sets no timer
- * for.
+ * Awaits an optional step of a reconcile pass, and schedules another pass soon if an AWS call fails. Use it for work that has no
+ * timer of its own.
  * @returns whether the step succeeded.
  */
 export const retryLaterIfCallFails = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {

@@ -19,8 +19,9 @@ interface OrphanSearchInput {
 }
 
 /**
- * Finds the tagged instances that have no group. A plugin without groups is never called: `holdfast up` always offers Docker and
- * Vagrant, and must not reach them unless a group uses them. A provider that does not answer keeps its last result.
+ * Finds the instances that have this control plane's tag but no group. A provider that does not answer keeps its last result. An
+ * instance plugin that no group uses is never called, because `holdfast up` always configures Docker and Vagrant, and must not
+ * contact them needlessly.
  */
 export const findOrphans = async (
   run: SweepRun,
@@ -46,8 +47,8 @@ export const findOrphans = async (
 };
 
 /**
- * Whether `instance provision` launched the instance, which then needs no group. Its client token is a hash, and an order's is a
- * UUID.
+ * Whether the instance was launched by the command `instance provision`, and so needs no group. Its client token is then a hash,
+ * whereas a group's launches use a UUID.
  */
 const isProvisioned = ({ token }: InstanceDescription): boolean =>
   token?.length === 32 && !token.includes('-');

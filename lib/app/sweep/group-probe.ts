@@ -10,7 +10,7 @@ import type { CommandProbe } from '../health/run-probe.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 
-/** A group whose health comes from node checks, with its running members. */
+/** The health check that the periodic sweep runs on a group's nodes, with the group's running members. */
 export interface GroupNodeHealthCheck {
   readonly group: GroupSummary;
   readonly flavor: Flavor;
@@ -50,7 +50,7 @@ export const probePartsOf = (probe: HealthProbe): readonly HealthProbe[] =>
 export const nodeCommandPartsOfProbe = (probe: HealthProbe): readonly CommandProbe[] =>
   probePartsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');
 
-/** Returns a key that is equal for probes that give the same output on a node. */
+/** Returns a key that is equal for health check commands that give the same output on a node. */
 export const commandProbeBatchKey = ({ command, ...probe }: CommandProbe): string =>
   JSON.stringify([
     command.document,

@@ -6,13 +6,13 @@ import { MAX_COMMAND_TARGETS, type StartedCommand, startNodeCommand } from '../h
 import { commandProbeBatchKey, type GroupNodeHealthCheck, nodeCommandPartsOfProbe } from './group-probe.js';
 import { memoizedByKey, type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
 
-/** A group whose check is due. */
+/** A group whose next health check on its nodes is due. */
 export interface DueNodeCheck extends GroupNodeHealthCheck {
-  /** Whether its previous check was read. Otherwise it gets no new one, so commands never pile up. */
+  /** Whether the result of the group's previous check was read. If not, no new check is sent, so that commands never pile up. */
   readonly isRead: Promise<boolean>;
 }
 
-/** One command, with the members that each group adds to it. */
+/** One SSM command that several groups share, with each group's target members. */
 interface CommandBatch {
   readonly probe: CommandProbe;
   readonly nodes: Map<DueNodeCheck, readonly InstanceId[]>;
@@ -20,8 +20,8 @@ interface CommandBatch {
 }
 
 /**
- * Plans one command for up to 50 members of all groups with the same probe.
- * @returns the function that sends a group's commands, for each part of its probe. It rejects if one of them was not sent.
+ * Batches the due health checks, so that one SSM command covers up to 50 members of all groups with the same check.
+ * @returns a function that sends a group's commands for each part of its check, and rejects if one was not sent.
  */
 export const createNodeCheckSender = (
   run: SweepRun,
@@ -46,7 +46,7 @@ export const createNodeCheckSender = (
   });
   return async (check) => {
     const parts = batches.get(check) ?? [];
-    // No call may outlive the sweep, even if another has failed.
+    // All sends are awaited before an error is thrown, so that no call outlives the sweep.
     await Promise.allSettled(parts.flat().map(send));
     return Promise.all(parts.map(async (part) => (await Promise.all(part.map(send))).flat()));
   };

@@ -6,15 +6,15 @@ import { loadRevision } from '../load-revision.js';
 import { runIsolatedStep, type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
 
 /**
- * A cluster's ID is compared once in this many sweeps. Each pass reads the parameter before it acts, so this delays only the
- * report.
+ * Each cluster's ID is checked once in this many sweeps. That delays only the report of a mismatch, because every reconcile pass
+ * checks the ID before it acts.
  */
 const EVERY_SWEEPS = 5;
 
 /**
- * Compares each cluster's parameter `cluster` with the ID on record. Members can stay healthy without their parameters, and an idle
- * group has no passes.
- * @returns the test of whether a group's parameter differs, or no pass has stored an ID yet.
+ * Compares each cluster's ID in Parameter Store with the one in its group's status. The sweep must do that, because members stay
+ * healthy if the parameter is lost, and an idle group is not reconciled.
+ * @returns a function that tells whether a group's ID differs, or has not been stored yet.
  */
 export const startClusterIdChecks = (
   run: SweepRun,

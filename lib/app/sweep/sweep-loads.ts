@@ -7,7 +7,7 @@ import { isIntervalDue, memoizedByKey, runIsolatedStep, type SweepRun } from './
 export const trackedLoadOfGroup = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
   watch === 'watched' ? status.load : undefined;
 
-/** Returns the services that a group's loads come from, as a key. Groups are read together only if it is equal. */
+/** Returns a key that names the AWS services from which a group's load is read. Groups with the same key are read in one batch. */
 export const loadServicesKey = ({ track }: LoadTrackingState): string =>
   [...new Set(track.map((it) => ['queue', 'targetGroup'].find((key) => key in it) ?? 'metric'))]
     .sort()
@@ -43,7 +43,7 @@ export const startLoadAndAlarmReads = (
     const read = () =>
       readBatch(own.services).then(
         (totals) => totals.get(id),
-        // Failed calls do not reject, so one group's stored data is at fault.
+        // If the batch fails, this group is read alone. Failed AWS calls do not reject, so the cause is some group's damaged data.
         async () => (await readFleetLoads(runtime, [own]))[0],
       );
     const { value: totals = own.load.track.map(() => undefined) } = await runIsolatedStep(

@@ -16,7 +16,10 @@ import {
   sweepThrottleBackoffOptions,
 } from './sweep-run.js';
 
-/** One group's node check in one sweep. Neither promise rejects. */
+/**
+ * One sweep's work on a group's node health check: reading the previous result, and sending the next check. Neither promise
+ * rejects.
+ */
 export interface NodeCheckProgress {
   /** The result of the pending check; `undefined` if none was due. */
   readonly reading: Promise<SweepReadResult<NodeCheckResults> | undefined>;
@@ -24,9 +27,12 @@ export interface NodeCheckProgress {
   readonly next: Promise<NodeCheckState>;
 }
 
-/** The maximum number of silent members that are stored. One member that stays unknown wakes the group, whose pass checks all. */
+/**
+ * The maximum number of unresponsive members that are remembered for each group. More are not needed, because one that stays
+ * unknown triggers a reconcile pass, which checks all members.
+ */
 const MAX_SILENT_MEMBERS = 10;
-/** The age at which a pending check is dropped: an older result is not worth a call. */
+/** The age at which an unread node check is dropped, because its result is too old to be worth a call. */
 const PENDING_MS = 3_600_000;
 
 /**
@@ -96,7 +102,7 @@ export const readAndSendNodeChecks = async (
       return { ...idle, sentAt: run.now, pending: { config, commands } };
     } catch (error) {
       const unsent = healthReadFailureOf(error);
-      // A throttled group keeps its place in the queue.
+      // A throttled group keeps its old `sentAt`, so that it is among the first in the next sweep.
       return unsent.throttled
         ? { ...idle, unsent }
         : { ...idle, sentAt: run.now, pending: { config, commands: [] }, unsent };
@@ -111,8 +117,8 @@ const configOf = ({ probe }: GroupNodeHealthCheck): string =>
   contentHash(nodeCommandPartsOfProbe(probe).map(commandProbeBatchKey)).slice(0, 8);
 
 /**
- * Returns the stored check, or an empty one if it is too old or ran another command, whose output cannot be judged. A commit that
- * leaves the check unchanged loses no result.
+ * Returns the group's stored node check, or an empty one if it is too old, or ran a different command, whose output cannot be
+ * interpreted. After a commit that does not change the command, the stored check is still used.
  */
 const usableNodeCheck = (
   { now }: SweepRun,

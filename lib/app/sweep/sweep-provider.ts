@@ -11,7 +11,10 @@ import type { NodeCheckResults } from './read-checks.js';
 import { readAndSendNodeChecks } from './sweep-nodes.js';
 import { isHealthCheckSweep, runIsolatedStep, type SweepReadResult, type SweepRun } from './sweep-run.js';
 
-/** The sources of EC2 or of one instance plugin. No promise rejects, and a source that is not due gives `undefined`. */
+/**
+ * The periodic sweep's reads from one instance provider: EC2 or an instance plugin. A read that is not due gives `undefined`, and
+ * only the raw calls can reject.
+ */
 export interface ProviderSweepReads {
   /** The provider's raw calls. Unlike the other promises, these reject on failure. */
   readonly listing: Promise<unknown>;
@@ -24,7 +27,7 @@ export interface ProviderSweepReads {
   nextCheck(group: GroupSummary): Promise<NodeCheckState | undefined>;
 }
 
-/** No call to an instance plugin starts after this long: one call takes up to ten seconds. */
+/** No call to an instance plugin starts later than this after the sweep began, because one call takes up to ten seconds. */
 const PLUGIN_MS = 20_000;
 const SPECS_AT_ONCE = 25;
 
@@ -48,7 +51,8 @@ export const startProviderReads = (
   const listing = runtime.instances.fleet();
   const listed = runIsolatedStep(run, 'list instances', async () => byGroup(await listing));
   const isDue = isHealthCheckSweep(run) && groups.length > 0;
-  // Status checks are of no use without the list, and a plugin's list holds them.
+  // Status checks are read only after the instances are listed: they are useless without that list, and a plugin returns them as
+  // part of it.
   const statusChecks = isDue ? listing.then(() => runtime.instances.impaired()) : undefined;
   const impaired = statusChecks && runIsolatedStep(run, 'read status checks', () => statusChecks);
   const probes = listed.then(async ({ value: shown }) => {

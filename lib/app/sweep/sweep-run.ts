@@ -6,25 +6,25 @@ import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
 import type { ThrottleBackoffOptions } from '../health/call-pacer.js';
 import type { Runtime } from '../runtime.js';
 
-/** The state that the sources of one sweep share. */
+/** The state that all concurrent reads of one periodic sweep share. */
 export interface SweepRun {
   readonly runtime: Runtime;
   /** When the sweep began. */
   readonly now: Instant;
-  /** No paced call starts later than this after `now`. */
+  /** No rate-limited call starts later than this many milliseconds after the sweep began. */
   readonly lastCallMs?: number;
-  /** The node checks and lags of each group, as the previous sweep stored them. */
+  /** Each group's pending node check, and since when its health has been unread, as the previous sweep stored them. */
   readonly earlier: Promise<ReadonlyMap<GroupId, GroupCheckState>>;
-  /** The first of these is thrown when all other work is done, so that the function's alarm fires. */
+  /** The errors that fail the sweep. The first is thrown when all other work is done, so that the Lambda function's alarm fires. */
   readonly errors: unknown[];
 }
 
-/** The result of one source. */
+/** The result of one of the sweep's reads: its value, or why it could not be read. */
 export interface SweepReadResult<Value> extends HealthReadAttempt {
   readonly value?: Value;
 }
 
-/** The deadline of the sweep's sources. The function has 50 s, and the rest is for the last wakes and writes. */
+/** The deadline for the sweep's reads. The Lambda function has 50 s, and needs the rest for the last reconcile requests and writes. */
 const DEADLINE_MS = 39_000;
 const LAST_CALL_MS = 35_000;
 const PAUSE_MS = 1_000;
@@ -48,7 +48,10 @@ export const awaitWithinSweepDeadline = <Value>(
   work: Promise<Value>,
 ): Promise<Value> => raceAgainstDeadline(runtime.clock, now + DEADLINE_MS, work, step);
 
-/** Runs one step of the sweep until the deadline. It never rejects, so an error of any class stays with the step. */
+/**
+ * Runs one step of the sweep until the deadline, and returns its value or its error. It never rejects, so that one failing step
+ * cannot stop the others.
+ */
 export const runIsolatedStep = async <Value>(
   run: Omit<SweepRun, 'earlier'>,
   step: string,

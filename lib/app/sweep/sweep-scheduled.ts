@@ -6,7 +6,10 @@ import { isIntervalDue, type SweepRun } from './sweep-run.js';
 
 const EVERY_SECONDS = 3_600;
 
-/** Reads the account's scheduled events once an hour. @returns wakes for the groups whose events differ from their records. */
+/**
+ * Reads the account's EC2 scheduled events once an hour.
+ * @returns a reconcile request for each group whose members' events differ from the recorded ones.
+ */
 export const wakesForScheduledEvents = async (
   { runtime, now }: SweepRun,
   groups: readonly GroupSummary[],

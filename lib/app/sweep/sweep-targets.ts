@@ -19,9 +19,9 @@ import {
  */
 const ELB_READ_BURST = 20;
 const GAP_MS = 200;
-/** The latest start of a load balancer's lookup, which leaves time to read its metrics afterwards. */
+/** No lookup of a target group's load balancer starts later than this after the sweep began, to leave time for reading its metrics. */
 const LAST_LOOKUP_MS = 20_000;
-/** Beyond this many lookups in one sweep, a warm function reuses those of the last hour. */
+/** After this many load balancer lookups in one sweep, a warm Lambda function reuses the results of the last hour. */
 const FRESH_LOOKUPS = 10;
 const REUSED_MS = 3_600_000;
 
@@ -30,7 +30,10 @@ const balancerLookups = new WeakMap<
   Map<string, { readonly name: string; readonly at: Instant }>
 >();
 
-/** The load balancers' API for one sweep. Its reads of health and of loads share one rate. */
+/**
+ * Returns a client for target groups whose health reads and load balancer lookups together stay within the sweep's share of ELB's
+ * rate limit.
+ */
 export const rateLimitedTargetGroups = (run: Pick<SweepRun, 'runtime' | 'now'>): TargetGroups => {
   const { clock, targetGroups } = run.runtime;
   let lastTurn = Number.NEGATIVE_INFINITY;
@@ -85,7 +88,8 @@ export const startTargetGroupReads = (
   );
   const started = run.earlier.then((earlier) => {
     const lagOf = ({ id }: GroupSummary) => earlier.get(id)?.lags?.targets;
-    // A target group that keeps failing must not keep the first turn.
+    // Groups whose last read was throttled go first. Those whose read failed otherwise go last, so that a broken target group does
+    // not always take the first slot.
     const waitsSince = (group: GroupSummary) => {
       const lag = lagOf(group);
       return lag?.throttled ? lag.since : run.now + Number(lag !== undefined);

@@ -4,7 +4,10 @@ import type { WakeRequest } from '../../ports/outbox.js';
 import { isHealthCheckedInstance, type ProviderSweepReads } from './sweep-provider.js';
 import { isHealthCheckSweep, type SweepRun } from './sweep-run.js';
 
-/** Reads EC2's check of the attached volumes, if any group has `Volumes`. @returns wakes for the groups whose status differs from it. */
+/**
+ * Reads EC2's status check of attached EBS volumes, if any group has `Volumes`.
+ * @returns a reconcile request for each group whose impaired volumes differ from those in its status.
+ */
 export const wakesForImpairedVolumes = async (
   run: SweepRun,
   groups: readonly GroupSummary[],
@@ -20,13 +23,13 @@ export const wakesForImpairedVolumes = async (
     (listed.get(id) ?? []).flatMap((it) =>
       isHealthCheckedInstance(it) && !foreign.includes(it.id) ? it.id : [],
     );
-  // Health depends on the other status checks, so they get the account's rate limit first.
+  // The volumes are read after the instance status checks, which decide health and so get the account's rate limit first.
   await ec2.statusChecks?.catch(() => undefined);
   const impaired = await run.runtime.instances.withImpairedVolumes(withVolumes.flatMap(membersOf));
   return withVolumes.flatMap((group): WakeRequest | [] => {
     const found = impairedVolumeMembersToStore(membersOf(group).filter((id) => impaired.has(id)));
     if (found.join() === (group.status.impairedVolumes ?? []).join()) return [];
-    // This pass may hold the lease when the wake for a failed host arrives, so it checks health too.
+    // The requested pass also checks health, because it may hold the lease when the request for a failed host arrives.
     return { group: group.id, readsScheduled: true, impaired: 'changed' };
   });
 };

@@ -30,18 +30,23 @@ export interface SweepResult {
   readonly woken: number;
 }
 
-/** How long a wake waits for its group's other sources, because their results save the pass its own health check. */
+/**
+ * How long the sweep delays a reconcile request until the group's other reads have finished, because their results save the pass
+ * its own health check.
+ */
 const HINT_WAIT_MS = 3_000;
 
 /**
- * Reads all sources side by side, and wakes each group as soon as its own sources show that it needs a pass. It decides nothing else,
- * and no plan uses its reads. A converged group causes no write or log line, and one message an hour for its launch check.
+ * Runs the periodic sweep: reads the state of all groups concurrently, and requests a reconcile pass for each as soon as its own
+ * readings show a need. It decides nothing else, and no plan uses its readings. A converged group causes no write or log line, and
+ * only one message an hour, for its launch check.
  */
 export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
   const now = runtime.clock.now();
   const errors: unknown[] = [];
   const known = new Set<string>();
-  // A group with a damaged item has no metrics, so only the function's alarm can report it.
+  // A damaged DynamoDB item fails the sweep at its end, because that group has no metrics, so only the Lambda function's alarm can
+  // report it.
   const all = await runtime.store.list((id, error) => known.add(id) && errors.push(error));
   for (const { id } of all) known.add(id);
   const log = runIsolatedStep({ runtime, now, errors }, 'read the log of checks', () =>
@@ -85,7 +90,7 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
   const orphans = log.then(({ value }) =>
     findOrphans(run, providerOf, { swept, known, before: value?.orphans ?? [] }),
   );
-  // A pass may be able to rewrite a damaged item.
+  // A group with a damaged item gets a reconcile pass, which may be able to rewrite the item.
   for (const { id } of damaged) wake({ group: id });
   dueLaunchChecks(runtime, groups, now).forEach(wake);
   const steps = await Promise.allSettled([
@@ -94,12 +99,12 @@ export const sweep = async (runtime: Runtime): Promise<SweepResult> => {
     runIsolatedStep(run, 'read scheduled events', async () =>
       (await wakesForScheduledEvents(run, groups, providerOf(undefined))).forEach(wake),
     ),
-    // No repair depends on this check, so its failure is not the sweep's.
+    // A failure of the volume checks does not fail the sweep, because no repair depends on them.
     runIsolatedStep({ ...run, errors: [] }, 'read the checks of volumes', async () =>
       (await wakesForImpairedVolumes(run, groups, providerOf(undefined))).forEach(wake),
     ),
     runIsolatedStep(run, 'publish metrics', () => publishFleetMetrics(runtime, groups, now)),
-    // A sweep that dies before its wakes are sent has observed nothing.
+    // The listing is recorded only after the reconcile requests are sent, because a sweep that dies before then has had no effect.
     recordListing(run, providerOf(undefined), () =>
       Promise.race([checked.then(() => Promise.all(sent)), hintWait]),
     ),
@@ -131,13 +136,17 @@ const isReadable = (run: SweepRun, group: GroupSummary): boolean => {
     return true;
   } catch (error) {
     reportSweepError(run, 'read the group', error, group.id);
-    // Such a group has no metrics, so only the function's alarm can report it.
+    // The error fails the sweep at its end, because an unreadable group has no metrics, so only the Lambda function's alarm can
+    // report it.
     run.errors.push(error);
     return false;
   }
 };
 
-/** Wakes the group as its sources answer: once, and again if its health then turns out to have changed. */
+/**
+ * Requests a reconcile pass for the group as soon as its readings call for one. It sends a second request only if a later reading
+ * shows that health has changed.
+ */
 const followGroup = async (
   run: SweepRun,
   group: GroupSummary,
@@ -167,7 +176,10 @@ const followGroup = async (
   }
 };
 
-/** Returns the group's wake, or a plain one if its status cannot be compared: a pass rewrites such a status. */
+/**
+ * Returns the reconcile request that the group needs, if any. If its status is too damaged to compare, it requests a pass, which
+ * rewrites the status.
+ */
 const safeWakeFor = (
   run: SweepRun,
   group: GroupSummary,
@@ -199,7 +211,10 @@ const recordListing = async (
   await run.runtime.store.putSeenAt(run.now);
 };
 
-/** Stores the log of checks. A log that could not be read is not replaced, so that no age starts again. */
+/**
+ * Stores the sweep's log of pending health checks and their delays. If the old log could not be read, it is not overwritten, which
+ * would reset those delays.
+ */
 const saveCheckLog = async (
   { runtime, now }: SweepRun,
   before: SweepCheckLog | undefined,
@@ -216,7 +231,10 @@ const saveCheckLog = async (
   if (JSON.stringify(log) !== JSON.stringify(before)) await runtime.store.putCheckLog(log);
 };
 
-/** Sends the timers that end a wait before the next sweep. One that cannot be sent is left to that sweep. */
+/**
+ * Sends a delayed reconcile request for each group whose wait ends before the next sweep. If one cannot be sent, that sweep
+ * triggers the pass.
+ */
 const sendTimers = async (
   { wakes }: Runtime,
   groups: readonly GroupSummary[],
@@ -231,7 +249,7 @@ const sendTimers = async (
   );
 };
 
-/** Wakes that resume the commits whose function was killed before all their groups were written. */
+/** Returns a request to finish each commit whose Lambda function was killed before all its groups were written. */
 const stalledCommits = async (
   { store }: Pick<Runtime, 'store'>,
   now: Instant,

@@ -1,6 +1,9 @@
 import type { WakeQueue, WakeRequest } from '../../ports/outbox.js';
 
-/** Creates a function that sends a wake at once. Wakes that arrive while a call is under way share the next one. */
+/**
+ * Creates a function that queues a reconcile request at once. Requests that arrive while a call is under way are batched into the
+ * next call.
+ */
 export const createBatchingWakeSender = (queue: WakeQueue): ((wake: WakeRequest) => Promise<void>) => {
   const waiting: WakeRequest[] = [];
   let sent = Promise.resolve();

@@ -24,15 +24,15 @@ export interface ClusterReport {
   readonly AllEnded?: true;
   /** Why `Flavor.Recover` would refuse every survivor of the lost quorum. */
   readonly NoRecovery?: string;
-  /** One leader maintains the quorum, which needs no majority. */
+  /** The cluster needs one leader to work, instead of a majority. */
   readonly ByLeader?: true;
   /** Each member has only a part of the data. */
   readonly Sharded?: true;
-  /** Empty without a quorum, which the member list requires. */
+  /** The cluster's member list. It is empty without a quorum, because the list cannot be read then. */
   readonly Members: readonly ClusterMemberView[];
 }
 
-/** The figures that a member of the flavor `postgres` reports. */
+/** The disk and replication figures that a member of the flavor `postgres` reports. */
 export interface PostgresGaugesView {
   /** The member's volumes, and its root disk. */
   readonly Disks?: readonly {
@@ -52,7 +52,7 @@ export const postgresGaugesView = ({ disks, isSynchronous, lagBytes }: MemberGau
   ...(lagBytes !== undefined && { LagBytes: lagBytes }),
 });
 
-/** A running member of a lost quorum. */
+/** A running member of a cluster that has lost its quorum, as a candidate for the recovery. */
 export interface RecoveryCandidateView {
   readonly ID: string;
   /** A `learner` has never voted, and `none` has no usable data. */
@@ -61,7 +61,7 @@ export interface RecoveryCandidateView {
   readonly Position?: string;
   /** The member has the newest data of the voters that answered. */
   readonly Recommended?: true;
-  /** The member waits with old data. The text names what a recovery from it loses. */
+  /** What a recovery from this member would lose. Set if the member has stale data, and waits to start. */
   readonly Loses?: string;
   /** Why `Flavor.Recover` would refuse the member. */
   readonly Refused?: string;

@@ -2,20 +2,26 @@ import { isSharedCause } from '../../core/problem/cause.js';
 import { appendFailingCallsToProblem, mergeProblemsOfSameAwsCall } from '../failures/fold-calls.js';
 import type { AttentionItem } from './attention.js';
 
-/** One cause, as `holdfast status` and the console show it. Its text and its steps are those of its first group. */
+/**
+ * One entry of `holdfast status` and the console, which merges all items with the same cause. Its text and advice are those of its
+ * first group.
+ */
 export interface MergedAttentionItem extends AttentionItem {
   readonly Groups: readonly string[];
   /** The names of the other problems that the cause explains. */
   readonly Consequences: readonly string[];
 }
 
-/** Folds items that are sorted by urgency into one entry for each cause. An entry has the place and the level of its worst item. */
+/**
+ * Merges status items that are sorted by urgency into one entry for each cause. An entry takes the position and the level of its
+ * worst item.
+ */
 export const mergeAttentionItemsByCause = (
   items: readonly AttentionItem[],
 ): readonly MergedAttentionItem[] => {
   const byCause = new Map<string, [AttentionItem, ...AttentionItem[]]>();
   const problems = new Set(items.filter(({ Name }) => Name === 'frozen').map(keyOf));
-  // A freeze that blocks some work is shown as the problem `frozen`.
+  // A group with the problem `frozen` also has a `freeze` item. That is sorted last, so that the problem leads their shared entry.
   const isRepeated = (item: AttentionItem) => item.Name === 'freeze' && problems.has(keyOf(item));
   for (const item of [...items.filter((it) => !isRepeated(it)), ...items.filter(isRepeated)]) {
     const same = byCause.get(keyOf(item));

@@ -9,18 +9,18 @@ import { isoTimestamp } from '../api/iso.js';
 
 /** The snapshots that were taken of a pet's disks at one moment. */
 export interface SnapshotSetView {
-  /** Such as `scheduled/4f2a9c01b7de`; absent if Holdfast did not take the snapshot. */
+  /** The set's name, such as `scheduled/4f2a9c01b7de`; absent if Holdfast did not take the snapshot. */
   readonly Set?: string;
   readonly LogicalID: string;
   readonly Time: string;
-  /** `other`: Holdfast did not take it, and never deletes it. */
+  /** Why the snapshots were taken. `other` means that Holdfast did not take them, and never deletes them. */
   readonly Reason: SnapshotSetReason | 'other';
   readonly State: SnapshotState;
   readonly Snapshots: readonly {
     readonly ID: string;
     /** The volume that it was taken of. */
     readonly Volume: string;
-    /** Its name in `Volumes`. Any other disk cannot be restored in place. */
+    /** The volume's name in the group's `Volumes`. Absent for any other disk, which cannot be restored in place. */
     readonly Name?: string;
     readonly SizeGiB: number;
   }[];

@@ -5,7 +5,10 @@ import { adviceStepView, commandsAmongSteps } from './problem-views.js';
 
 const MAX_NAMED_FROZEN_GROUPS = 8;
 
-/** The steps that end a freeze of these groups, if it keeps members from termination. Without `id`, it is the fleet's. */
+/**
+ * Returns the advice for ending a freeze that keeps members of these groups from being terminated, or `undefined` if it keeps none.
+ * Without `id`, the freeze is that of the whole fleet.
+ */
 export const adviceForRiskyUnfreeze = (
   groups: readonly GroupSummaryView[],
   id?: string,

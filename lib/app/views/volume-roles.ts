@@ -25,18 +25,24 @@ const otherVolumeOfPet = (
   return highest !== undefined && restoreRankOf(highest) > restoreRankOf(volume) ? highest.id : undefined;
 };
 
-/** A restore has created the volume, and has not put it on record. */
+/** Whether a restore created this volume, but never made it the pet's volume in the group's record. */
 const isNeverRestored = (volume: VolumeDescription, recorded: readonly VolumeRecord[]): boolean =>
   isPendingVolume(volume) && !recorded.some(({ id }) => id === volume.id);
 
-/** A group's volumes without copies, those that a restore has replaced, and those that it has not put in service. */
+/**
+ * Returns the volumes that a group's pets use. It omits copies with the same tags, volumes that a restore has replaced, and those
+ * of unfinished restores.
+ */
 export const volumesInUseByPets = (
   all: readonly VolumeDescription[],
   recorded: readonly VolumeRecord[] = [],
 ): readonly VolumeDescription[] =>
   all.filter((it) => otherVolumeOfPet(it, all, recorded) === undefined && !isNeverRestored(it, recorded));
 
-/** A volume's role for its pet. A volume that a restore has created in vain counts as replaced if the pet has another. */
+/**
+ * Returns how a volume relates to its pet if it is not the one in use: being restored, unfinished, replaced or a copy. A volume
+ * from an abandoned restore counts as replaced if the pet has another.
+ */
 export const volumeRoleView = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],

@@ -1,4 +1,7 @@
-/** A group's reasons and waits quote the causes of its problems. Views for people give each cause once; the JSON keeps all. */
+/**
+ * Removes repeated causes from human-readable output, where a group's reasons and waits would quote its problems again. The JSON
+ * output keeps them all.
+ */
 
 import type { StatusLine } from '../../core/state/status-line.js';
 import { containsMessage, withoutLabel } from '../../core/text/repeats.js';
@@ -8,19 +11,22 @@ import { mergeAttentionItemsByCause } from './fold-attention.js';
 import { statusLinesOfView } from './state-views.js';
 import { waitsToShow } from './wait-views.js';
 
-/** Whether a cause is long enough to be replaced by a reference. A shorter one is easier to read again. */
+/** Whether a cause's text is long enough to be replaced by a reference to its problem. A shorter one is easier to read twice. */
 export const isCauseLongEnoughToReference = (cause: string): boolean => cause.length > 24;
 
 interface UnrepeatedDetails {
   readonly lines: readonly StatusLine[];
   readonly waits: readonly PostponedWorkView[];
-  /** Refers to the problem that gives this cause, if one does. */
+  /** Returns a reference such as `see "no capacity"` to the problem with this cause, if there is one. */
   readonly referenceTo: (cause: string) => string | undefined;
   /** Replaces the causes in a text by references. */
   readonly shorten: (text: string) => string;
 }
 
-/** The lines and waits that add to the group's problems. `listed` has the health reasons that the view shows beside the instances. */
+/**
+ * Returns the status lines and waits that add information to the group's problems, with repeated causes replaced by references.
+ * `listed` has the health reasons that the view already shows beside the instances.
+ */
 export const deduplicateStatusDetails = (
   group: GroupView,
   listed: ReadonlySet<string | undefined> = new Set(),
@@ -59,7 +65,7 @@ export const deduplicateStatusDetails = (
   );
   const linesFor = ({ Why }: PostponedWorkView) =>
     lines.filter(({ kind, text }) => kind === 'skipped' && containsMessage(text, Why));
-  // One wait stands for the lines of all its members.
+  // A wait that covers several status lines is shown instead of them.
   const adding = waitsToShow(Waits, Converged);
   const waits = Waits.filter((it) => adding.includes(it) || linesFor(it).length > 1);
   const covered = new Set(waits.filter(({ InReasons }) => InReasons).flatMap(linesFor));

@@ -5,8 +5,8 @@ import { utcOffsetFunctionForZone } from './zone-offset.js';
 export const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
 /**
- * The span over which an equal offset proves that the clocks did not change: no zone changes them and takes that back within a
- * week.
+ * If a time zone has the same UTC offset at both ends of this period, its clocks did not change in between. No zone changes them
+ * and back within a week.
  */
 const WEEK_MS = 7 * DAY_MS;
 
@@ -18,23 +18,26 @@ export interface WindowSpan {
 
 export const utcMidnightOf = (at: Instant): Instant => Math.floor(at / DAY_MS) * DAY_MS;
 
-/** The treatment of the times that a clock change skips or repeats. */
+/** How to treat the cron times that a daylight saving change skips or repeats. */
 interface ChangeRule {
-  /** A skipped time comes right after the gap. */
+  /** A time that the clock change skips still fires, right after the gap. */
   readonly keepsSkipped: boolean;
   readonly repeats: boolean;
 }
 
 /** The start times of a cron expression in a time zone. A day is given as the UTC midnight of its date. */
 export interface ParsedCronSchedule {
-  /** The minutes of the day, ascending, 0 to 1,439; the same on every day that `isOn`. */
+  /** The minutes of the day at which the expression fires, ascending, from 0 to 1,439. They are the same on every matching day. */
   readonly minutes: readonly number[];
   isOn(day: Instant): boolean;
   /** The zone's offset on and around a day, in milliseconds; `undefined` when the clocks change near it. */
   steadyOffset(day: Instant): number | undefined;
-  /** Neither the minute nor the hour has a `*` or a step. */
+  /** The cron expression has neither a `*` nor a step in its minute and hour fields. */
   readonly isFixedTime: boolean;
-  /** The times on a day that `isOn`, ascending, each with its minute by the wall clock. Handles days on which the clocks change. */
+  /**
+   * Returns the times at which the expression fires on a matching day, ascending, each with its wall-clock minute. It handles days
+   * on which the clocks change.
+   */
   timesOn(day: Instant, rule?: ChangeRule): readonly { readonly at: Instant; readonly wall: number }[];
 }
 
@@ -100,7 +103,7 @@ const isOn = (pattern: CronPattern, date: Date): boolean => {
   return pattern.starDOM || pattern.starDOW ? inMonth && inWeek : inMonth || inWeek;
 };
 
-/** The first minute with the offset of `to`, when `from` has another and it changes once between them. */
+/** Finds the first minute after the clock change between `from` and `to`. The UTC offset must change exactly once in that period. */
 const changeWithin = (offset: (at: Instant) => number, from: Instant, to: Instant): Instant => {
   const after = offset(to);
   let [low, high] = [from, to];

@@ -4,8 +4,8 @@ import { maintenanceWindowState } from './maintenance.js';
 import { utcOffsetFunctionForZone } from './zone-offset.js';
 
 /**
- * When voluntary disruption is allowed next, or until when it is, in the zone of that window and in UTC; `undefined` without
- * windows.
+ * Returns a plan line that says when the maintenance window next opens or closes, in the window's time zone and in UTC; `undefined`
+ * without windows.
  */
 export const explainMaintenanceWindow = (
   windows: readonly MaintenanceWindow[],

@@ -11,7 +11,7 @@ const YEAR_MS = 366 * 86_400_000;
  * Whether voluntary disruption is allowed at `now`, and when that changes next; `undefined` without windows (always allowed). It
  * is allowed while any window is open. A window stays open from each cron start until its `until`, or for its duration in real time, even across a clock
  * change. Overlapping or adjoining windows merge, so one that is longer than the gap between its starts is always open.
- * `changesAt` is absent if nothing changes within 366 days. See `cronStarts` for starts on days when the clocks change.
+ * `changesAt` is absent if nothing changes within 366 days. See `parseCronSchedule` for starts on days when the clocks change.
  */
 export const maintenanceWindowState = (
   windows: readonly MaintenanceWindow[],

@@ -8,7 +8,10 @@ import {
   type WindowSpan,
 } from './cron-starts.js';
 
-/** A start or an end of a window. Times that a clock change skips share an instant, so `wall` orders them. */
+/**
+ * The time at which a window opens or closes. Times that a clock change skips fall on the same instant, so the wall-clock minute
+ * (`wall`) orders them.
+ */
 interface WindowEdge {
   readonly at: Instant;
   readonly wall: number;
@@ -18,7 +21,10 @@ interface WindowEdge {
 interface WindowCrons {
   readonly starts: ParsedCronSchedule;
   readonly ends: ParsedCronSchedule;
-  /** The edges of an ordinary day, from its midnight, by whether it has starts (1) and ends (2). */
+  /**
+   * The opening and closing times of a day without a clock change, relative to its midnight. The index adds 1 if the day has
+   * openings, and 2 if it has closings.
+   */
   readonly ordinary: readonly (readonly WindowEdge[])[];
 }
 
@@ -44,7 +50,10 @@ const cronsOf = (cron: string, until: string, timeZone: string): WindowCrons => 
   return crons;
 };
 
-/** Sorts edges, and leaves out those that change nothing. A start at the time of an end begins a new window. */
+/**
+ * Sorts a window's opening and closing times, and drops those that do not change its state. An opening at the same time as a
+ * closing begins a new window.
+ */
 const changesAmong = (edges: readonly WindowEdge[]): readonly WindowEdge[] =>
   edges
     .toSorted((a, b) => a.at - b.at || a.wall - b.wall || Number(a.opens) - Number(b.opens))
@@ -71,7 +80,10 @@ const edgesOn = ({ starts, ends, ordinary }: WindowCrons, day: Instant): readonl
   ]);
 };
 
-/** Like `windowSpans`, for a window that is open from each start to the first match of `until` after it. */
+/**
+ * Yields the periods in which a window is open, for a window that opens at each match of `cron`, and closes at the next match of
+ * its `until` expression.
+ */
 export function* spansUntilCron(
   {
     cron,
@@ -82,7 +94,7 @@ export function* spansUntilCron(
   until: Instant,
 ): Generator<WindowSpan> {
   const crons = cronsOf(cron, ending, timeZone);
-  // The last edge before `from` says whether the window is open then.
+  // The search goes back to the last opening or closing before `from`, which shows whether the window is open then.
   let first = utcMidnightOf(from) - 2 * DAY_MS;
   while (first > from - LONGEST_GAP_MS && edgesOn(crons, first).length === 0) first -= DAY_MS;
   const last = utcMidnightOf(until) + DAY_MS;

@@ -9,7 +9,7 @@ const MINUTE_MS = 60_000;
 export const utcOffsetFunctionForZone = (timeZone: string): ((at: Instant) => number) => {
   const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
   return (at) => {
-    // "GMT+10:30"; "GMT" alone is no offset.
+    // The offset is formatted like "GMT+10:30", or as plain "GMT" if it is zero.
     const [, sign, hours, minutes] = /GMT([+-])(\d\d):(\d\d)/.exec(format.format(at)) ?? [];
     const offset = (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * MINUTE_MS;
     return sign === '-' ? -offset : offset;

@@ -19,8 +19,8 @@ export const callFailureKindOf = (error: Error): CallFailureKind => {
 };
 
 /**
- * Whether the error is an expected refusal that concerns one resource, and not a failure of the service. EC2's refusals are
- * reported as problems of their group.
+ * Whether the error is an expected refusal about one resource, and not a failure of the service. EC2's refusals count as expected,
+ * because they are reported as problems of the affected group.
  */
 export const isExpectedRefusal = (action: string, error: Error): boolean =>
   callFailureKindOf(error) === 'refused' &&

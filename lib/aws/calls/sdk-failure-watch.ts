@@ -32,7 +32,7 @@ interface SdkClient {
 }
 
 /**
- * The state of the invocation that each call belongs to. A call can outlive its invocation, and the local cloud runs many
+ * Tracks which Lambda invocation each SDK call belongs to. A call can outlive its invocation, and the local cloud runs many
  * invocations on the same clients.
  */
 const scopes = new AsyncLocalStorage<Scope>();

@@ -14,9 +14,9 @@ export interface WatchedSdkCall {
  * retry.
  */
 export const HANGING_CALL_THRESHOLD_MS = 2_000;
-/** After a timeout, a service's reads get only `HANGS_AFTER_MS` for this long. */
+/** How long after a timeout a service's reads keep the shortened timeout `HANGING_CALL_THRESHOLD_MS`. */
 const SUSPECT_MS = 120_000;
-/** The services whose timeouts are never shortened. No pass works without them, and a launch takes seconds. */
+/** The services whose timeouts are never shortened. A group cannot be reconciled without them, and a launch normally takes seconds. */
 const ALWAYS_AWAITED: ReadonlySet<string> = new Set(['EC2', 'DynamoDB']);
 /** The timeout of an asynchronous Lambda invocation. The client's own timeout is longer than a function runs. */
 const QUEUED_INVOKE_MS = 10_000;
@@ -30,8 +30,8 @@ export interface HangingServiceGuard {
 }
 
 /**
- * Keeps one invocation from waiting twice for a service that hangs. `suspects` holds, for each service, the time until which its
- * timeouts are shortened. That map outlives the invocation.
+ * Keeps one Lambda invocation from waiting twice for an AWS service that hangs. `suspects` maps each service to the time until
+ * which its timeouts are shortened, and is shared between invocations.
  */
 export const createHangingServiceGuard = (
   clock: TimerClock,
@@ -81,7 +81,10 @@ export const createHangingServiceGuard = (
 export const isReadOnlyAction = (action: string): boolean =>
   /:(?:Describe|Get|BatchGet|List|Query|Scan)/.test(action);
 
-/** Whether the call is a synchronous Lambda invocation. A slow function says nothing about Lambda, or about other functions. */
+/**
+ * Whether the call is a synchronous Lambda invocation. A timeout of such a call shows only that one function is slow, and not that
+ * Lambda hangs.
+ */
 const awaitsFunction = ({ service, input }: WatchedSdkCall): boolean =>
   service === 'Lambda' && (input.InvocationType ?? 'RequestResponse') === 'RequestResponse';
 

@@ -19,7 +19,8 @@ export const cloudWatchFunctionAlarms = (
     ))
       for (const { AlarmDescription = '', StateValue, StateUpdatedTimestamp } of page.MetricAlarms ?? []) {
         const name = FUNCTION_NAMES.find((it) => AlarmDescription.startsWith(functionAlarmText(stack, it)));
-        // The emulator moto ignores the request's `StateValue` beside a prefix.
+        // The state is checked again here, because the emulator moto ignores the filter `StateValue` in a request that also has a
+        // prefix.
         if (name !== undefined && StateValue === 'ALARM')
           raised.push({ name, since: StateUpdatedTimestamp?.getTime() });
       }

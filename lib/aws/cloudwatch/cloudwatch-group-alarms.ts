@@ -10,7 +10,7 @@ import type { GroupAlarms } from '../../ports/outbox.js';
 
 /** A CloudWatch alarm's longest name. */
 const MAX_ALARM_NAME_LENGTH = 255;
-/** The consecutive minutes of divergence that raise the alarm. A normal repair takes less. */
+/** For how many consecutive minutes a group must differ from its spec before its alarm fires. A normal repair takes less. */
 const DEFAULT_MINUTES = 10;
 
 /**

@@ -5,8 +5,8 @@ import { HEALTH_CHECK_LOG_KEY } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 
 /**
- * Stores the sweep's log of health checks. It is written each minute and billed by the KB, so it is compressed: a group with its
- * own command then takes about 40 bytes.
+ * Stores the log of health checks that the periodic sweep of all groups keeps. The item is written each minute and billed by the
+ * KB, so it is compressed: a group with its own health check command then takes about 40 bytes.
  */
 export function dynamoHealthCheckLogStore(table: DynamoTable): Pick<GroupStore, 'checkLog' | 'putCheckLog'> {
   return {
@@ -16,7 +16,7 @@ export function dynamoHealthCheckLogStore(table: DynamoTable): Pick<GroupStore, 
       try {
         return JSON.parse(inflateSync(Buffer.from(String(item.log), 'base64')).toString()) as SweepCheckLog;
       } catch {
-        // A damaged log is replaced like a missing one.
+        // A damaged log is read as empty, so that the next write replaces it.
         return { groups: [] };
       }
     },

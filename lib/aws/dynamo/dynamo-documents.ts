@@ -51,7 +51,7 @@ export function dynamoDocuments(table: DynamoTable): Documents {
       const stored = await table.get(key, what);
       const given: unknown = JSON.parse(JSON.stringify(document));
       if (stored && isDeepStrictEqual(parseJsonAttribute(stored.document), given)) return;
-      // The key is the hash of the content, so this restores a damaged item exactly.
+      // A damaged item is overwritten. Its key is the hash of its content, so the new write restores exactly what it had.
       if (stored && damagedItemErrorOf(stored, shape, parseJsonAttribute(stored.document)))
         return table.put(key, { document: JSON.stringify(document) });
       throw new ConflictError(`${what} is stored with other content`);

@@ -39,7 +39,8 @@ export function dynamoEvents(
         return true;
       } catch (error) {
         if (!isConditionFailure(error)) throw error;
-        // The item is ours if an earlier SDK attempt succeeded and its response was lost.
+        // The write has succeeded if the existing item has this call's write ID: an earlier SDK attempt then wrote it, and its
+        // response was lost.
         return (await table.get(key, `an event of group "${event.group}"`))?.write === write;
       }
     },

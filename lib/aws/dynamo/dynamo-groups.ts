@@ -22,14 +22,17 @@ type Expected = GroupWriteCondition & { readonly revision?: number };
 type Groups = Pick<GroupStore, 'read' | 'list' | 'create' | 'takeLease' | 'update' | 'command' | 'wake'>;
 
 /**
- * Reads and writes the `GROUP` item. Every write is one conditional update of named attributes, and carries a write ID. After a
- * failed condition the item is read back. If it has our ID, an earlier attempt succeeded, its response was lost, and the SDK's
- * retry conflicted with our own write.
+ * Reads and writes each group's `GROUP` item. Every write is one conditional update that carries a unique write ID, and the item is
+ * read back if the condition fails. If it has that ID, the write has succeeded: an earlier attempt's response was lost, and the
+ * SDK's retry conflicted with it.
  */
 export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups {
   const what = (id: GroupId) => `group "${id}"`;
 
-  /** @returns the item after the write, or the current item with `won: false`. */
+  /**
+   * Applies a conditional update to a group's item.
+   * @returns the item after the write, or the current item with `won: false` if another writer came first.
+   */
   const written = async (
     id: GroupId,
     idAttribute: string,

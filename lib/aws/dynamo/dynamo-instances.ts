@@ -26,8 +26,8 @@ type Instances = Pick<
 const AT_ONCE = 25;
 
 /**
- * Stores instance records as `INSTANCE#` items. An SDK retry is harmless: it succeeds again with the same fencing number, or finds
- * a higher one and writes nothing.
+ * Stores instance records as `INSTANCE#` items. Each write has a fencing number, by which a stale writer cannot overwrite a newer
+ * one. So an SDK retry is harmless: it writes the same data again, or finds a higher number and writes nothing.
  */
 export function dynamoInstances(table: DynamoTable): Instances {
   const what = (id: string) => `instance ${id}`;
@@ -49,7 +49,8 @@ export function dynamoInstances(table: DynamoTable): Instances {
       await table.update(key, { set, setOnce }, notNewerThan(fence, schemaVersion));
     } catch (error) {
       if (!isConditionFailure(error)) throw error;
-      // A record with a higher fencing number is kept. If the cause is a newer schema, this read throws.
+      // The failed condition is no error if a newer writer has stored the record. This read throws if the cause is a newer schema
+      // version instead.
       await table.get(key, what(record.id));
     }
   };
@@ -168,7 +169,10 @@ const mayLeave = (kind: NonNullable<InstanceRecord['leavingBy']>['kind']): Write
   };
 };
 
-/** The condition that the record is `proving`, and that its last health check still has the timestamp of `before`. */
+/**
+ * The DynamoDB condition that a rollout is still verifying the instance (`proving` is set), and that no health check was stored
+ * since `before`.
+ */
 const checkedAs = (before: RolloutHealthChecks | undefined, schemaVersion: number): WriteCondition => {
   const isProving: WriteCondition = {
     text: 'attribute_exists(#proving) AND #schemaVersion <= :schemaVersion',
@@ -184,7 +188,10 @@ const checkedAs = (before: RolloutHealthChecks | undefined, schemaVersion: numbe
   };
 };
 
-/** The condition that the record exists, and that its hook field still has the timestamp of `before`. */
+/**
+ * The DynamoDB condition that the instance's record exists, and that the state of this lifecycle hook has not changed since
+ * `before`.
+ */
 const hookedAs = (
   name: string,
   before: { readonly at?: Instant } | undefined,

@@ -13,7 +13,7 @@ export const GROUP_SORT_KEY = 'GROUP';
 export const INSTANCE_KEY_PREFIX = 'INSTANCE#';
 export const ROLLOUT_KEY_PREFIX = 'ROLLOUT#';
 export const EVENT_KEY_PREFIX = 'EVENT#';
-/** Sorts after every event and before everything else: `$` follows `#`. */
+/** A sort key that comes after every `EVENT#…` key and before all other keys, because `$` follows `#` in ASCII. */
 export const SORT_KEY_AFTER_EVENTS = 'EVENT$';
 
 export const groupKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: GROUP_SORT_KEY });
@@ -40,15 +40,15 @@ export const eventKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
   sk: `${EVENT_KEY_PREFIX}${key}`,
 });
-/** The key of a rate limit's item. Slots are counted in units of `everyMs`, so each rate needs its own item. */
+/** The key of a shared rate limit's DynamoDB item. The item counts time in intervals of `everyMs`, so each rate needs its own item. */
 export const rateLimitItemKey = ({ name, everyMs }: RateLimit): TableKey => ({
   pk: `LINE#${name}`,
   sk: `LINE#${everyMs}`,
 });
 export const FLEET_KEY: TableKey = { pk: 'FLEET', sk: 'FLEET' };
 /**
- * The key of the fleet's `seenAt` time. This item is written every minute, so it is separate from the one that users' commands
- * change.
+ * The key of the item with the fleet's `seenAt` time. That time is written every minute, so it is kept apart from the fleet's main
+ * item, which users' commands change.
  */
 export const FLEET_LAST_OBSERVED_KEY: TableKey = { pk: 'FLEET', sk: 'SEEN' };
 export const TRUSTED_SIGNERS_KEY: TableKey = { pk: 'FLEET', sk: 'TRUST' };

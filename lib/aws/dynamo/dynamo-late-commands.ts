@@ -5,7 +5,10 @@ import type { DynamoTable } from './dynamo-table.js';
 
 const LATE_COMMANDS_TTL_SECONDS = 3_600;
 
-/** Stores a group's late health check commands in its `LATE` item, which exists only after a health check was slow or lost. */
+/**
+ * Stores a group's health check commands that did not finish in time, in its `LATE` item. The item exists only after a check was
+ * slow or lost.
+ */
 export function dynamoSlowHealthCheckStore(
   table: DynamoTable,
 ): Pick<GroupStore, 'putLateCommands' | 'lateCommands'> {

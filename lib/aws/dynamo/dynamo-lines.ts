@@ -7,8 +7,8 @@ import type { AttributeUpdate, DynamoTable, WriteCondition } from './dynamo-tabl
 const names = { '#place': 'place' };
 
 /**
- * Reserves slots under shared rate limits. Each `LINE#` item holds the last slot that was reserved. A caller needs one write, or
- * two after an idle period.
+ * Implements rate limits that all functions share, by reserving time slots for calls. Each `LINE#` item holds the last reserved
+ * slot. A reservation takes one write, or two after an idle period.
  */
 export function dynamoRateLimits(table: DynamoTable): Pick<GroupStore, 'joinLine'> {
   return {

@@ -7,7 +7,7 @@ import { absentOrSupportedSchema } from './schema-version-condition.js';
 const PREFIX = 'open_';
 const WHAT = 'the open commits';
 
-/** Each open commit is an attribute of one item, so that the sweep reads them all with one call. */
+/** Stores the commits that have begun but not finished. Each is an attribute of one item, so that one call reads them all. */
 export function dynamoUnfinishedCommitStore(
   table: DynamoTable,
 ): Pick<GroupStore, 'openCommits' | 'putOpenCommit'> {

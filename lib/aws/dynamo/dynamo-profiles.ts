@@ -6,7 +6,7 @@ import { loadProfileItemKey } from './dynamo-keys.js';
 import type { DynamoTable } from './dynamo-table.js';
 import { absentOrSupportedSchema } from './schema-version-condition.js';
 
-/** A load profile expires after this time if no group tracks its source any more. */
+/** How long the stored history of a load metric is kept after the last group has stopped tracking that metric. */
 const LOAD_PROFILE_TTL_SECONDS = 30 * 86_400;
 
 /** Stores the history of the loads that a group forecasts, as JSON text in `PROFILE#` items. */
@@ -29,7 +29,7 @@ export function dynamoLoadProfiles(table: DynamoTable): Pick<GroupStore, 'putPro
       try {
         return JSON.parse(String(item?.document)) as StoredLoadProfile;
       } catch {
-        // A damaged profile is replaced like a missing one.
+        // A damaged load history is read as missing, so that the next write replaces it.
         return undefined;
       }
     },

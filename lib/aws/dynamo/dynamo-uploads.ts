@@ -9,8 +9,8 @@ import { absentOrSupportedSchema } from './schema-version-condition.js';
 const PARTITION = 'UPLOADS';
 
 /**
- * Returns the sort key's prefix for one file's uploads, or for all. An S3 key can be longer than a sort key may be, so it is
- * hashed. Proposals sort last.
+ * Returns the sort key's prefix for the uploads of one config file, or of all. The S3 key is hashed, because it can be longer than
+ * a sort key may be. Files that are only proposed sort after those to commit.
  */
 const prefixOf = (key: string | undefined): string =>
   key === undefined

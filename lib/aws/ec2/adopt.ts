@@ -11,11 +11,10 @@ import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js
 const AT_ONCE = 500;
 
 /**
- * Adds our stack tag to live instances. An instance that already shows the tag gets it again, because the read may
- * predate its removal; CreateTags overwrites the value (EC2 API Reference).
- *
- * The whole call is refused if an instance has another owner or has left its group. IAM refuses too, if an instance
- * gains an owner after the read. InfraKit's config hash `bootstrap` is replaced with the current hash.
+ * Takes ownership of live instances by adding the control plane's tag, and replaces InfraKit's config hash `bootstrap` with the
+ * current one. An instance that already shows the tag is tagged again, because the read may predate its removal; CreateTags
+ * overwrites the value (EC2 API Reference). The whole call is refused if an instance has another owner or has left its group, and
+ * IAM refuses it if an instance gains an owner after the read.
  */
 export async function adoptEc2Instances(
   client: EC2Client,
@@ -37,8 +36,8 @@ export async function adoptEc2Instances(
   await tag(client, bootstrap, [owner, { Key: CONFIG_HASH_TAG, Value: configHash }]);
   const ours = live.filter((instance) => instance.tags[STACK_TAG] === stack);
   await tag(client, ours, [owner]).catch((error: unknown) => {
-    // IAM refuses if an instance has lost its tags since the read, as a terminated one may. That must not block the
-    // adoption.
+    // A refusal to tag an already owned instance again is ignored. IAM refuses if the instance has lost its tags since the read, as
+    // a terminated one may.
     if (!(error instanceof RefusedError)) throw error;
   });
   return shown;

@@ -15,8 +15,8 @@ const canBoot = ({ bootModes, needsEna }: InstanceTypeFacts, { BootMode, EnaSupp
 };
 
 /**
- * Leaves out the types that cannot boot the image of their architecture. If none can, all stay: a scale or an unchanged commit keeps
- * its pinned image and must not fail, and any other commit gets a dry run.
+ * Returns the instance types that can boot the image of their architecture. If none can, it returns all: scaling or an unchanged
+ * commit keeps its stored image and must not fail, and any other commit finds the error in its dry run.
  */
 export async function bootableTypes(
   types: readonly InstanceTypeFacts[],

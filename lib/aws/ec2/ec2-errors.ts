@@ -42,7 +42,8 @@ export type Ec2ErrorKind =
  */
 const MEANINGS: ReadonlyMap<string, Ec2ErrorKind> = new Map([
   ['InsufficientInstanceCapacity', 'no-room'],
-  // These two are under "Server error codes". An unlisted server error proves nothing, and counts as unanswered.
+  // These two codes are listed under "Server error codes". They need entries, because any other server error is treated as a call
+  // with an unknown outcome.
   ['InsufficientAddressCapacity', 'no-room'],
   ['InsufficientVolumeCapacity', 'no-room'],
   ['InsufficientCapacity', 'no-room'],
@@ -104,8 +105,8 @@ export function translateEc2Error(error: unknown): unknown {
 }
 
 /**
- * Translates the error of a launch. An error that did not come from EC2 is returned unchanged, because it proves
- * nothing.
+ * Translates an error of RunInstances to Holdfast's errors. An error that did not come from EC2 is returned unchanged, because it
+ * does not show whether instances were launched.
  */
 export function translateLaunchError(error: unknown): unknown {
   const words = ec2ErrorText(error);

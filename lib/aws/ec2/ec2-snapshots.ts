@@ -41,7 +41,8 @@ export const ec2Snapshots = ({
       [SNAPSHOT_SET_TAG]: name,
       [SNAPSHOT_GROUP_TAG]: `${stack}/${group}`,
       [SNAPSHOT_PET_TAG]: slot,
-      // Only the copied tags distinguish a volume of `Volumes` from a disk that was created with its instance.
+      // The tag that marks snapshots of an instance under an hour old is left out if its volumes' tags are not copied, because only
+      // those tags tell a persistent volume from a disk that was created with the instance.
       ...(isYoung && (copiesTags || !hasVolumes) && { [NEW_INSTANCE_SNAPSHOT_TAG]: 'true' }),
     };
     const command = new CreateSnapshotsCommand({
@@ -97,7 +98,8 @@ export const ec2Snapshots = ({
     ofGroup: async (group) => {
       const own = await tagged({ [SNAPSHOT_GROUP_TAG]: [`${stack}/${group}`] });
       const copied = await tagged({ [STACK_TAG]: [stack], [GROUP_TAG]: [group] });
-      // An adopted disk can still have the tags of its earlier group.
+      // A snapshot that was found by its copied tags counts only if it names no group itself, because an adopted disk can still
+      // have the tags of its earlier group.
       return [...own, ...copied.filter(({ tags }) => tags[SNAPSHOT_GROUP_TAG] === undefined)];
     },
     ofSets: async (group, which) => {

@@ -8,7 +8,10 @@ import type { LaunchResource, MissingResource } from '../../ports/instance-provi
 
 type Page = { readonly ids: readonly (string | undefined)[]; readonly next?: string };
 
-/** Each lookup uses a filter, because a request by ID fails on the first unknown one. `code` is the error that a launch would get. */
+/**
+ * How to look up each kind of resource that a launch needs. Each lookup uses a filter, because a request by ID fails on the first
+ * unknown ID. `code` is the error that a launch gets if the resource is missing.
+ */
 const LOOKUPS: Readonly<
   Record<
     LaunchResource,

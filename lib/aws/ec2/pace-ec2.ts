@@ -26,9 +26,15 @@ const bucketOf = (operation: string): Bucket => {
   return /^(?:Describe|Get)/.test(operation) ? BUCKETS.reading : BUCKETS.changing;
 };
 
-/** The longest that a call waits for its slot under the rate limit. A pass leaves time for that. */
+/**
+ * The longest that an EC2 call waits for its turn under the shared rate limit. A group's reconciliation reserves time for that
+ * wait.
+ */
 const PATIENCE_MS = 5_000;
-/** The longest that a group waits for its share of the instance launch rate. It waits between passes, so this can be long. */
+/**
+ * The longest that a group waits for its share of the instance launch rate. It can be long, because the group waits between
+ * reconciliations and not inside a function.
+ */
 const INSTANCE_PATIENCE_MS = 7 * 86_400_000;
 
 interface Paced {
@@ -72,7 +78,8 @@ const instanceLine = ({
 export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => ({
   reserve: (instances) => store.joinLine(instanceLine(perSecond), clock.now(), instances),
   turn: () => store.joinLine(callLine('RunInstances', perSecond), clock.now()),
-  // A slot in this queue permits no call, so groups that return late, and together, cannot exceed the rate.
+  // This queue only spaces out the times at which waiting groups try again. Each must still reserve its RunInstances call, so
+  // groups that return late and together cannot exceed the rate.
   queue: () =>
     store.joinLine(
       {
@@ -87,7 +94,10 @@ export const launchPacer = ({ store, clock, perSecond }: Paced): LaunchPacer => 
 
 const turns = new WeakMap<object, Instant>();
 
-/** Marks a command's input as already having its slot from the `LaunchPacer`. */
+/**
+ * Marks an SDK command's input so that the rate limiter lets it through, because the `LaunchPacer` has already reserved a time for
+ * this call.
+ */
 export const markCallAsAlreadyRateLimited = <Input extends object>(
   input: Input,
   turn: Instant | undefined,

@@ -7,10 +7,9 @@ import type { InstanceProvider } from '../../ports/instance-provider.js';
 import { ec2ErrorKindOf, ec2ErrorText, translateEc2Error } from './ec2-errors.js';
 
 /**
- * Removes only our stack tag. With a value, EC2 removes the tag only if it has that value; without `Tags` it would
- * remove all tags (EC2 API Reference, DeleteTags). An instance that shows no owner is included, because the read may
- * predate its adoption. The reference does not say that removing an absent tag succeeds, so the port's contract tests
- * it.
+ * Gives up ownership of instances by removing the control plane's tag, and only if it has this control plane's value; without
+ * `Tags`, DeleteTags would remove all tags (EC2 API Reference). An instance that shows no owner is included, because the read may
+ * predate its adoption. The reference does not say that removing an absent tag succeeds, so a contract test checks that.
  */
 export const releaseEc2Instances = async (
   client: EC2Client,

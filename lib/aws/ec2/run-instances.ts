@@ -14,8 +14,8 @@ import { markCallAsAlreadyRateLimited } from './pace-ec2.js';
 import { PER_ATTEMPT_MIDDLEWARE, trackUnansweredAttempts } from './track-unanswered-tries.js';
 
 /**
- * Calls RunInstances with the order's token, for 1 to `count` instances. The SDK retries an unanswered attempt. A
- * refusal of the retry proves nothing about the first attempt, which may still be in flight.
+ * Calls RunInstances with the launch's client token, for 1 to `count` instances. The SDK retries an attempt that got no response.
+ * If EC2 refuses that retry, the first attempt may still launch instances.
  */
 export async function runInstances(
   client: EC2Client,

@@ -20,8 +20,8 @@ const done = (ids: readonly InstanceId[]): readonly StartOrStopOutcome[] =>
   ids.map((id) => ({ id, kind: 'done' }));
 
 /**
- * Starts instances and removes their warm tag. Both calls are repeated after a lost response. The API Reference does
- * not say that starting a running instance succeeds, so the port's contract tests it.
+ * Starts instances from the warm pool, and removes the tag that marks them as warm. Both calls are repeated after a lost response.
+ * The API Reference does not say that starting a running instance succeeds, so a contract test checks that.
  */
 export const startWarmEc2Instances = (
   client: EC2Client,
@@ -38,7 +38,7 @@ export const startWarmEc2Instances = (
     outcomeOf,
   );
 
-/** Stops instances. The port's contract tests that this succeeds for a stopped instance. */
+/** Stops instances. It also succeeds for an instance that is already stopped, which a contract test checks. */
 export const stopInstances = (
   client: EC2Client,
   ids: readonly InstanceId[],

@@ -7,7 +7,10 @@ export const PER_ATTEMPT_MIDDLEWARE = {
   name: 'noteUnansweredTries',
 } as const;
 
-/** Tracks the attempts of one command. After an unanswered attempt, the refusal of a later one proves nothing. */
+/**
+ * Tracks whether any attempt of one SDK command got no response. That attempt may have taken effect, even if EC2 refuses a later
+ * one.
+ */
 export const trackUnansweredAttempts = () => {
   let isInDoubt = false;
   return {

@@ -36,7 +36,7 @@ export const groupApiClient = (): LambdaClient =>
 export const groupApiCaller = (options: {
   readonly client: LambdaClient;
   readonly functionName: string;
-  /** The alias that a team's caller uses instead of `commit`. */
+  /** The Lambda alias to invoke instead of `commit`, for a caller that may commit only as a team. */
   readonly commitAlias?: string | undefined;
 }): GroupApiCaller => ({
   call: async (alias, method, params) => {

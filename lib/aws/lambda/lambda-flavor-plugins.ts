@@ -31,7 +31,10 @@ const MAX_FLAVOR_RESPONSE_BYTES = 500_000;
 /** Instances per request, which keeps it far below Lambda's 6 MB. */
 const MAX_INSTANCES_PER_REQUEST = 1_000;
 
-/** The number of concurrent calls to a plugin without `HealthyMany`. */
+/**
+ * The number of concurrent health checks for a plugin that lacks the batch method `HealthyMany`, and so is called once for each
+ * instance.
+ */
 const AT_ONCE = 10;
 
 export interface FlavorPluginOptions {

@@ -34,7 +34,8 @@ export function translateAsg(read: AsgFacts, now: Instant): TranslatedAsgConfig 
   const hooks = translateLifecycleHooks(controllers.userHooks);
   const warm = translateWarmPool(facts, settings.keys.Spot !== undefined);
   const { Min, Max, Schedules } = scheduled.keys;
-  // A commit refuses CPU or requests as the only load of a group whose minimum is 0.
+  // The scaling policies are left out if the group is turned off and scales only on CPU or requests, because a commit refuses those
+  // with a minimum of 0.
   const load = Max === 0 && policies.needsInstance ? {} : policies.keys;
   const isFixed = Min === Max && Object.keys(load).length === 0 && Schedules === undefined;
   const { Updating, Repair, ...others } = settings.keys;

@@ -26,7 +26,7 @@ export interface AsgFacts {
   readonly policies: readonly ScalingPolicy[];
   readonly schedules: readonly ScheduledUpdateGroupAction[];
   readonly hooks: readonly LifecycleHook[];
-  /** Absent when they could not be read. */
+  /** The group's notification configurations. Absent if they could not be read. */
   readonly notifications?: readonly NotificationConfiguration[] | undefined;
   /** The version of the launch template that the group uses now. */
   readonly template?: ResponseLaunchTemplateData | undefined;
@@ -42,7 +42,7 @@ export interface AsgFacts {
   readonly securityGroups?: ReadonlyMap<string, string> | undefined;
   /** The metadata options that EC2 applies where template or configuration name none; absent when unknown. */
   readonly metadata?: InstanceMetadataOptionsRequest | undefined;
-  /** The end of AWS's host names in the group's partition, such as `amazonaws.com.cn`. */
+  /** The DNS suffix of AWS's endpoints in the group's partition, such as `amazonaws.com.cn`. */
   readonly dnsSuffix: string;
 }
 

@@ -14,13 +14,13 @@ import type { ResponseLaunchTemplateData } from '@aws-sdk/client-ec2';
  * is missing here, and the test checks each entry against the translation.
  */
 
-/** How the import treats a field and everything below it. */
+/** How `import asg` treats a field of AWS's API models, and all fields nested in it. */
 export type FieldTreatment =
-  /** The document includes it. The opening comment reports values that cannot be carried over. */
+  /** The field is copied to the config document. The document's opening comment reports values that cannot be copied. */
   | { readonly fate: 'carried' }
   /**
-   * The document's opening comment reports it: with `why` unless its value is `usual`, or else through the code that
-   * translates related fields.
+   * The field is only reported, in the document's opening comment. If `why` is set, it is printed unless the value matches `usual`;
+   * otherwise the code that translates related fields reports it.
    */
   | { readonly fate: 'named'; readonly why?: string; readonly usual?: RegExp }
   | { readonly fate: 'no effect'; readonly why: string };
@@ -59,7 +59,7 @@ const GROUP: FieldsOf<AutoScalingGroup> = {
   ...carried('MinSize', 'MaxSize', 'DesiredCapacity', 'DesiredCapacityType', 'DefaultCooldown'),
   ...carried('DefaultInstanceWarmup', 'VPCZoneIdentifier', 'PlacementGroup', 'TargetGroupARNs'),
   ...carried('HealthCheckGracePeriod', 'MaxInstanceLifetime', 'CapacityRebalance', 'DeletionProtection'),
-  // The name shows which metrics are the group's own; the ARN gives the region and account of a queue.
+  // The import needs the name to recognize the group's own metrics, and the ARN for the region and account of a queue.
   ...carried('AutoScalingGroupName', 'AutoScalingGroupARN'),
   LaunchConfigurationName: noEffect('the configuration is written out'),
   LaunchTemplate: TEMPLATE_NAME,
@@ -147,7 +147,10 @@ const GROUP: FieldsOf<AutoScalingGroup> = {
   ...{ PredictedCapacity: STATE, CreatedTime: STATE, Status: STATE, WarmPoolSize: STATE, Context: RESERVED },
 };
 
-/** The treatment of the fields of a launch template that is written out. A template that is referred to carries all its fields over. */
+/**
+ * How each field of a launch template is treated when the template is copied into the document. If the document only refers to the
+ * template, all its fields stay in effect.
+ */
 const TEMPLATE: FieldsOf<ResponseLaunchTemplateData> = {
   ...carried('ImageId', 'InstanceType', 'KernelId', 'RamDiskId', 'KeyName', 'EbsOptimized', 'UserData'),
   ...carried('SecurityGroupIds', 'InstanceInitiatedShutdownBehavior'),

@@ -7,8 +7,8 @@ import {
 } from './leftover.js';
 
 /**
- * Translates lifecycle hooks. A group has one for launch and one for termination, and their handlers must call Holdfast
- * instead of Auto Scaling.
+ * Translates an Auto Scaling group's lifecycle hooks. A Holdfast group has at most one launch hook and one termination hook, and
+ * their handlers must call Holdfast instead of Auto Scaling.
  */
 export function translateLifecycleHooks(hooks: readonly LifecycleHook[]): TranslatedAsgSettings {
   const of = (transition: string) =>

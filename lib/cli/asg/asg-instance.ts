@@ -13,7 +13,10 @@ import {
 /** The most subnets and target groups that a config document accepts. */
 const MAX_LIST_LENGTHS = { subnets: 16, targetGroups: 5 };
 
-/** The properties of `aws/ec2-instance`: the source of instances, and where they run. */
+/**
+ * Translates an Auto Scaling group into the properties of the plugin `aws/ec2-instance`, such as the launch settings, subnets and
+ * target groups.
+ */
 export function translateInstanceSettings(facts: AsgFacts): TranslatedAsgSettings {
   const { group, defaultSubnets } = facts;
   const subnets = asgSubnetsOf(group).length > 0 ? asgSubnetsOf(group) : defaultSubnets;

@@ -13,9 +13,9 @@ import {
 import { translateSecurityGroups } from './security-groups.js';
 
 /**
- * Translates the launch template or configuration into `RunInstancesInput`, and `UserDataBase64` where it is needed. `types`: the
- * document's keys for types and images, which take precedence. A launch template is referred to, unless RunInstances cannot use it;
- * then it is written out, like a launch configuration.
+ * Translates the launch template or configuration into `RunInstancesInput`, and `UserDataBase64` where needed. The instance types
+ * and images in `types` take precedence. The document refers to a launch template if RunInstances can use it; otherwise the
+ * template's settings are copied, as a launch configuration's are.
  */
 export function translateLaunchSource(
   facts: AsgFacts,
@@ -186,7 +186,7 @@ const fromConfiguration = (configuration: LaunchConfiguration, ids: readonly str
       IamInstanceProfile: IamInstanceProfile && {
         [IamInstanceProfile.startsWith('arn:') ? 'Arn' : 'Name']: IamInstanceProfile,
       },
-      // EC2 takes a text where Auto Scaling has a boolean.
+      // `NoDevice` is a string in EC2, but a boolean in Auto Scaling.
       BlockDeviceMappings: BlockDeviceMappings.map(({ NoDevice, ...device }) =>
         NoDevice ? { ...device, NoDevice: '' } : device,
       ),
@@ -199,8 +199,8 @@ const fromConfiguration = (configuration: LaunchConfiguration, ids: readonly str
 };
 
 /**
- * Copies the template's primary network interface into the request. EC2 refuses a subnet beside the interfaces of a template, but
- * not in those of the request.
+ * Copies the template's primary network interface into the RunInstances request. EC2 refuses a request that names a subnet while
+ * its template has interfaces, but accepts a subnet inside the request's own interface.
  */
 const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
   if (all.length === 0) return { keys: {}, left: [] };
@@ -244,8 +244,8 @@ const interfacesOf = ({ NetworkInterfaces: all = [] }: Template): Source => {
 };
 
 /**
- * Returns the request's `Placement`, in which the group's placement group overrides the template's. Without a placement group, a
- * template that is referred to needs no `Placement` in the request.
+ * Returns `Placement` for the RunInstances request; the Auto Scaling group's placement group overrides the template's. It is
+ * omitted if there is no placement group and the request refers to the template.
  */
 const placementOf = ({ group, template, configuration }: AsgFacts, isReferredTo: boolean): Source['keys'] => {
   if (isReferredTo && !group.PlacementGroup) return {};

@@ -14,13 +14,16 @@ import {
 const MAX_SCALING_ITEMS = { Track: 5, Rules: 20 };
 
 export interface TranslatedScalingPolicies extends TranslatedAsgSettings {
-  /** Whether the size follows a load or an alarm. */
+  /** Whether the group's size is driven by a tracked metric or an alarm. */
   readonly followsLoad: boolean;
   /** Whether only CPU and requests can raise the size, which both need a running instance. */
   readonly needsInstance: boolean;
 }
 
-/** A candidate for `Track` or `Rules`. A document has one item for each source. */
+/**
+ * An item for `Scaling.Track` or `Scaling.Rules`, translated from one scaling policy. A document keeps only one item for each
+ * metric or alarm.
+ */
 interface Candidate {
   readonly policy: ScalingPolicy;
   readonly item: JsonObject;
@@ -99,7 +102,7 @@ const translate = (policy: ScalingPolicy, facts: AsgFacts): Translated => {
   return { Track: item === undefined ? [] : [{ policy, item, source, rank }], remarks };
 };
 
-/** Keeps the highest rank of each source, and no more items than a document takes. */
+/** Keeps the highest-ranked candidate for each metric or alarm, up to the number of items that a document allows. */
 const chosen = (key: keyof typeof MAX_SCALING_ITEMS, candidates: readonly Candidate[]) => {
   const best = new Map<string, Candidate>();
   for (const candidate of candidates)

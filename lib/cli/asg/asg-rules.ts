@@ -3,7 +3,7 @@ import type { JsonObject } from '../../core/base/json.js';
 import type { AsgFacts } from './asg-facts.js';
 import { applicableRemarks, toDocumentDuration } from './leftover.js';
 
-/** The largest change that a rule takes. */
+/** The largest size change that an item of `Scaling.Rules` allows. */
 const MAX_RULE_CHANGE = 9_999;
 /** The shortest cooldown of a rule, because alarms are read once a minute. */
 const MIN_COOLDOWN_SECONDS = 60;

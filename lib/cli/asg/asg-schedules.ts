@@ -43,9 +43,10 @@ interface Stretch {
 }
 
 /**
- * The size, limits and schedules of a group. A scheduled action sets sizes at an instant, and they hold until the next one; a window has
- * limits while it is open. So the sizes that hold longest in a week become the group's, and each other stretch a window. Where windows
- * could keep the group too small, there are none, and the largest sizes hold.
+ * Translates scheduled actions into a group's size, limits and schedules. An action sets sizes that hold until the next action,
+ * whereas a Holdfast schedule is a time window with its own limits; so the sizes that hold longest in a week become the group's
+ * own, and each other period becomes a window. If windows could keep the group too small, none are written, and the largest sizes
+ * always apply.
  */
 export function translateScheduledActions(
   { group, schedules }: AsgFacts,
@@ -120,14 +121,14 @@ const whyNoWindows = (
     : undefined;
 };
 
-/** The sizes over a typical week. */
+/** Splits a typical week into periods in which the scheduled actions leave the sizes unchanged. */
 const stretchesOf = (
   firings: readonly ScheduledActionRun[],
   today: AsgSizes,
   followsLoad: boolean,
 ): readonly Stretch[] => {
-  // An action keeps the sizes that it does not set, so two weeks are simulated first to settle them. The fourth week
-  // ends the last stretch.
+  // Four weeks are simulated. The first two establish the sizes that an action leaves unchanged, the third is the result, and the
+  // fourth gives the end of its last period.
   const weeks = [-2, -1, 0, 1].flatMap((week) =>
     firings.map(({ at, action }) => ({ at: at + week * WEEK_MS, action })),
   );
@@ -217,14 +218,14 @@ const asWindows = (
     size,
     keys: { Min: base.min, Max: base.max, ...(Schedules.length > 0 && { Schedules }) },
     left: raisedNote(original.some(({ sizes }) => awake(sizes, load) !== sizes)),
-    // Clocks change between midnight and 04:00.
+    // Whether a window touches the hours between midnight and 04:00, in which daylight saving time changes the clocks.
     spansNight: [...windows.values()].some(({ at, length }) => at < 240 * MINUTE_MS || at + length >= DAY_MS),
   };
 };
 
 /**
- * The sizes that hold longest; of two that hold equally long, the smaller. A shutdown always becomes a window, so that the group
- * never has `Max: 0` as its own limit.
+ * Returns the sizes that apply for the longest time in a week, the smaller ones in a tie. Sizes with a maximum of 0 are never
+ * chosen, so that a scheduled shutdown becomes a window and not the group's own `Max: 0`.
  */
 const longest = (stretches: readonly Stretch[]): AsgSizes | undefined => {
   const times = new Map<string, { sizes: AsgSizes; time: number }>();
@@ -239,7 +240,10 @@ const longest = (stretches: readonly Stretch[]): AsgSizes | undefined => {
 
 type Limits = Pick<Window, 'Min' | 'Max'>;
 
-/** The limits of a window in which the group has these sizes. Without a load the declared size holds, within the limits. */
+/**
+ * Returns the `Min` and `Max` of a schedule window that gives the group these sizes. A group that tracks no metric keeps its
+ * declared size, so the limits are moved to force the desired one.
+ */
 const limitsOf = (
   sizes: AsgSizes,
   base: AsgSizes,
@@ -249,7 +253,8 @@ const limitsOf = (
   const { desired } = sizes;
   const Min = !followsLoad && desired > size ? desired : sizes.min;
   const Max = !followsLoad && desired < size ? desired : sizes.max;
-  // A commit refuses every `Min: 0` of such a group; `Max: 0` lowers the minimum by itself.
+  // `Min: 0` is left out for a group that scales only on CPU or requests, because a commit would refuse it. `Max: 0` already lowers
+  // the minimum.
   const isImplied = needsInstance && Max === 0;
   return { ...(Min !== base.min && !isImplied && { Min }), ...(Max !== base.max && { Max }) };
 };

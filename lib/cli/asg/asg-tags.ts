@@ -5,8 +5,9 @@ import type { AsgFacts } from './asg-facts.js';
 import { applicableOmittedSettings, noteItemsOverListLimit, type TranslatedAsgSettings } from './leftover.js';
 
 /**
- * The tags of instances. The template's are repeated, because Holdfast's request has tag specifications of its own. The group's take
- * precedence (Auto Scaling User Guide, "Tag Auto Scaling groups and instances").
+ * Translates the instance tags of an Auto Scaling group and its launch template. The template's tags are copied, because Holdfast's
+ * launch request has its own tag specifications. The group's tags take precedence (Auto Scaling User Guide, "Tag Auto Scaling
+ * groups and instances").
  */
 export function translateAsgTags({ group, template }: AsgFacts): TranslatedAsgSettings {
   const specified = (template?.TagSpecifications ?? []).flatMap(({ ResourceType, Tags = [] }) =>
@@ -21,7 +22,7 @@ export function translateAsgTags({ group, template }: AsgFacts): TranslatedAsgSe
   );
   const reserved = [...all.keys()].filter(isReserved);
   const usable = [...all].filter(([key]) => !isReserved(key));
-  // A warm instance has one more tag of Holdfast's.
+  // A group with a warm pool may have one tag fewer, because Holdfast adds a tag to warm instances.
   const most = MAX_USER_TAGS - (group.WarmPoolConfiguration === undefined ? 0 : 1);
   const ofOthers = specified.filter(
     ({ ResourceType = '', Key, Value }) =>
@@ -53,7 +54,7 @@ export function translateAsgTags({ group, template }: AsgFacts): TranslatedAsgSe
   };
 }
 
-/** Resources that a launch gives the tags of their instance. */
+/** The resource types that Holdfast's launch tags with the same tags as the instance. */
 const TAGGED_ALIKE = ['volume', 'network-interface'];
 
 const isOfAws = (key: string): boolean => key.startsWith('aws:');

@@ -11,10 +11,10 @@ import type { AsgFacts } from './asg-facts.js';
 import { asgTargetGroupsOf } from './asg-traffic.js';
 import { applicableRemarks, withoutUndefinedKeys } from './leftover.js';
 
-/** A load as `Scaling.Track` names it, without its target. */
+/** The part of a `Scaling.Track` item that names the metric, without the target value. */
 interface Load {
   readonly source: JsonObject;
-  /** The key of the target. */
+  /** The key of the `Scaling.Track` item that holds the target value. */
   readonly key: 'CPU' | 'PerInstance' | 'RequestsPerMinute';
   readonly remarks?: readonly string[];
 }
@@ -22,7 +22,7 @@ interface Load {
 /** An item of `Scaling.Track` with its differences from the policy, or only the reason why there is no item. */
 export interface TranslatedTrackingPolicy {
   readonly item?: JsonObject;
-  /** A key for the load, which is equal for two policies that track the same load. */
+  /** An identifier of the tracked metric. Two policies that track the same metric have the same one. */
   readonly load?: string;
   readonly remarks: readonly string[];
 }

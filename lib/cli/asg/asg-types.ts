@@ -35,13 +35,14 @@ export function translateInstanceTypes(facts: AsgFacts): TranslatedInstanceTypes
       ? [template.InstanceRequirements]
       : own;
   const setting = own.length > 0 ? 'Overrides.InstanceRequirements' : 'InstanceRequirements';
-  // Sizes in vCPUs or memory were divided by the weights of the types that run, and would not hold for smaller types.
+  // Whether the capacity counts vCPUs or memory. The import then converts it to instances by the types that run now, so only those
+  // types are kept: smaller ones would give too little capacity.
   const isWeighted = all.length > 0 && (group.DesiredCapacityType ?? 'units') !== 'units';
   const running = isWeighted ? (group.Instances ?? []).flatMap(({ InstanceType }) => InstanceType ?? []) : [];
   const names = [...new Set([...listed, ...running])];
   const requirements = names.length > 0 ? undefined : requirementsOf(all);
   const images = imagesOf(facts, names.length > 0 || requirements !== undefined);
-  // A commit cannot resolve an alias inside a launch template.
+  // The architecture is read from the name of the image alias, because a commit cannot resolve an alias inside a launch template.
   const only = images.keys.ImageIds === undefined ? inName(images.image ?? template?.ImageId) : undefined;
   return {
     keys: withoutUndefinedKeys({
@@ -150,7 +151,7 @@ const imagesOf = (facts: AsgFacts, hasTypes: boolean): TranslatedInstanceTypes =
   };
 };
 
-/** Names the settings in which the launch templates of overrides differ from the group's, beside image and type. */
+/** Lists the settings, other than image and instance type, in which an override's launch template differs from the group's. */
 const otherTemplates = (facts: AsgFacts): readonly OmittedSetting[] => {
   const settingsOf = (template: object = {}) => {
     const { ImageId, InstanceType, InstanceRequirements, ...settings } = withoutEmptyValues(template);

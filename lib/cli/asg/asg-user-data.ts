@@ -3,7 +3,10 @@ import { runnableScriptText } from '../../core/spec/boot-text.js';
 import { unpackedUserData } from '../../core/spec/user-data.js';
 import { escapeForTerminal } from '../render/terminal-text.js';
 
-/** User data as a key of `RunInstancesInput` or beside it, so that instances get the same bytes. */
+/**
+ * Translates base64 user data into `RunInstancesInput.UserData` as text, or into `UserDataBase64` if text would not give instances
+ * the same bytes.
+ */
 export function translateUserData(encoded = ''): {
   readonly input?: JsonObject;
   readonly beside?: JsonObject;
@@ -17,7 +20,7 @@ export function translateUserData(encoded = ''): {
 }
 
 const survivesAsText = (text: string): boolean =>
-  // A launch removes a byte order mark and Windows' line ends from text.
+  // Text is not used if it has a byte order mark or Windows line ends, which Holdfast would remove at launch.
   runnableScriptText(text) === text &&
   escapeForTerminal(text) === text &&
   // A commit refuses text that looks like base64.

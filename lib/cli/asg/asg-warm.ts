@@ -26,7 +26,7 @@ export function translateWarmPool(
   const wanted = Math.max(MinSize, most - DesiredCapacity, 0);
   const Size = Math.min(MAX_IMPORTED_WARM_SIZE, wanted);
   return {
-    // The boot script comes from the launch template, so it cannot signal that it has finished.
+    // `Ready` is a fixed time, because the launch template's boot script cannot signal to Holdfast that it has finished.
     keys: { Warm: { Size, Ready: '10m' } },
     left: applicableOmittedSettings(
       [

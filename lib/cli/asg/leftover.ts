@@ -1,6 +1,6 @@
 import type { Json, JsonObject } from '../../core/base/json.js';
 
-/** A setting of an Auto Scaling group that the document does not carry over, or not as it was. */
+/** A setting of an Auto Scaling group that the imported config document omits or changes. */
 export interface OmittedSetting {
   /** AWS's name for the setting. */
   readonly setting: string;
@@ -8,7 +8,7 @@ export interface OmittedSetting {
   readonly why: string;
 }
 
-/** Some keys of an imported document, and the settings that they leave out. */
+/** Keys for the imported config document, with the related Auto Scaling settings that could not be translated. */
 export interface TranslatedAsgSettings {
   readonly keys: JsonObject;
   readonly left: readonly OmittedSetting[];

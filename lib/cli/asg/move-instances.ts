@@ -20,7 +20,10 @@ import {
   waitUntilTrue,
 } from './waiting.js';
 
-/** The duration of the freeze during an adoption. It expires by itself if the command is interrupted. */
+/**
+ * How long the Holdfast group is frozen (makes no changes) while it adopts a batch. The freeze expires by itself if the command is
+ * interrupted.
+ */
 const FROZEN_FOR = '15m';
 const FREEZE_REASON = 'instances are being moved here';
 
@@ -51,7 +54,7 @@ export async function moveInstances(
     (await ask(() => findAsg(account, name))).Instances ?? [];
   const served = () =>
     waitForGroups(context, target, { ids: [spec.ID], wanted: 'converged', timeout: MAX_MOVE_WAIT_MS });
-  // A read that lags behind the tags shows a batch twice.
+  // The moved instances are a set, because an eventually consistent read of the tags can return a batch twice.
   const moved = new Set<string>();
   await prepareGroup(context, move);
   await thaw(context, move);
@@ -59,7 +62,8 @@ export async function moveInstances(
   for (;;) {
     const tagged = await ask(() => readTaggedInstances(account, spec.ID));
     const begun = tagged.flatMap(({ id, isOwned }) => (isOwned ? [] : [id]));
-    // The group cannot converge while a started batch is unfinished.
+    // Waits for the group to converge only if no batch is half moved, because the group cannot converge until that batch is
+    // adopted.
     if (begun.length === 0) await served();
     const instances = await membersOf();
     const batch = nextBatchToMove(instances, begun, most);
@@ -147,8 +151,8 @@ const thaw = async ({ world }: CommandContext, { target, spec }: MoveFromAsgOpti
 };
 
 /**
- * Freezes the group during the adoption. While its reads lag behind the tags, it would otherwise launch instances in
- * place of the arriving ones.
+ * Makes the Holdfast group adopt a batch of detached instances. The group is frozen meanwhile: until its reads show the new tags,
+ * it would otherwise launch instances in their place.
  */
 const adopt = async (
   context: CommandContext,
@@ -164,7 +168,7 @@ const adopt = async (
   await waitUntilTrue(context, `${batch.join(', ')}: joining ${spec.ID}`, async () => {
     const members = instanceIdsCountingTowardSize(await describeGroupIfExists(target, spec.ID));
     const absent = batch.filter((id) => !members.includes(id));
-    // The group replaces an instance that was terminated during the move.
+    // Only live instances are awaited. The group later replaces any that was terminated during the move.
     const missing = await callAwsAndTranslateErrors(
       () => liveInstanceIdsAmong(account, absent),
       context.io.signal,

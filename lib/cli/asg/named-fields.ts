@@ -18,8 +18,8 @@ export const unsupportedFieldNotes = (facts: AsgFacts): readonly OmittedSetting[
 ];
 
 /**
- * Returns the notes for one field and the fields below it. `values` are the values at `path`, from every item of the lists on that
- * path.
+ * Returns the notes about unsupported settings for one field and the fields nested in it. `values` has the field's value from every
+ * list item along `path`.
  */
 const notesOf = (
   entry: FieldTreatment | FieldTreatmentTree,
@@ -41,7 +41,7 @@ const notesOf = (
       value !== false && 'value' in withoutEmptyValues({ value }) && !entry.usual?.test(String(value)),
   );
   const texts = new Set(used.filter((value) => typeof value === 'string'));
-  // The path starts with a key of the facts, which is not part of AWS's name.
+  // The path's first segment is a key of `AsgFacts`, and is dropped because it is not part of AWS's name for the setting.
   const setting = [path.slice(1).join('.'), [...texts].join(', ')].join(' ').trim();
   return applicableOmittedSettings([used.length > 0, setting, entry.why]);
 };

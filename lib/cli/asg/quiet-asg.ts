@@ -14,7 +14,7 @@ export interface AsgSettingsBeforeMove {
   /** The size in instances. */
   readonly size: number;
   readonly min: number;
-  /** Processes that we have suspended. */
+  /** The Auto Scaling processes that the move has suspended, and must resume afterwards. */
   readonly suspended: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export const asgAsBeforeMove = (group: AutoScalingGroup, weight = 1): AutoScalin
   const before = settingsBeforeMoveOf(group);
   if (before === undefined) return group;
   const { MaxSize = 0 } = group;
-  // The tag counts instances, and desired capacity counts units.
+  // The saved size counts instances, so it is multiplied by the weight to give a desired capacity in units.
   const desired = before.size * weight;
   return {
     ...group,

@@ -50,7 +50,7 @@ export async function readAsgWithScaling(
     '@aws-sdk/client-auto-scaling'
   );
   const group = await findAsg(account, name);
-  // A paginator writes its token into the input, so each gets an object of its own.
+  // Each paginator below gets its own input object, because a paginator writes its page token into the input.
   const policies: ScalingPolicy[] = [];
   for await (const page of paginateDescribePolicies({ client }, { AutoScalingGroupName: name }))
     policies.push(...(page.ScalingPolicies ?? []));

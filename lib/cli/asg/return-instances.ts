@@ -37,8 +37,9 @@ export interface MoveBackResult {
 }
 
 /**
- * Unwatches the group and attaches its instances to the Auto Scaling group. They stay in their target groups all the time. Safe to
- * repeat. @throws {CommandFailure} before anything is changed, when AWS would refuse.
+ * Makes Holdfast stop managing the group, and attaches its instances to the Auto Scaling group. The instances stay in their target
+ * groups throughout. Safe to repeat.
+ * @throws {CommandFailure} before anything is changed, when AWS would refuse.
  */
 export async function moveInstancesBack(
   context: CommandContext,
@@ -49,7 +50,8 @@ export async function moveInstancesBack(
   const instances = await ask(() => readTaggedInstances(account, id));
   const group = await ask(() => findAsg(account, name));
   const there = await describeGroupIfExists(target, id);
-  // Restoring the Auto Scaling group would launch its minimum anew.
+  // With no group and no instances there is nothing to move back, and restoring the Auto Scaling group's minimum would only launch
+  // new instances.
   if (there === undefined && instances.length === 0) throw new CommandFailure('NotFound', `no group "${id}"`);
   if (there?.Watch === 'destroying')
     throw new CommandFailure('Refused', `group "${id}" is being destroyed, and its instances with it`);
@@ -113,7 +115,8 @@ const handOver = async (
 ): Promise<readonly string[]> => {
   const ask = <T>(work: () => Promise<T>): Promise<T> => callAwsAndTranslateErrors(work, context.io.signal);
   let left: readonly TaggedInstance[] = [];
-  // AWS takes running instances only, and a launch may have been on its way.
+  // Waits until Holdfast has released the group and all instances run, because AttachInstances takes only running instances and a
+  // launch may still be pending.
   await waitUntilTrue(context, `${id}: unwatching`, async () => {
     const isFree = (await describeGroupIfExists(target, id))?.Watch !== 'freeing';
     left = await ask(() => readTaggedInstances(account, id));

@@ -8,7 +8,10 @@ import type { Instant } from '../../core/base/ids.js';
 
 export const WEEK_MS = 7 * DAY_MS;
 
-/** A group that follows a load has the desired capacity of an action as its minimum for this long; then the load decides again. */
+/**
+ * How long a scheduled action's desired capacity acts as the minimum of a group that tracks a metric. Afterwards the metric decides
+ * the size again.
+ */
 export const DESIRED_CAPACITY_HOLD_MS = 15 * MINUTE_MS;
 
 export interface AsgSizes {
@@ -39,8 +42,8 @@ export const highestSizes = (all: readonly AsgSizes[]): AsgSizes =>
   }));
 
 /**
- * The sizes after an action. The User Guide ("Scheduled scaling") requires them to be consistent, and does not say what an action does
- * that contradicts the sizes in force. Here such an action lowers nothing.
+ * Returns the sizes after a scheduled action has run. The User Guide ("Scheduled scaling") does not say what happens if an action
+ * contradicts the current minimum, maximum or desired capacity. Here such an action lowers none of them.
  */
 export const sizesAfterAction = (
   before: AsgSizes,
@@ -55,8 +58,9 @@ export const sizesAfterAction = (
 };
 
 /**
- * Returns the size changes that these firings make, in order and one for each instant. With `followsLoad` only the limits count, so
- * `desired` is the minimum. An action that asks for more raises it for `DESIRED_AS_MINIMUM_MS`.
+ * Returns the size changes that these runs of scheduled actions make, in time order and one for each instant. With `followsLoad` (a
+ * metric drives the size) only the limits count, so `desired` equals the minimum. An action with a higher desired capacity raises
+ * it for `DESIRED_CAPACITY_HOLD_MS`.
  */
 export const sizeChangesFromActionRuns = (
   firings: readonly ScheduledActionRun[],

@@ -33,7 +33,8 @@ export function sizeAfterMove(properties: JsonObject, fleet: AsgSizesDuringMove,
     const sizes = [[], ...schedules.map((it) => [it])].map((open) =>
       clampToSizeLimits(declared, scheduledSizeLimits(scaling, open)),
     );
-    // The schedule has changed the size since the move began, and would have changed the Auto Scaling group's too.
+    // The declared size is kept if a schedule explains the number of instances: the schedule has changed the size since the move
+    // began, as it would have for the Auto Scaling group.
     if (found === fleet.desired && sizes.includes(found)) return declared;
   }
   const limits = sizeLimitsInForce(scaling, now);

@@ -18,7 +18,7 @@ const weightsOf = ({ group, template }: Facts): readonly number[] => {
     all.flatMap(({ WeightedCapacity }) => Number(WeightedCapacity) || []);
   const type = group.DesiredCapacityType ?? 'units';
   if (type === 'units') return numbers(overrides);
-  // The document gets the types that run, so their weights count.
+  // The weights of the running instances are used, because the imported document lists exactly their types.
   const running = numbers(group.Instances ?? []);
   if (running.length > 0) return running;
   const least = (needs: Pick<InstanceRequirements, 'VCpuCount' | 'MemoryMiB'>) =>

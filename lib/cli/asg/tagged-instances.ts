@@ -63,7 +63,7 @@ export const liveInstanceIdsAmong = async (
     ? []
     : (await living(account, { Name: 'instance-id', Values: [...ids] })).map(({ id }) => id);
 
-/** Adds the tags with which a commit adopts instances as up to date. */
+/** Tags instances so that the next commit of `group` adopts them and counts them as up to date. */
 export async function tagInstancesForAdoption(
   { ec2 }: AsgAccount,
   ids: readonly string[],

@@ -45,7 +45,7 @@ export async function describeGroupIfExists(
   }
 }
 
-/** The buckets of instances that do not count towards the size. */
+/** The instance statuses that do not count towards a group's size. */
 const BESIDE = ['ending', 'gone', 'warm', 'standby', 'stopped'];
 
 /** Returns the IDs of the instances that count towards the group's size. */

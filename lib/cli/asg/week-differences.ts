@@ -17,7 +17,7 @@ const MAX_LISTED_DIFFERENCES = { times: 3, differences: 6 };
 interface Original {
   readonly actions: readonly Action[];
   readonly today: AsgSizes;
-  /** If true, only the limits are compared. */
+  /** Whether a metric drives the group's size, in which case only the minimum and maximum are compared. */
   readonly followsLoad: boolean;
 }
 

@@ -13,7 +13,7 @@ import {
   WEEK_MS,
 } from './scheduled-sizes.js';
 
-/** An action that fires more often in a week is not turned into windows. */
+/** The most times that a scheduled action may run in a week and still be translated into schedule windows. */
 const MAX_WEEKLY_FIRINGS = 200;
 const YEAR_MS = 366 * DAY_MS;
 
@@ -83,7 +83,8 @@ const whyNotWeekly = (action: Action, now: Instant): string | undefined => {
   const start = actionStartTime(action);
   if (!Recurrence) return `it happens once, at ${dateText(start)}; use \`holdfast group scale --for\` then`;
   if ((instantOfDate(EndTime) ?? Number.POSITIVE_INFINITY) < now + YEAR_MS) return endsText(action);
-  // The start of a running action may be its next firing: up to a week ahead, and an hour more when the clocks change.
+  // An action that is already active may report its next run as its start. So only a start more than a week ahead, plus an hour for
+  // daylight saving time, counts as in the future.
   if (start !== undefined && start > now + WEEK_MS + 60 * MINUTE_MS)
     return `it does not fire before ${dateText(start)}; write a schedule for it then`;
   if (!isScheduleParsable(action) || ianaTimeZoneName(TimeZone || 'UTC') === undefined)

@@ -76,12 +76,12 @@ export const cloudDeployCommand: Command = {
     // Loaded only here: the flavors are slow to load.
     const { LocalStacks, requireNoProtectedGroupDropped } = await import('../local-stacks.js');
     const [stack, stacks] = [basename(file, TEMPLATE), await LocalStacks.read(target)];
-    // Standard input names no stack, so two templates from there may belong to different ones.
+    // A template from standard input removes no group, because it has no stack name by which to compare it with an earlier one.
     const lacking = file === '-' ? [] : stacks.removedFrom(stack, groups);
     if (groups.length + lacking.length === 0) throw usageError(`"${file}" declares no group of Holdfast`);
     const elsewhere = lacking.length === 0 ? [] : groupIdsIn(await otherStacks(context, file));
     requireNoProtectedGroupDropped(lacking, elsewhere);
-    // A protected group that moves waits for its new stack.
+    // A protected group that is moving to another stack is left alone until that stack is deployed.
     const removed = lacking.filter(({ isProtected }) => !isProtected);
     const removals = removed.length === 0 ? {} : { removed: removed.map(({ id }) => id) };
     const vpc = facts.map(({ Fields }) => Fields.vpc).find((it) => !String(it ?? 'vpc-').startsWith('vpc-'));
@@ -142,7 +142,7 @@ const REMOVALS = { destroy: 'be destroyed', unwatch: 'be unwatched', retain: 'st
 const propertiesOf = ({ specs }: GroupFile, id: string): Json =>
   specs.find(({ ID }) => ID === id)?.Properties ?? null;
 
-/** The file, with a warning for each plan that a stack could not confirm. */
+/** Wraps a group file so that each plan gets a warning if it needs a confirmation, which a CloudFormation deployment cannot give. */
 const asDeployment = (written: GroupFile): GroupFile => ({
   ...written,
   warned: (plans) =>
@@ -161,7 +161,10 @@ async function requireNoQuestion(target: ControlPlaneClient, written: GroupFile)
   }
 }
 
-/** Applies the removal policy. A refusal fails nothing, as in CloudFormation's cleanup. */
+/**
+ * Destroys, releases or retains a group that its template no longer has, according to its removal policy. A refusal only prints a
+ * warning, as in CloudFormation's cleanup phase.
+ */
 async function removeGroup(
   context: CommandContext,
   target: ControlPlaneClient,
@@ -183,8 +186,8 @@ async function removeGroup(
 }
 
 /**
- * Returns the template's resources that the local cloud lacks. A plan needs the resources that its groups name, but must not change
- * one that running groups use.
+ * Returns the template's resources that the local cloud lacks. Planning needs them to exist, but must not overwrite an existing
+ * resource that running groups use.
  */
 async function missingFacts(
   target: ControlPlaneClient,

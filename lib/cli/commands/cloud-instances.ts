@@ -13,7 +13,7 @@ export function requireLocalCloud({ choice }: CommandContext): void {
   }
 }
 
-/** The instance that the command line names: by its id, as any running member of a group, or as its leader. */
+/** Returns the ID of the instance that the command line selects: the given ID, any running member of a group, or a group's leader. */
 const chosen = async (context: CommandContext, given: CommandArguments, isSpot: boolean): Promise<string> => {
   const [id] = given.words;
   const ofGroup = given.text('any');
@@ -27,7 +27,7 @@ const chosen = async (context: CommandContext, given: CommandArguments, isSpot: 
   const running = Instances.filter(
     ({ State, Spot, Bucket }) => State === 'running' && (!isSpot || (Spot && Bucket !== 'leaving')),
   );
-  // The loss of a leader interrupts the cluster, and `--leader` exists for that.
+  // A follower is preferred, because losing the leader interrupts the cluster. Users select the leader with `--leader`.
   const followerFirst = running.find(({ Leader }) => !Leader) ?? running[0];
   const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : followerFirst;
   if (found !== undefined) return found.ID;

@@ -15,7 +15,10 @@ import { timeoutOptionMs } from './group-wait.js';
 
 const GROUP: PositionalArgument = { name: 'GROUP', help: 'the group whose members form the cluster' };
 
-/** Names the survivor: the one that was given, the only one that there is, or the one that the user picks. */
+/**
+ * Returns the member from which to recover a lost quorum: the one that was given, the only survivor, or the one that the user
+ * picks.
+ */
 async function pickSurvivor(
   context: CommandContext,
   group: string,
@@ -111,7 +114,8 @@ export const flavorRecoverCommand: Command = {
     ];
     if (!context.json) context.io.stderr.write(`${shown.join('\n')}\n\n`);
     warnOfSaferWay(context, view);
-    // Members that wait to join have no data, so any of them will do.
+    // Whether every member that had data is terminated. The members that wait to join are all empty, so any of them can be the
+    // survivor.
     const isEmpty = said.Cluster?.AllEnded === true;
     const anyone = isEmpty ? running[0]?.ID : undefined;
     const recommended = Survivors.find(({ Recommended }) => Recommended)?.ID;
@@ -149,7 +153,7 @@ export const flavorRecoverCommand: Command = {
       ...request,
       ...(confirmed === undefined && baseRevisionParamOf(view)),
     });
-    // Only the first answer says what the recovery leaves behind.
+    // The reason is printed before the wait, because only the first response says what the recovery leaves behind.
     if (begun.Resume !== undefined)
       context.io.stderr.write(`Recovering ${group}: ${hangingIndentText('', begun.Reason, context.width)}\n`);
     const { result, exitCode } = await waitForNodeOperation(context, target, {

@@ -25,7 +25,7 @@ interface FlavorRequest {
   readonly Allocation: Json;
 }
 
-/** A flavor's document with the allocation that the options stand for. */
+/** Reads a flavor's config from a file, with the allocation (a size or logical IDs) that the command's options give. */
 async function readFlavor(
   context: CommandContext,
   given: CommandArguments,

@@ -49,7 +49,10 @@ const failedText = (rollout: RevisionView['Rollout']): string =>
       ? `failed, ${rollout.Status.replace('-', ' ')}`
       : `failed at ${rollout.Replaced} of ${rollout.Total}`;
 
-/** The cause of each failure. A failure that still blocks the group comes with the commands that end it. */
+/**
+ * Returns a text for each failed revision, with its cause. If the failure still blocks the group, the text includes the commands
+ * that resolve it.
+ */
 async function failureTexts(
   context: CommandContext,
   { ID, Revisions }: ApiResult<'Group.History'>,

@@ -88,7 +88,7 @@ export const groupRollbackCommand: Command = {
     if (revision && ids.length > 1) throw usageError('a revision belongs to one group: name only that group');
     if (!revision) await refuseUnknownWord(target, given.words.slice(1));
     const planned: GroupCommitResult[] = [];
-    // A mistyped name, or a group that cannot roll back, must stop the command before its first change.
+    // Every group is planned first, so that a mistyped name or a group that cannot roll back stops the command before any change.
     if (hasPretendFlag(given) || ids.length > 1)
       for (const ID of ids)
         planned.push(await target.call('Group.Rollback', { ID, ...revision, Pretend: true }));
@@ -110,7 +110,7 @@ export const groupRollbackCommand: Command = {
   },
 };
 
-/** Throws a usage error for a later argument that names no group, because it may be a mistyped revision. */
+/** Throws a usage error if an argument after the first names no group, because that argument may be a mistyped revision number. */
 const refuseUnknownWord = async (target: ControlPlaneClient, words: readonly string[]): Promise<void> => {
   for (const ID of words.filter((word) => !isGroupPattern(word)))
     await target.call('Group.History', { ID }).catch((error: unknown) => {

@@ -17,7 +17,7 @@ export const groupUnwatchCommand: Command = {
       RequestId: context.world.random.id(),
     });
     return {
-      // InfraKit's alias `free` prints InfraKit's message.
+      // When called by InfraKit's name `free`, the command prints InfraKit's message.
       text: [
         `${given.calledAs === 'free' ? 'Freed' : 'Unwatched'} ${id}`,
         ...remainingVolumesLines(Volumes, context),

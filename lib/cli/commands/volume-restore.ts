@@ -64,7 +64,7 @@ export const volumeRestoreCommand: Command = {
       `holdfast volume restore ${ID} ${begun.Replaces.join(' ')}${begun.Only ? ' --only' : ''}`;
     const json = toCamelCaseObject({ ...shown, ...(undo && { Undo: undo }) });
     if (begun.Names.length === 0) return { text: begun.Plan.join('\n'), json };
-    // A user who interrupts the wait needs these lines too.
+    // The plan and the undo command are prepared before the wait, because a user who interrupts the wait needs them too.
     const said = [...(plan === undefined ? begun.Plan : []), ...(undo ? [`To undo this: ${undo}`] : [])];
     if (begun.Frozen)
       return {
@@ -81,7 +81,10 @@ export const volumeRestoreCommand: Command = {
   }),
 };
 
-/** Waits until the pet is healthy on its restored volumes, or only for those volumes if its document needs an edit. */
+/**
+ * Waits until the pet is healthy on its restored volumes. If the group's config document must be edited first, this waits only
+ * until the pet has those volumes.
+ */
 const waitForPet = (
   context: CommandContext,
   target: ControlPlaneClient,

@@ -90,7 +90,10 @@ export const takeSnapshotCommand: Command = {
 
 const MAX_SHOWN_SETS = 5;
 
-/** The snapshots that stay after a destroy. The destroy has begun, so a listing that fails is no error. */
+/**
+ * Describes the snapshots that remain after a group is destroyed. A failure to list them is ignored, because the destroy has
+ * already begun.
+ */
 export const remainingSnapshotsText = async (
   context: CommandContext,
   target: ControlPlaneClient,

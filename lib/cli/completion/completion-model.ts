@@ -7,17 +7,17 @@ export interface CompletionCandidate {
 /** The candidates for one argument: fixed words, files, names from the target, or none. */
 export type ArgumentCandidates = readonly string[] | 'file' | 'group' | 'instance' | 'unknown';
 
-/** The commands that list names. */
+/** The subcommands that a completion script runs to list the names of groups and instances. */
 export const NAME_LISTING_COMMANDS = { group: 'group ls', instance: 'instance describe' } as const;
 
-/** The options that select the target. */
+/** The options that select which control plane a command goes to. */
 export const CONTROL_PLANE_SELECTION_FLAGS = ['--url', '--stack', '--profile', '--region'] as const;
 
-/** The completions that can follow the words of `paths`. */
+/** The subcommands, options and arguments that can follow one command. */
 export interface CommandCompletions {
-  /** Every spelling, such as `group commit` and `group apply`; `''` is the beginning. */
+  /** Every spelling of the command, such as `group commit` and `group apply`. The empty string stands for `holdfast` itself. */
   readonly paths: readonly string[];
-  /** The subcommands, which a complete command lacks. */
+  /** The command's subcommands; empty if it has none. */
   readonly words: readonly CompletionCandidate[];
   readonly flags: readonly CompletionCandidate[];
   readonly slots: readonly ArgumentCandidates[];

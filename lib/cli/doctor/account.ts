@@ -109,7 +109,8 @@ export async function deniedActions(
     (action) =>
       !EvaluationResults.some((it) => it.EvalActionName === action && it.EvalDecision === 'allowed'),
   );
-  // The simulator lacks the context of a real call, on which such a policy may depend (aws/aws-sdk, issue 102).
+  // A denial by an organization's policy is inconclusive, because the policy may depend on request context that the simulator lacks
+  // (aws/aws-sdk, issue 102).
   if (
     EvaluationResults.some(
       (it) =>

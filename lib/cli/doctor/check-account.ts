@@ -42,7 +42,7 @@ export const checkCdkBootstrap = (
 
 const CONCURRENT_EXECUTIONS = 'L-B99A9384';
 
-/** Checks that Lambda's concurrency allows a pass for each group at once, beside one call of each other function. */
+/** Checks that the account's Lambda concurrency is enough to reconcile all groups at once, plus one call of each other function. */
 export const checkLambdaConcurrency = (account: DoctorAccount, groups: number): Promise<DoctorFinding> =>
   runDoctorCheck('lambda', 'Lambda concurrency', async () => {
     const { AccountLimit } = await account.lambda.send(new GetAccountSettingsCommand({}));

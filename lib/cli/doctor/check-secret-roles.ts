@@ -50,7 +50,8 @@ export const checkSecretRoles = (
       const { own, others, folder } = secrets;
       const existing = folder === undefined ? [] : await listClusterSecrets(account, stack);
       const inFolder = existing.map(({ name }) => name).filter((name) => name.startsWith(`${folder}/`));
-      // A script that names the key writes with it. The pattern stands for the secrets that it has yet to write.
+      // A user's script that mentions the KMS key's variable is assumed to write secrets. If its folder has none yet, a wildcard
+      // stands for them.
       const usesKey =
         folder !== undefined &&
         JSON.stringify(spec.flavor.properties).includes(ENVIRONMENT_VARIABLES.secretsKey);
@@ -58,7 +59,7 @@ export const checkSecretRoles = (
       const reads = [...new Set([...writes, ...inFolder, ...others])];
       if (reads.length === 0) return [];
       const { profile, template } = await readGroupAccountRequirements(account, spec);
-      // A launch template without a profile fails the check of node roles.
+      // A group whose launch template has no instance profile is skipped here, because the check of node roles already reports it.
       const named = profile ?? (template === undefined ? await plane.nodeProfile() : undefined);
       return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes } }];
     },
@@ -108,7 +109,7 @@ async function judgeRole(
     const needed = ['kms:Decrypt', ...(use.writes.includes(name) ? ['kms:Encrypt'] : [])];
     const actions = needed.filter((it) => policy === undefined || !keyPolicyAllows(policy, role, it));
     if (actions.length === 0) continue;
-    // The policies of a role count only where the key's policy admits the role's account.
+    // A role's IAM policies grant access to a key only if the key's policy allows the role's account.
     if (
       policy !== undefined &&
       !actions.every((it) => keyPolicyAllows(policy, `arn:${partition}:iam::${owner}:root`, it))

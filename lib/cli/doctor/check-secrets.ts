@@ -14,7 +14,10 @@ import {
 } from './finding.js';
 import type { DeployedControlPlane } from './read-stack.js';
 
-/** The finding on a control plane's secrets. `examples/encrypt-again.sh` reads its two further keys from `--json`. */
+/**
+ * The doctor's finding on a control plane's secrets. `examples/encrypt-again.sh` reads the extra fields `key` and `open` from the
+ * output of `--json`.
+ */
 interface SecretsFinding extends DoctorFinding {
   /** The ARN of the control plane's key, if it is enabled. */
   readonly key?: string;
@@ -24,12 +27,12 @@ interface SecretsFinding extends DoctorFinding {
 
 interface StoredSecret {
   readonly name: string;
-  /** The key of its newest version. */
+  /** The KMS key that encrypts the secret's newest version. */
   readonly key: string | undefined;
   readonly version: number | undefined;
 }
 
-/** The number of concurrent calls. Parameter Store allows few of these a second. */
+/** The number of concurrent calls to Parameter Store, which allows only a few of these calls a second. */
 const AT_ONCE = 2;
 
 /** The secrets of a control plane's clusters, without their values. */
@@ -51,7 +54,10 @@ export const listClusterSecrets = (
     return found;
   });
 
-/** The keys of the control plane and its secrets are enabled, and no version of a secret is under the AWS managed key. */
+/**
+ * Checks that the KMS keys of the control plane and its secrets are enabled, and that no version of a secret is encrypted with the
+ * AWS managed key.
+ */
 export async function checkSecrets(
   account: DoctorAccount,
   plane: DeployedControlPlane,
@@ -76,7 +82,8 @@ export async function checkSecrets(
       );
     const problem = `any role that may read parameters can read ${open.join(', ')}, because the key aws/ssm encrypts a version of each`;
     const step = `bash node_modules/holdfast/examples/encrypt-again.sh ${plane.name} --region ${account.region}`;
-    // A failure would stop the pipeline that deploys the key.
+    // Without a key of its own, the control plane gets only a warning, because a failure would stop the pipeline that deploys that
+    // key.
     return key === undefined
       ? warningVerdict(`${problem}. Deploy this release, and then run: ${step}`)
       : failedVerdict(
@@ -89,7 +96,10 @@ export async function checkSecrets(
 const stateOfKey = async ({ kms }: DoctorAccount, KeyId: string): Promise<string | undefined> =>
   (await kms.send(new DescribeKeyCommand({ KeyId }))).KeyMetadata?.KeyState;
 
-/** A secret keeps the key with which it was written. After a rollback or a redeployment, that key looks unused, and a user may delete it. */
+/**
+ * Finds the secrets whose KMS key can no longer be used. A secret keeps the key with which it was written, and after a rollback or
+ * redeployment a user may delete that key because it looks unused.
+ */
 async function unreadableSecrets(
   account: DoctorAccount,
   secrets: readonly StoredSecret[],

@@ -44,7 +44,7 @@ const FAMILIES: readonly Family[] = [
 /** The vCPUs of three swarm managers on the default instance type. */
 const SMALL_CLUSTER_VCPUS = 6;
 
-/** Instances of one type in one market, or the vCPUs that they have. */
+/** A count of instances of one type in one market (Spot or on-demand), or of their vCPUs. */
 interface Usage {
   /** The usage of the groups at their declared sizes. */
   readonly declared: number;
@@ -128,7 +128,7 @@ async function demandsOf(account: DoctorAccount, spec: GroupSpec): Promise<reado
     spot
       ? splitSizeByMarket(spot, count)
       : { spot: isAllSpot ? count : 0, 'on-demand': isAllSpot ? 0 : count };
-  // Warm instances count while they boot.
+  // The warm pool counts towards the peak, because its instances use vCPUs while they boot.
   const most = split(disruptionBudgetOf(spec, largest).ceiling + (spec.warm?.size ?? 0));
   const fallback = spot ? Math.min(most.spot, resolveAmount(spot.fallback, largest, 'up')) : 0;
   const demands: readonly Demand[] = [
@@ -155,7 +155,7 @@ async function otherInstances(
     (page) => page.Reservations?.flatMap(({ Instances = [] }) => Instances),
   );
   const ids = new Set<string | undefined>(groups.map(({ id }) => id));
-  // A commit adopts instances with the group's tag and no owner.
+  // Whether an instance belongs to one of the groups. One with the group's tag and no owner counts too, because a commit adopts it.
   const isMember = ({ Tags = [] }: Instance) => {
     const tag = (key: string) => Tags.find(({ Key }) => Key === key)?.Value;
     return ids.has(tag(GROUP_TAG)) && (tag(STACK_TAG) ?? stackTag) === stackTag;

@@ -21,7 +21,7 @@ export type DoctorCheckName =
 
 export interface DoctorVerdict {
   readonly status: DoctorStatus;
-  /** The observation and, unless it is ok, the remedy. */
+  /** What the check found and, unless the status is `ok`, how to fix it. */
   readonly message: string;
 }
 
@@ -40,7 +40,7 @@ export const notCheckedVerdict = (message: string): DoctorVerdict => ({ status: 
 /** AWS's answer proves nothing either way. The check ends as `not checked`, with this message. */
 export class InconclusiveError extends Error {}
 
-/** AWS's errors for a name that a document got wrong. */
+/** Matches the names of AWS's errors for a resource that does not exist, or whose ID is malformed. */
 const NOT_THERE = /NotFound|NoSuchEntity|Malformed$|^InvalidInstanceType$/;
 
 /** The verdict on a check that AWS refused or did not answer. It is never ok. @throws the error when it is a bug of ours. */

@@ -49,7 +49,7 @@ export interface GroupAccountRequirements {
   /** Each disk's key; `undefined` for the account's default key. */
   readonly disks: readonly { readonly key: string | undefined; readonly isEncrypted: boolean }[];
   readonly hasTargetGroups: boolean;
-  /** Its flavor sends commands to nodes, through Systems Manager. */
+  /** Whether the group's flavor sends commands to nodes, which needs the SSM agent. */
   readonly usesAgent: boolean;
   /** The nodes download the agent from S3 before their boot script runs. */
   readonly installsAgent: boolean;
@@ -90,11 +90,12 @@ export async function readGroupAccountRequirements(
     template: own.LaunchTemplate?.LaunchTemplateName ?? own.LaunchTemplate?.LaunchTemplateId,
     disks: [
       ...[...devices].flatMap(([device = '', ebs]) => {
-        // Without a launch template, a new config encrypts the root volume.
+        // Whether Holdfast encrypts this device by default, as it does for the root volume of a new config without a launch
+        // template.
         const byDefault = own.LaunchTemplate === undefined && ROOT_DEVICE_NAMES.includes(device);
         return ebs ? [{ key: ebs.KmsKeyId, isEncrypted: ebs.Encrypted ?? byDefault }] : [];
       }),
-      // The image's root volume.
+      // Adds the image's root volume, unless a mapping already covers it.
       ...(ROOT_DEVICE_NAMES.some((it) => devices.get(it))
         ? []
         : [{ key: undefined, isEncrypted: own.LaunchTemplate === undefined }]),

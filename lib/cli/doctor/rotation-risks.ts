@@ -51,7 +51,10 @@ async function checkRoles(
   return checkSecretRoles(account, ofCluster, specs, plane, plane.stackTag);
 }
 
-/** The parameter that a cluster's managers and workers share. It is only compared, so any stack's name will do. */
+/**
+ * Returns the SSM parameter name of the worker join token, which a cluster's managers and workers share. The name is only compared
+ * between groups, so it is built with an arbitrary stack name.
+ */
 const workerTokenOf = (spec: GroupSpec): string | undefined => {
   const { own = [], others = [] } = secretsOfGroup(spec, 'stack', 'none') ?? {};
   return [...own, ...others].find((name) => name.endsWith('/worker-token'));

@@ -4,9 +4,9 @@ import type { SpecDocument } from '../../app/api-types.js';
 export interface TemplateAccountRequirements {
   /** The template's groups. They name subnets and roles that do not exist before the deployment. */
   readonly groups: readonly SpecDocument[];
-  /** The number of its SSM documents. */
+  /** The number of SSM documents in the template. */
   readonly documents: number;
-  /** The number of its Elastic IP addresses from Amazon's pool. */
+  /** The number of Elastic IP addresses that the template allocates from Amazon's pool. */
   readonly elasticIps: number;
   /** The resources on which its policies allow `kms:CreateGrant`, as `volumeKeys` does. Each is JSON, since an ARN may be a function. */
   readonly grantedKeys: readonly string[];

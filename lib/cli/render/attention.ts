@@ -57,7 +57,7 @@ export function formatProblemWithNextSteps(
   ].join('\n');
 }
 
-/** A group that converges by itself. */
+/** A group that has not converged yet, but needs no operator to do so. */
 export interface ProgressingGroup extends Pick<GroupStateView, 'Name' | 'Cause' | 'WaitsFor' | 'Since'> {
   readonly Stack: string;
   readonly Group: string;

@@ -41,8 +41,8 @@ export const backupLines = (
 };
 
 /**
- * Returns the line that names the archive from which a group was restored. The source has no `s3://`, because scripts find the
- * group's own archive by that prefix.
+ * Returns the line that names the archive from which a group was restored. The URL is printed without `s3://`, because scripts
+ * search the output for that prefix to find the group's own archive.
  */
 export const restoreSourceLines = ({ RestoredFrom }: Pick<GroupView, 'RestoredFrom'>): readonly string[] => {
   if (RestoredFrom === undefined) return [];

@@ -27,7 +27,10 @@ const gaugesRow = ({ ID, Synchronous, LagBytes, Disks = [] }: Checked) => ({
 
 const columnsOf = (...headers: readonly string[]) => headers.map((header) => ({ header }));
 
-/** The paragraphs of a health check's result. Gauges replace the output that they were read from. */
+/**
+ * Formats the result of a health check as paragraphs. Figures such as disk usage are shown instead of the raw output that they were
+ * parsed from.
+ */
 export function healthCheckParagraphs(
   instances: readonly Checked[],
   look: Pick<CommandContext, 'paint' | 'width'>,

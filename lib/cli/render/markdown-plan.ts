@@ -35,7 +35,7 @@ export function markdownPlans(
   return `${short.slice(0, MAX_COMMENT_LENGTH)}\n\n${note}`;
 }
 
-/** The most characters of a refusal, which is the room that the longest plan leaves in a comment. */
+/** The most characters of a refusal's text in a pull request comment: the space that remains beside the longest plan. */
 const MAX_COMMENT_REFUSAL_LENGTH = 4_000;
 
 export const markdownRefusal = (why: string): string => {

@@ -4,7 +4,10 @@ import { toCamelCaseObject } from '../camel.js';
 import type { CommandContext, CommandResult } from '../command.js';
 import { escapeToOneLine } from './terminal-text.js';
 
-/** Returns the lines of a plan without its warnings. A plan's text repeats them, for clients that show nothing else. */
+/**
+ * Returns the lines of a plan without its warnings. The API repeats the warnings in the plan's text, for clients that print only
+ * that text.
+ */
 export const planLinesWithoutWarnings = ({
   Plan,
   Warnings,
@@ -14,8 +17,8 @@ export const planLinesWithoutWarnings = ({
 };
 
 /**
- * Converts a plan for `--json`. It omits `BasedOn`, which no option takes, so that a pretended command prints the same as the real
- * one.
+ * Converts a plan for `--json`. It omits `BasedOn`, which no option accepts, so that `--pretend` prints the same JSON as the real
+ * command.
  */
 export const planAsJson = ({ BasedOn: _, ...plan }: GroupCommitResult) => toCamelCaseObject(plan);
 
@@ -49,7 +52,10 @@ export const skippedGroupLines = (groups: readonly GroupCommitResult[]): readonl
   ].map(escapeToOneLine);
 };
 
-/** The plan of each group, whether committed or pretended. `details` has further lines for some groups. */
+/**
+ * Returns a command's result with each group's plan, for a real commit or for `--pretend`. `details` has further lines for some
+ * groups.
+ */
 export const commandResultFromPlans = (
   groups: readonly GroupCommitResult[],
   how: 'committed' | 'pretended',
@@ -69,7 +75,7 @@ export const commandResultFromPlans = (
   changed: groups.some(({ Changed }) => Changed),
 });
 
-/** The plan of one group after a line of the command's own. */
+/** Returns the command's own headline, followed by one group's plan. */
 export const headlineWithPlanText = (
   line: string,
   committed: GroupCommitResult,

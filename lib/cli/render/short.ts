@@ -2,7 +2,7 @@ import type { GroupView, ShortageForecastView } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
 import { compactDurationText, utcTimeText } from './time.js';
 
-/** The lines of `group describe` for a group with `Scaling.Short`. */
+/** Returns the lines of `group describe` that show the load forecast. Only a group with `Scaling.Short` has one. */
 export const forecastLines = ({ Scaling }: GroupView): readonly string[] => {
   if (Scaling?.Short === undefined) return [];
   const { Allowed, Minutes, MinutesShort, BootSeconds, Forecast, Pattern } = Scaling.Short;

@@ -71,7 +71,10 @@ export const timestampAsUtcInstant = (stamp: CellTimestamp, isDayFirst: boolean)
     : Number.NaN;
 };
 
-/** Whether the day comes before the month: the reading with more valid dates, then the one in which they are closer together. */
+/**
+ * Guesses whether a file's dates have the day before the month. The order that gives more valid dates wins, and in a tie the order
+ * whose dates lie closer together.
+ */
 export const isDayFirst = (stamps: readonly CellTimestamp[]): boolean | 'unknown' => {
   const ambiguous = stamps.filter((stamp) => stamp.isAmbiguous);
   const [monthFirst, dayFirst] = [false, true].map((order) => {
@@ -88,7 +91,10 @@ export const isDayFirst = (stamps: readonly CellTimestamp[]): boolean | 'unknown
   return lead === 0 && ambiguous.some(({ month, day }) => month !== day) ? 'unknown' : lead > 0;
 };
 
-/** Converts the wall times of a zone, oldest first. In the hour that is repeated in autumn, a time's second row is the later one. */
+/**
+ * Returns a function that converts a time zone's local times, given oldest first, to instants. When the clocks go back and a time
+ * occurs twice, its second occurrence gets the later instant.
+ */
 export const wallTimeConverter = (timeZone: string): ((wall: Instant) => Instant) => {
   const offsetAt = utcOffsetFunctionForZone(timeZone);
   const days = new Map<number, readonly number[]>();

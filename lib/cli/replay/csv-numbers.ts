@@ -55,9 +55,11 @@ export const decimalMarkOf = (cells: readonly string[]): DecimalMark | { readonl
   }
   if (votes['.'] + votes[','] > 0 || ambiguous === undefined) return votes[','] > votes['.'] ? ',' : '.';
   const [mark, other] = ambiguous.includes(',') ? ([',', '.'] as const) : (['.', ','] as const);
-  // A program that groups digits does so in every number from 1,000 on.
+  // The ambiguous mark is a decimal mark if a number of 1,000 or more has no separator, because a program that groups digits would
+  // have grouped it.
   if (bare.some((value) => value >= 1_000)) return mark;
-  // A program that writes `12` does not write `3,950` for a fraction, and `987` belongs with `1,234`, not with 1.234.
+  // Two signs show that the mark groups thousands. A program that writes `12` would not write a fraction with a trailing zero, as
+  // in `3,950`; and beside `987`, `1,234` is more likely 1234 than 1.234.
   const keepsZeros = bare.length > 0 && cells.some((cell) => cell.includes(mark) && cell.endsWith('0'));
   return keepsZeros || medianOf(bare) >= Math.max(100, 10 * medianOf(leading)) ? other : { ambiguous };
 };

@@ -4,7 +4,7 @@ import { plural } from '../../core/text/plural.js';
 import { quotedValue } from '../../core/text/schema-issues.js';
 import { LoadFileError } from './load-file-error.js';
 
-/** One row of a file of load. */
+/** One row of a file with recorded load metrics. */
 export interface LoadFileSample {
   readonly line: number | undefined;
   readonly time: string;
@@ -19,8 +19,9 @@ export const sampleLineNumberText = ({ line }: LoadFileSample): string =>
 const mostConflicts = (times: number): number => Math.max(times / 100, Math.min(3, times / 5));
 
 /**
- * Sorts the rows by time, and keeps one for each time. Where rows of one time differ, as in exports from a night in which the clocks
- * changed, the load is a gap, and `conflicts` has a note. @throws {LoadFileError} if that is so for many times.
+ * Sorts the rows by time, and keeps one for each time. If rows with the same time have different values, as when the clocks
+ * changed, that time gets no value, and `conflicts` has a note.
+ * @throws {LoadFileError} if many times have such conflicts.
  */
 export const distinctSamples = (
   samples: readonly LoadFileSample[],
@@ -42,7 +43,8 @@ export const distinctSamples = (
   const [first] = conflicts.values();
   if (first === undefined) return { sorted, conflicts: [] };
   const [one, other] = first;
-  // Clocks that go back repeat a whole hour of times, not a single one, unless the rows are an hour apart.
+  // Whether the rows are at least an hour apart. Only then can a clock change repeat a single time, instead of a whole hour of
+  // times.
   const isHourly = (sorted[1]?.at ?? 0) - (sorted[0]?.at ?? 0) >= 3_600_000;
   const mayHaveGoneBack = mayBeLocal && (conflicts.size > 1 || isHourly);
   const hint = mayHaveGoneBack ? ', or give --time-zone if the clocks went back' : '';

@@ -11,7 +11,7 @@ import type { MetricColumnInfo, TableOfLoadMetrics } from './load-table.js';
 type Value = Json | undefined;
 
 interface Series extends Pick<MetricColumnInfo, 'kind'> {
-  /** `--column` takes any of them; the first is shown. */
+  /** The names by which `--column` can select the series. The first is shown in messages. */
   readonly names: readonly string[];
   readonly times: readonly Value[];
   readonly values: readonly Value[];
@@ -73,7 +73,8 @@ export function parseJsonLoadTable(
 }
 
 const parse = (text: string): Json => {
-  // Each point has at most one object or list of its own, except for percentiles. They take far more memory than their text.
+  // Objects and lists are counted before parsing, because they take far more memory than their text. A data point needs at most
+  // one, except with percentiles.
   let containers = 0;
   for (let at = 0; at < text.length; at += 1) if (text[at] === '[' || text[at] === '{') containers += 1;
   requireRowsWithinLimit(containers);

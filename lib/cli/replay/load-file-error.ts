@@ -1,4 +1,4 @@
-/** A mistake in a file of load. The caller adds the file's name. */
+/** A mistake in a file with recorded load metrics. The caller adds the file's name. */
 export class LoadFileError extends Error {
   readonly line: number | undefined;
   constructor(message: string, line?: number) {

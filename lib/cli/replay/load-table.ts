@@ -60,7 +60,7 @@ export function parseCsvLoadTable(
   const time = dated ?? numeric.find((column) => TIME_NAME.test(heading[column] ?? '')) ?? numeric[0] ?? 0;
   const timeOf = ({ cells }: CsvRow): string =>
     `${cells[time] ?? ''}${hasClock ? ` ${cells[time + 1] ?? ''}` : ''}`;
-  // The first rows may have a gap or a mistake in place of a load.
+  // The first data row may lie before the first valid one, if the rows at the top have a missing or malformed value.
   let start = first;
   for (let row = all[start - 1]; row !== undefined && isTime(timeOf(row)); row = all[start - 1]) start -= 1;
   const end = all.findLastIndex((row) => isTime(timeOf(row))) + 1;
@@ -217,7 +217,8 @@ const loadColumns = (
         throw new LoadFileError(`no column of numbers is ${quotedValue(name)}; there are: ${listed}`);
       return column;
     });
-  // A column before the time is a row number, unless it is the only one.
+  // Picks the columns that probably hold the load. A numeric column before the time column is taken for a row number, unless it is
+  // the only numeric one.
   const likely = numeric.filter((column) => !unlikely.includes(column));
   const candidates = likely.length >= count ? likely : numeric;
   const after = candidates.filter((column) => column > time);

@@ -73,7 +73,8 @@ const inZone = (walls: readonly Instant[], timeZone: string | undefined): RowTim
 
 const fromNumbers = ({ rows, timeName }: TableOfLoadMetrics, timeZone: string | undefined): RowTimes => {
   const mark = decimalMarkOf(rows.map(({ time }) => time));
-  // Minutes are whole numbers, so a mark that could be either groups thousands, unless only zeros follow it.
+  // Minutes are whole numbers, so an ambiguous `.` or `,` is read as a thousands separator, unless only zeros follow it in every
+  // row.
   const isGrouping = typeof mark !== 'string' && !rows.every(({ time }) => /[.,]000$/.test(time));
   const decimal = typeof mark === 'string' ? mark : mark.ambiguous.includes(',') === isGrouping ? '.' : ',';
   const values = rows.map((row) => {

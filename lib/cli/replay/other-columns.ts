@@ -24,7 +24,7 @@ export function requireOneSeries(
   const firsts = rows.map((row) => firstAt.get(timeOf(row)));
   for (const { index, name } of others) {
     const differing = rows.filter(({ cells }, row) => cells[index] !== firsts[row]?.cells[index]);
-    // A few times also repeat when exports overlap, or when the clocks go back.
+    // The table is accepted if only a few times repeat, which also happens when exports overlap or the clocks go back.
     if (5 * differing.length < 2 * rows.length) continue;
     const labels = [...new Set(rows.map(({ cells }) => cells[index] ?? ''))];
     if (2 * labels.length <= rows.length)

@@ -27,14 +27,14 @@ export interface LoadMetricsFileOptions {
 
 export interface ParsedLoadMetricsFile {
   readonly startsAt: Instant;
-  /** For each load, the value of each minute. A row holds until the next one is due. */
+  /** For each load metric, its value in each minute. A row's value is repeated until the next row is due. */
   readonly loads: readonly MetricPoints[];
   /** Where each load was read, and the unit of its cells, which may be empty. */
   readonly columns: readonly (MetricColumnInfo & { readonly unit: string })[];
   /** The usual time between two rows. */
   readonly stepSeconds: number;
   readonly notes: readonly string[];
-  /** The assumptions about the calendar. */
+  /** Notes on what was assumed about the file's dates and time zone. */
   readonly assumed: readonly string[];
 }
 
@@ -124,7 +124,7 @@ const valuesOf = (
   const cells = written.map((cell) => parseCellQuantity(cell)?.digits ?? cell);
   // Programs that group thousands with points do not separate cells with commas.
   const hasPoints = separator === ',' && !cells.some((cell) => cell.includes(','));
-  // The size of `987` says nothing about the mark in `1,234 K`.
+  // Only cells with a `.` or `,` are compared, because the size of a plain `987` says nothing about the mark in `1,234 K`.
   const scaled = cells.filter(
     (cell, row) => /[.,]/.test(cell) && (parseCellQuantity(written[row] ?? '')?.factor ?? 1) > 1,
   );
@@ -139,7 +139,7 @@ const valuesOf = (
     if (isMissingValue(cell)) return undefined;
     const value = parseCellNumber(cell, decimal);
     const factor = parseCellQuantity(written[row] ?? '')?.factor ?? 1;
-    // Unrounded, 16.1 K would be slightly more than 16100.
+    // The value is rounded, because in floating point 16.1 K would be slightly more than 16100.
     if (value !== undefined && value >= 0)
       return factor === 1 ? value : Number((value * factor).toPrecision(15));
     const why =

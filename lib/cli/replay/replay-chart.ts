@@ -13,7 +13,10 @@ export interface ReplayChartData {
   readonly until: string;
 }
 
-/** The load and the instances in service over time. A column shows the peak of its minutes, and is marked if one of them was short. */
+/**
+ * Draws a text chart of the load and the instances in service over time. Each column shows the peak of its minutes, and is marked
+ * if capacity fell short of the load in any of them.
+ */
 export function replayChart(
   { needs, serving, from, until }: ReplayChartData,
   width: number,

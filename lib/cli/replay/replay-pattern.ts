@@ -6,7 +6,10 @@ import { nextPlannedScaleOut, plannedScaleOuts } from '../../core/scaling/patter
 const STEP_MINUTES = 30;
 const BARS = '▁▂▃▄▅▆▇█';
 
-/** The pattern that a replay has learned, and its plan for the time after the load ends. */
+/**
+ * The recurring load pattern that the scaler has learned during a replay, and its forecast for the time after the recorded load
+ * ends.
+ */
 type ReplayedPattern = {
   /** The number of scored minutes in which a pattern set the size. */
   readonly minutesUsed: number;

@@ -20,7 +20,10 @@ export interface ReplayedLoadSources {
   readonly notes: readonly string[];
 }
 
-/** Compares a replay with the smallest fixed size that is short no more often, and with one that is never short. */
+/**
+ * Reports a replay of recorded load, and compares it with two fixed sizes: the smallest that lacks capacity no more often, and one
+ * that never does.
+ */
 export function replayReport(
   replay: LoadReplayInput,
   played: LoadReplayResult,
@@ -120,7 +123,7 @@ export function replayReport(
 
 const hundredths = (value: number): number => Math.round(100 * value) / 100;
 
-/** The caveats of the result. `sizes` are the instances that the known minutes need. */
+/** Returns the caveats of a replay's result. `sizes` has the number of instances that the load needed in each minute with data. */
 const notesOf = (
   { spec: { scaling }, loads }: LoadReplayInput,
   needs: MetricPoints,

@@ -43,7 +43,7 @@ export async function runReplay(context: CommandContext, given: CommandArguments
   const replay = { spec, ...loaded, capacities, bootSeconds, scoreFrom: Number(from) };
   for (const days = replayByDay(replay); ; ) {
     const day = days.next();
-    // Node delivers a signal only between turns of the event loop.
+    // Yields to the event loop, so that Node can deliver Ctrl-C during a long replay.
     await context.world.clock.sleep(1);
     if (context.io.signal.aborted) throw new CommandFailure('Interrupted', 'interrupted', { exitCode: 130 });
     if (day.done) return replayReport(replay, day.value, { sources, notes }, context);
@@ -117,7 +117,8 @@ async function fromCloudWatch(
       `CloudWatch has no ${what} in the last two weeks; check Scaling.Track, or give --load`,
     );
   }
-  // A load may be younger than two weeks, and its newest minutes have not arrived yet.
+  // Trims the minutes without data at both ends: a metric may be younger than two weeks, and its newest minutes have not arrived
+  // yet.
   const first = Math.min(...Loads.map(({ Totals }) => Totals.findIndex(Boolean)));
   const end = 1 + Math.max(...Loads.map(({ Totals }) => Totals.findLastIndex((total) => total !== null)));
   return {
@@ -195,7 +196,7 @@ async function fromFile(
   };
 }
 
-/** Whether a point of the source grows with the length of its period. */
+/** Whether the metric is a sum, so that a data point's value grows with the length of its period. */
 const isSum = (source: TrackedLoad | undefined): boolean =>
   source !== undefined &&
   ('targetGroup' in source || ('metric' in source && ['Sum', 'SampleCount'].includes(source.metric.stat)));

@@ -56,9 +56,9 @@ async function existingResources(client: CloudFormationClient, StackName: string
 }
 
 /**
- * The control planes among a stack's resources, by name. A changed `outputPrefix` gives one of them two names during the
- * deployment, and `wanted` is preferred. A name that stands for two selects neither: each gets its construct path instead, or
- * its function's logical ID if that path is a name too.
+ * Returns the group API function of each control plane among a stack's resources, by the control plane's name. While a change of
+ * `outputPrefix` is deployed, a control plane has two names, and `wanted` is preferred. If two control planes share a name, each is
+ * listed under its construct path instead, or under its function's logical ID if that path is taken too.
  */
 function planesOf(
   resources: readonly StackResourceSummary[],
@@ -73,7 +73,7 @@ function planesOf(
     const plane = marked.find((it) => it === wanted) ?? marked[0] ?? own;
     if (plane === undefined) return [];
     const name = PhysicalResourceId ?? '';
-    // The physical ID of an alias is its ARN.
+    // The teams are read from the ARNs of the function's aliases, which CloudFormation lists as their physical IDs.
     const teams = resources.flatMap(
       (it) => it.PhysicalResourceId?.split(`:${name}:${TEAM_ALIAS_PREFIX}`)[1] ?? [],
     );

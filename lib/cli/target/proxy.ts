@@ -8,7 +8,10 @@ import { CommandFailure } from '../failure.js';
 const TUNNEL_MS = 15_000;
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1)$/;
 
-/** Whether `NO_PROXY` exempts a host, or it is this machine. An entry also covers its subdomains, which the library grants only after a dot. */
+/**
+ * Whether a host is reached without the proxy, because it is this machine or `NO_PROXY` lists it. An entry also covers its
+ * subdomains, which the proxy library allows only for an entry with a leading dot.
+ */
 export const bypassesProxy = (host: string, port: number): boolean =>
   LOOPBACK.test(host) ||
   host.split('.').some((_, from, labels) => {

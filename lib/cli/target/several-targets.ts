@@ -73,7 +73,7 @@ export function combineControlPlaneClients(
   return {
     name: members.map(({ target }) => target.name).join(', '),
     members,
-    // Results are cast here for the same reason as in `rpcTarget`.
+    // Results are cast here for the same reason as in `controlPlaneClientOverRpc`.
     call: async (method, params) => (await call(method, params as Fields)) as never,
     cloud: async () => {
       throw usageError('cloud commands are for the local cloud only; leave out --stack');
@@ -85,7 +85,7 @@ export function combineControlPlaneClients(
   };
 }
 
-/** An answer with the stack before each group's name. */
+/** Returns a response in which each group's name has its stack as a prefix, as in `prod/web`. */
 const qualified = <T>(answer: T, label: string): T => {
   const { ID, Groups, Events } = Object(answer);
   const named = (id: unknown) => (typeof id === 'string' ? `${label}/${id}` : id);

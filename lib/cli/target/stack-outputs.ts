@@ -44,7 +44,10 @@ export function apiFunctionFromOutputs(
   return selectControlPlane(new Map(planes), choice);
 }
 
-/** Selects one of a stack's control planes. `when` qualifies the errors, if the names are only temporary. */
+/**
+ * Selects one of a stack's control planes by name. `when` is a phrase for the error messages, if the names hold only during a
+ * deployment.
+ */
 export function selectControlPlane(
   byPlane: ReadonlyMap<string, ApiFunction>,
   choice: ControlPlaneChoice,

@@ -7,7 +7,7 @@ import { asObjectOrEmpty } from './template.js';
 export const allowsShrinkInAdvance = (properties: Json): boolean =>
   [asObjectOrEmpty(properties).Allow].flat().includes('shrink');
 
-/** Why a stack's request with this plan would fail, or `undefined` if it needs no confirmation that it lacks. */
+/** Returns why a CloudFormation deployment with this plan would fail for lack of a confirmation, or `undefined` if it would not. */
 export function whyDeploymentFails(plan: GroupCommitResult, properties: Json): string | undefined {
   if (allowsShrinkInAdvance(properties)) return undefined;
   if (plan.Destroys === 0)

@@ -64,7 +64,7 @@ export async function diffTemplate(
     const properties = change.policy === 'destroy' ? await stored(change) : undefined;
     if (properties === undefined) return describeGroupRemoval(change, undefined);
     const { warnings } = await destroyWarnings(await context.target(), change.id, properties, destroyed);
-    // The CLI may have set `Protect`, which no deployment checks.
+    // The stored properties count too, because a user may have set `Protect` with the CLI, which no deployment checks.
     const isProtected = change.isProtected || asObjectOrEmpty(properties).Protect === true;
     return describeGroupRemoval({ ...change, isProtected }, warnings);
   };

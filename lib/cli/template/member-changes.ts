@@ -2,7 +2,7 @@ import type { Json } from '../../core/base/json.js';
 import { areEqualAtPath, getAtPath, keysAtPath } from '../../core/base/json-path.js';
 import { formatPlaceholdersForDisplay } from './references.js';
 
-/** The effect of a commit on a group's pets, as far as it follows from the two documents. */
+/** How a commit changes a group's pets (instances with a fixed identity), as far as the old and new config show it. */
 export type MemberChanges = {
   /** The logical IDs whose instances are terminated. */
   readonly leave: readonly string[];

@@ -26,7 +26,10 @@ type Clients = Pick<AccountClients, 'region' | 'cloudFormation' | 'ssm'>;
 /** The states in which a stack has no resources, so that the CDK creates it anew. */
 const EMPTY = ['REVIEW_IN_PROGRESS', 'ROLLBACK_COMPLETE'];
 
-/** Reads the stack that a template would update. `readers`: the stacks that led to this one, by reading its outputs. */
+/**
+ * Reads the deployed stack that a template would update. `readers` names the stacks whose use of this stack's outputs led to this
+ * read.
+ */
 export async function readDeployedStack(
   clients: Clients,
   synthesized: SynthesizedStack,
@@ -45,7 +48,7 @@ export async function readDeployedStack(
     throw usageError(
       `stack "${StackName}" is for account ${wanted.account}, not ${account}: give its --profile`,
     );
-  // The CDK sends a small template as YAML.
+  // The body may be YAML, because the CDK sends a small template in that format.
   const body = stack && (await client.send(new GetTemplateCommand({ StackName }))).TemplateBody;
   const template = asObjectOrEmpty(
     body?.startsWith('{') ? JSON.parse(body) : parse(body ?? '', { logLevel: 'error' }),

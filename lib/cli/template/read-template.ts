@@ -5,7 +5,7 @@ import { readFileArgument } from '../documents.js';
 import { usageError } from '../failure.js';
 import { asObjectOrEmpty, type CfnTemplate, templateSectionOf } from './template.js';
 
-/** A stack, as a cloud assembly's manifest names it. Its account and region may be open. */
+/** A stack, as a cloud assembly's manifest names it. Its account and region may be unspecified. */
 interface StackName {
   readonly name: string;
   readonly account: string | undefined;
@@ -26,7 +26,7 @@ export async function readSynthesizedStack(
   words: readonly string[],
 ): Promise<SynthesizedStack | undefined> {
   for (const file of words.filter((it) => it.endsWith('.template.json'))) {
-    // The reader of documents reports a file that cannot be read.
+    // A file that cannot be read is treated as no template here. The error is reported when it is read as a config document.
     const template = await readJson(context, file).catch((): JsonObject => ({}));
     if (!isJsonObject(template.Resources)) continue;
     if (words.length > 1) throw usageError(`"${file}" is a template: compare it alone, without other files`);

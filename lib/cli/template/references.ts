@@ -8,8 +8,8 @@ const UNKNOWN = /\uE000([^\uE000\uE001]*)\uE001/g;
 const DYNAMIC = /\{\{resolve:[^{}]*\}\}/g;
 
 /**
- * Returns a placeholder for an unknown value. Two placeholders are equal only if the deployment leaves the value as it is. `basis`
- * is everything that determines the value.
+ * Returns a placeholder for a value that is unknown before the deployment. It includes a hash of `basis`, which is everything that
+ * determines the value, so two placeholders are equal only if the deployment leaves the value unchanged.
  */
 const unknown = (reference: string, basis: Json): string =>
   `\uE000${reference.replace(/["\\{}\p{Cc}\p{Co}]/gu, '')} ${contentHash(basis).slice(0, 16)}\uE001`;
@@ -37,7 +37,7 @@ export class ReferenceResolver {
   readonly #template: CfnTemplate;
   readonly #resources: ReadonlyMap<string, JsonObject>;
   readonly #stack: DeployedStack;
-  /** The references of the deployed template; absent for that template itself. */
+  /** The resolver of the currently deployed template. Absent if this is that resolver. */
   readonly #deployed: ReferenceResolver | undefined;
   readonly #properties = new Map<string, JsonObject>();
 
@@ -120,7 +120,7 @@ export class ReferenceResolver {
     const basis = name === 'Fn::If' ? [argument, this.#conditions()] : argument;
     const result =
       this.#call(name, argument) ?? unknown([name, ...unknownReferencesIn(argument)].join(' of '), basis);
-    // The CDK joins a dynamic reference from its parts.
+    // The result is resolved again, because the CDK builds a dynamic reference by joining its parts.
     return typeof result === 'string' ? this.#resolve(result) : result;
   }
 

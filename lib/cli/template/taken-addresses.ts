@@ -1,6 +1,9 @@
 import type { ReferenceResolver, ReferencesBeforeAndAfter } from './references.js';
 
-/** The addresses of the referenced interfaces that another network interface of the stack has, before or after the deployment. */
+/**
+ * Returns those private addresses of the referenced network interfaces that another interface of the stack also has, before or
+ * after the deployment.
+ */
 export const findConflictingInterfaceAddresses = (
   references: readonly string[],
   { before, after }: ReferencesBeforeAndAfter,

@@ -16,11 +16,14 @@ export type TemplateChange =
       readonly kind: 'unknown';
       /** The references whose values cannot be known before the deployment. */
       readonly references: readonly string[];
-      /** The state of the keys whose change replaces all instances. */
+      /** Whether the keys whose change replaces all instances are new, stay the same, or may change. */
       readonly config: 'new' | 'same' | 'may change';
-      /** Its properties in both templates, with placeholders; absent unless both can be parsed. */
+      /**
+       * The group's properties in the deployed and the new template, with placeholders for unknown values. Absent unless both can
+       * be parsed.
+       */
       readonly documents?: Readonly<Record<'before' | 'after', Json>>;
-      /** The addresses of its new network interfaces that are not free. */
+      /** The private addresses of the group's new network interfaces that are already in use. */
       readonly takenAddresses: readonly string[];
     } & OfGroup)
   | ({
@@ -29,23 +32,26 @@ export type TemplateChange =
       readonly hasInterfaces: boolean;
       /** Whether the deployed template has `Protect: true`. */
       readonly isProtected: boolean;
-      /** Whether only its data protects it. */
+      /** Whether the group is protected only because its members hold data, and not by `Protect: true`. */
       readonly hasData: boolean;
     } & OfGroup)
-  /** The control plane's list, which is in this stack, fails the deployment for the group `STACK/ID`. */
+  /**
+   * A protected group is missing from the app, so the control plane in this stack fails the deployment. `entry` names the group as
+   * `STACK/ID`.
+   */
   | { readonly kind: 'dropped'; readonly id: string; readonly entry: string }
   | { readonly kind: 'nested'; readonly id: string };
 
 interface OfGroup {
   readonly id: string;
-  /** The group API's function of its control plane; empty if the template does not show it. */
+  /** The API function of the group's control plane; empty if the template does not show it. */
   readonly apiFunction: string;
 }
 
 interface Declared {
-  /** CloudFormation sends a request only if these change. */
+  /** The custom resource's properties. CloudFormation sends an update only if they change. */
   readonly request: JsonObject;
-  /** `true`, or the placeholder of its condition. */
+  /** `true` if the resource certainly exists, or else a placeholder for the unknown value of its `Condition`. */
   readonly exists: true | string;
   readonly apiFunction: Json;
   readonly isRetained: boolean;
@@ -125,8 +131,8 @@ function groupsOf(template: CfnTemplate, references: ReferenceResolver): Readonl
 }
 
 /**
- * Returns the effect of the deployment on one group, if any. `isBehind`: an output may have changed since the last deployment, so
- * only a plan shows whether a group that reads one changes.
+ * Returns the effect of the deployment on one group, if any. `isBehind` says that another stack's output may have changed since the
+ * last deployment; a group that reads outputs may then change although its template has not.
  */
 function changeOf(
   id: string,

@@ -22,7 +22,7 @@ export interface ProducerStack {
   readonly outputs: ReadonlyMap<string, string>;
   /** The outputs that deploying the app may change. */
   readonly changing: ReadonlySet<string>;
-  /** Whether this stack was deployed after the stack that reads it, which may still have earlier values. */
+  /** Whether this stack was deployed later than the stack that reads its outputs, so that the reader may still use their old values. */
   readonly isNewer: boolean;
 }
 

@@ -13,7 +13,7 @@ export interface BootObstacle {
 
 interface StockImage {
   readonly name: string;
-  /** Parts of its public SSM parameters, or the start of its AMIs' names. */
+  /** The strings by which the image is recognized: parts of its public SSM parameter names, or the start of its AMI names. */
   readonly marks: readonly string[];
   readonly hasAgent: boolean;
   readonly packages: 'rpm' | 'deb';
@@ -123,7 +123,8 @@ function lacks(
 ): readonly string[] {
   const scriptOf = (some: readonly Part[]) =>
     [UserData, ...some.map((it) => it.properties.Init)].flat().join('\n');
-  // A successor runs the `Init` of the flavor `cluster` only after the agent has admitted it.
+  // The script that runs before the SSM agent is needed. It excludes the `Init` of the flavor `cluster`, which a replacement runs
+  // only after a command through the agent has admitted it.
   const first = scriptOf(parts.filter(({ name }) => name !== 'cluster'));
   const all = scriptOf(parts);
   const usesAgent = parts.some(
@@ -158,7 +159,7 @@ function lacks(
   ];
 }
 
-/** The part of a parsed group that `bootObstacles` reads. */
+/** Returns a parsed group's `Instance` and `Flavor` sections, in the form that `bootObstacles` takes. */
 export const pluginSectionsOf = ({
   instance,
   flavor,

@@ -248,7 +248,7 @@ const placeRules = (properties: JsonObject, input: JsonObject, inside: Report): 
     if (zone !== undefined && Array.isArray(properties.Subnets) && properties.Subnets.length > 1)
       inside(message, 'Placement', 'AvailabilityZone');
     interfaces.forEach((item: Json, index) => {
-      // EC2 takes the subnet from each interface; only the first one's is filled in at the launch.
+      // Only the first network interface may lack a subnet, because Holdfast fills in the subnet of only that one at launch.
       if (index > 0)
         inside(
           'must be the only one while Subnets is set: all must be in one zone',
@@ -320,8 +320,8 @@ const textsOf = (value: Json | undefined): readonly string[] =>
   Array.isArray(value) ? value.filter((item: Json) => typeof item === 'string') : [];
 
 /**
- * The capacity pools of valid properties, in order of preference: each subnet for each type. A subnet may come from the
- * first network interface.
+ * Returns the capacity pools (pairs of instance type and subnet) of valid properties, in order of preference. A subnet may come
+ * from the first network interface.
  */
 export const ec2CapacityPools = (properties: Json, pins: ValuesResolvedAtCommit): readonly LaunchPool[] => {
   const object = isJsonObject(properties) ? properties : {};

@@ -16,7 +16,10 @@ export const declaredInterfaces = (properties: Json): Readonly<Record<string, st
   return isJsonObject(declared) ? interfaceIdsSchema.parse(declared) : {};
 };
 
-/** The pinned interfaces of the declared pets, or `undefined` if each launch creates its own. */
+/**
+ * Returns each pet's network interface, with the details that were looked up at the commit. Returns `undefined` if the group
+ * declares none, so that each launch creates its own.
+ */
 export const resolvedInterfacesOfPets = (
   properties: Json,
   allocation: GroupSpec['allocation'],

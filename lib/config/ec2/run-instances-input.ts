@@ -17,8 +17,8 @@ import {
 } from './run-instances-parts.js';
 
 /**
- * The schema of an AMI ID or alias. An alias such as `resolve:ssm:/aws/service/…` is resolved when the group is committed, and
- * pinned in the revision.
+ * The schema of an AMI ID or alias. An alias such as `resolve:ssm:/aws/service/…` is resolved when the group is committed, and the
+ * AMI ID is stored with that revision.
  */
 export const imageIdSchema = nonEmptyStringSchema()
   .regex(/^(?:ami-[0-9a-zA-Z-]+|resolve:ssm:[A-Za-z0-9_.:/-]+)$/, {

@@ -33,7 +33,7 @@ export const cronExpressionError = (cron: string): string | undefined => {
     return `has a ${wrong.name} outside ${wrong.min} to ${wrong.max}, or in a form other than "*", "1", "1-5", "*/5" or "1,3"`;
   }
   const [, , days = [], months = []] = values;
-  // If a day of the week is given too, either field may match.
+  // Skips the check that the date exists if a day of the week is given too, because cron then fires when either field matches.
   if (
     parts[4] !== '*' ||
     months.some((month) => days.some((day) => day <= (MAX_DAYS_BY_MONTH[month - 1] ?? 0)))

@@ -88,7 +88,7 @@ export const ianaTimeZones: readonly string[] = Object.entries(NAMES).flatMap(([
 
 const byLowerCase = new Map(ianaTimeZones.map((name) => [name.toLowerCase(), name]));
 
-/** The name as IANA spells it; `undefined` for one that it does not have. */
+/** Returns a time zone's name in IANA's capitalization, or `undefined` if IANA does not list it. */
 export const ianaTimeZoneName = (name: string): string | undefined => byLowerCase.get(name.toLowerCase());
 
 /** Finds a zone by its city, such as `Europe/London` for `London`. */

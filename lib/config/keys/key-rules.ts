@@ -4,8 +4,8 @@ import type { DocumentMistake } from '../../core/text/schema-issues.js';
 import type { Flavor, FlavorRegistry } from '../../ports/flavor.js';
 
 /**
- * The checks of a key that its schema cannot express. Each runs for every group, whether or not the key is set, and must expect
- * mistakes in the properties.
+ * The checks of one config key that its schema cannot express. Each check runs for every group, even if the key is not set, and
+ * must tolerate invalid properties.
  */
 export interface KeyRules {
   /** Rules within the key, and between it and other keys. */
@@ -20,7 +20,7 @@ export interface KeyRules {
 }
 
 export interface KeyRuleContext {
-  /** `undefined` when the Allocation is missing or malformed. */
+  /** The group's size or logical IDs; `undefined` if `Allocation` is missing or malformed. */
   readonly allocation: Allocation | undefined;
   /** The flavor is valid, and its members form a quorum. */
   readonly hasQuorum: boolean;
@@ -28,12 +28,12 @@ export interface KeyRuleContext {
   readonly encrypts: boolean;
 }
 
-/** A flavor that has accepted its properties with this allocation. */
+/** A flavor, with properties and an allocation that have passed its validation. */
 export interface ValidatedFlavorConfig {
   readonly flavor: Flavor;
   readonly properties: Json;
   readonly allocation: Allocation;
   readonly flavors: FlavorRegistry;
-  /** Returns why a boot script is too long, or `undefined` if it fits; see `scriptSizeRule`. */
+  /** Returns why a boot script is too long, or `undefined` if it fits; see `bootScriptSizeChecker`. */
   readonly sizeIssue: (script: string) => string | undefined;
 }

@@ -73,8 +73,8 @@ export const snapshotMistakes = (
 };
 
 /**
- * Converts `Backup.Snapshots` to a schedule, and applies the default. The default is never written into a document, so it survives
- * the rollback of an upgrade. `facts` is absent for an instance plugin.
+ * Converts `Backup.Snapshots` to a snapshot schedule, and applies the default. The default is never written into a stored document,
+ * so an older release can still read the document after a downgrade. `facts` is absent for a group on an instance plugin.
  */
 export const toSnapshotSchedule = (
   written: z.infer<typeof snapshotsSchema> | undefined,

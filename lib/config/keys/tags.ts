@@ -64,14 +64,14 @@ const countMistakes = (
 ): readonly DocumentMistake[] => {
   const own = tagsInProperties(group);
   const declared = Object.keys(own).length;
-  // Too many tags under `Tags` alone are reported by another rule.
+  // Nothing is reported here if `Tags` alone exceeds the limit, because another rule reports that.
   if (declared === 0 || declared > maxDeclaredTags(false)) return [];
   const instance = instanceProperties(group);
   const hasVolumes = isJsonObject(instance) && Object.keys(instance.Volumes ?? {}).length > 0;
   const narrowedBy = group.Warm === undefined ? hasVolumes && 'Volumes' : 'Warm';
   const most = maxDeclaredTags(Boolean(narrowedBy));
   const slots = allocation.kind === 'size' ? [undefined] : allocation.logicalIds;
-  // Only a plugin's tags differ between pets.
+  // Only the first pet is checked, unless a flavor plugin may give each pet different tags.
   for (const slot of flavor.plugins?.(properties).length ? slots : slots.slice(0, 1)) {
     const ofFlavor = flavor.prepare(properties, { ...NAMES, allocation }, slot).tags;
     const count = Object.keys({ ...tagsInProperties(instance), ...ofFlavor, ...own }).length;

@@ -102,8 +102,8 @@ const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly DocumentMis
   });
 
 /**
- * Rules between `Warm` and a valid flavor: it must support a warm pool, and a shutdown must be able to follow its
- * script.
+ * Checks `Warm` against the flavor: the flavor must support a warm pool, and its boot script must allow a shutdown command to be
+ * run after it.
  */
 const warmFlavorMistakes = (
   { Warm, Instance }: JsonObject,

@@ -8,7 +8,7 @@ export interface UnvalidatedGroup {
   readonly id: Json | undefined;
   readonly idPath: DocumentPath;
   readonly properties: Json | undefined;
-  /** The path of the Properties, even if they are missing. */
+  /** The path of the group's `Properties` in the document, or where they would be if they are missing. */
   readonly path: DocumentPath;
   readonly warnings?: readonly string[];
 }

@@ -17,7 +17,10 @@ export const UNRENDERED_TEMPLATE_TEXT = 'this is a template: render it first';
 
 /** A Go template action at the start of a value or a line. */
 const ACTION = /(?:^|[:,[{-])[ \t]*(\{\{[^}]{0,200}\}\})/m;
-/** An action other than a field. Fields such as `{{.Names}}` occur in boot scripts, for Docker's `--format`. */
+/**
+ * Matches a Go template action that is not a plain field. Fields such as `{{.Names}}` are excluded, because boot scripts use them
+ * for Docker's `--format`.
+ */
 const NO_FIELD = /\{\{-?\s*[^\s.{}-]/;
 
 /** Finds the real cause of the first syntax error: an unrendered template, or a title above the document. */

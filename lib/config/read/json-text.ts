@@ -40,7 +40,7 @@ class JsonScanner {
   #written = 0;
   /** The number of open brackets. */
   #depth = 0;
-  /** Whether a document has come to its end, so that only another may follow. */
+  /** Whether a complete JSON document has been scanned, so that only a further document may follow. */
   #ended = false;
 
   constructor(source: string) {
@@ -124,7 +124,7 @@ class JsonScanner {
       start,
       'the line ends within this text; close its quote, or write "\\n" for each line break of the text',
     );
-    // Quotes can no longer be paired from here on.
+    // Scanning stops here, because the remaining quotes can no longer be paired.
     return source.length;
   }
 
@@ -183,7 +183,7 @@ const endOfBare = (text: string, from: number): number => {
 };
 
 interface Behind {
-  /** Empty at the end of the text. */
+  /** The character at this position; empty at the end of the text. */
   readonly char: string;
   readonly behindLine: boolean;
   readonly comment: boolean;

@@ -1,9 +1,9 @@
 import { isJsonObject, type Json } from '../../core/base/json.js';
 
 /**
- * Translates the format of InfraKit's first talk, which has `IPs` and `type` in the flavor and no Allocation, to
- * `LogicalIDs` and `Type`. Other input is returned unchanged. The translated form is hashed, so moving to it, or adding
- * an address, replaces no instance.
+ * Translates InfraKit's oldest config format, which has `IPs` and `type` in the flavor and no `Allocation`, to `LogicalIDs` and
+ * `Type`. Other input is returned unchanged. The config hash is computed after the translation, so rewriting a document in the new
+ * format, or adding an address, replaces no instance.
  */
 export const translateOldestFormat = (properties: Json): Json => {
   if (!isJsonObject(properties) || properties.Allocation !== undefined) return properties;

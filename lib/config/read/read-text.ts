@@ -43,7 +43,7 @@ export interface ParsedText {
   readonly documents: readonly TextDocument[];
   readonly mistakes: readonly PositionedMistake[];
   readonly warnings: readonly PositionedWarning[];
-  /** The invisible character in that line that may be the cause of a mistake there. */
+  /** Returns the name of an invisible character in this line, which may explain a mistake there, or `undefined`. */
   invisibleIn(line: number): string | undefined;
 }
 

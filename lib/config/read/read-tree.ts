@@ -5,7 +5,7 @@ import { quotedValue } from '../../core/text/schema-issues.js';
 import { MAX_DOCUMENT_VALUES, MAX_NESTING_DEPTH } from '../limits.js';
 import { forbiddenKeyError } from './key-problem.js';
 
-/** Offsets of a value, and of the key before it; the same shape as the value. */
+/** The text offsets of a parsed value and of its key, in a tree with the same shape as the value. */
 interface Located {
   readonly start: number;
   readonly key?: number;

@@ -17,7 +17,8 @@ export const effectOfFieldChange = (path: string): FieldEffect | undefined => {
   const [part, below, key, , inner] = path.split('.');
   if (path === 'Flavor.Properties.Etcd') return undefined;
   if (path === 'Flavor.Properties.Etcd.Addresses') return 'never';
-  // No other built-in flavor has a key that is named like one of these.
+  // The flavor's name is not checked, because no other built-in flavor has a key with the name of an unhashed key of `cluster` or
+  // `postgres`.
   if (part === 'Flavor')
     return ['cluster', 'postgres'].flatMap(unhashedFlavorKeys).includes(key ?? '')
       ? 'never'
@@ -28,7 +29,7 @@ export const effectOfFieldChange = (path: string): FieldEffect | undefined => {
   if (key === undefined) return undefined;
   if (key === 'Volumes')
     return inner === undefined ? undefined : isShape(inner) ? 'never' : 'replaces instances';
-  // The key is not hashed, so only the affected instance is replaced.
+  // This key is not part of the config hash, so a change replaces only the instance whose interface changed.
   if (key === 'NetworkInterfaceIds') return 'replaces that instance';
   return UNHASHED_INSTANCE_KEYS.includes(key) ? 'never' : 'replaces instances';
 };

@@ -13,11 +13,14 @@ export interface SchemaLeaf {
   readonly schema: JsonObject;
   /** Whether the parent object requires the key. */
   readonly required: boolean;
-  /** The innermost optional key above this one. A required key is needed only with it. */
+  /** The innermost optional key that contains this one. If this key is required, it is required only when that key is set. */
   readonly within?: string;
 }
 
-/** Every leaf in schema order, once for each branch that has it. Refused keys are omitted. */
+/**
+ * Returns every leaf key of a JSON Schema in schema order, once for each alternative of a union that has it. Keys that Holdfast
+ * refuses are omitted.
+ */
 export const schemaLeavesOf = (
   schema: Json,
   path = '',

@@ -22,7 +22,10 @@ const EFFECT_NOTES: Readonly<Record<FieldEffect, string>> = {
   'replaces that instance': 'Replaces that instance',
 };
 
-/** Marks an exception to the page's rule that exactly the keys of `Instance` and `Flavor` replace instances. */
+/**
+ * Returns a note for a key that is an exception to the reference page's rule: changing a key of `Instance` or `Flavor` replaces
+ * instances, and changing any other does not.
+ */
 const effectNote = (path: string): string => {
   const usual = /^(?:Instance|Flavor)\./.test(path) ? 'replaces instances' : 'never';
   const effect = effectOfFieldChange(path) ?? usual;
@@ -52,7 +55,7 @@ const table = (leaves: readonly SchemaLeaf[], prefix = ''): string => {
   return ['| Key | Default | Type | Description |', '|---|---|---|---|', ...rows].join('\n');
 };
 
-/** A flavor's keys. A description that an earlier flavor has for the same key is referred to, not repeated. */
+/** Renders the table of a flavor's keys. If an earlier flavor has the same description for a key, the row refers to that flavor. */
 const ofFlavor = (flavor: FlavorSchema, earlier: readonly FlavorSchema[]): string => {
   const keysOf = ({ properties }: FlavorSchema) => schemaLeavesOf(rawJsonSchema(properties), OF_FLAVOR);
   const known = earlier.flatMap((other) => keysOf(other).map((leaf) => ({ ...leaf, name: other.names[0] })));

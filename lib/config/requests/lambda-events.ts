@@ -12,7 +12,7 @@ const poolSchema = z.object({
 
 const stateSchema = z.enum(['pending', 'running', 'stopping', 'stopped', 'shutting-down', 'terminated']);
 
-/** A message of the wake queue. */
+/** The schema of a message in the SQS queue that triggers the reconciliation of a group. */
 export const wakeMessageSchema = z.strictObject({
   group: z.string().min(1),
   impaired: z.enum(['same', 'changed']).optional(),
@@ -120,7 +120,7 @@ export const rpcSchema = z.object({
 /** Calls per second, by action. */
 export const callRatesSchema = z.record(z.string(), z.number().positive());
 
-/** Maps our documents to their names in Systems Manager. */
+/** The schema of the map from Holdfast's names for its SSM documents to their deployed names. */
 export const documentNamesSchema = z.record(z.string(), z.string());
 
 /** The function ARNs of flavor plugins, by flavor name. */

@@ -27,7 +27,8 @@ effect(() => {
   document.title = pageTitle.value;
 });
 effect(() => {
-  // An earlier entry of the browser's history has its own URL, so this also runs when the route changes.
+  // Reading the route makes this effect run again when the route changes, because each entry of the browser's history has its own
+  // URL.
   void currentRoute.value;
   const url = new URL(location.href);
   if (groupFilter.value === '') url.searchParams.delete('filter');

@@ -18,7 +18,7 @@ export interface CallerProof {
 export const REQUEST_DIGEST_HEADER = 'x-holdfast-request';
 export const CALLER_PROOF_TTL_SECONDS = 300;
 
-/** The digest of one request to one function, which may be named by its ARN. */
+/** Returns the hash of one JSON-RPC request to one Lambda function. `functionName` may be a name or an ARN. */
 export const requestDigest = (
   functionName: string,
   { id, method, params }: { readonly id?: unknown; readonly method: string; readonly params?: unknown },

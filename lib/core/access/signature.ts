@@ -48,7 +48,10 @@ export const hasEnoughSignatures = (
 
 const MAX_INHERITED_SIGNER_SETS = 2;
 
-/** The admission of a rollback that keeps values of other revisions. With more sets of signers than fit, it counts as unsigned. */
+/**
+ * Returns a rollback's signatures together with the signer sets of the other revisions whose values the rollback keeps. If there
+ * are too many sets to store, the rollback counts as unsigned.
+ */
 export const addInheritedSigners = (
   own: RevisionSignatureInfo,
   sources: readonly RevisionSignatureInfo[],

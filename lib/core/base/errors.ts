@@ -24,7 +24,10 @@ export class NotFoundError extends HoldfastError {
   }
 }
 
-/** An item of the table cannot be read. Code that can do without a missing item can do without this one, but a client must not take its group for gone. */
+/**
+ * A DynamoDB item cannot be parsed. This extends `NotFoundError`, so code that tolerates a missing item also tolerates a damaged
+ * one. Its name is `Refused`, so that an API client does not conclude that the group is gone.
+ */
 export class DamagedItemError extends NotFoundError {
   constructor({ pk, sk }: { readonly pk?: unknown; readonly sk?: unknown }, why: string) {
     super(
@@ -73,7 +76,7 @@ export class ConflictError extends HoldfastError {
 
 /** Insufficient capacity for even one instance; nothing was launched. Another zone or type may have capacity. */
 export class InsufficientCapacityError extends HoldfastError {
-  /** The zone lacks the instance type, so other groups would get the same answer. */
+  /** The zone is out of this instance type, so any other group's launch would fail in the same way. */
   readonly forAll: boolean;
   readonly refusal: LaunchRefusalDetails;
   constructor(
@@ -116,7 +119,10 @@ export type LaunchRefusalClass =
   /** The zone does not offer the instance type. */
   | 'type-not-offered';
 
-/** The name that a stack's function gives to a commit whose only refusals are `transient`. */
+/**
+ * The error name that the CloudFormation custom resource uses when a commit was refused only because new AWS resources may not have
+ * propagated yet.
+ */
 export const NOT_PROPAGATED_ERROR_NAME = 'NotPropagated';
 
 /** The details of a refused launch. */
@@ -124,7 +130,7 @@ export interface LaunchRefusalDetails {
   /** The part of the request that was refused; absent when the error does not say. */
   readonly subject?: 'image' | 'subnet' | 'type' | 'key-pair' | 'profile' | 'security-group' | 'template';
   readonly class?: LaunchRefusalClass;
-  /** A resource that was just created gets the same answer until it has propagated. */
+  /** The refusal may be temporary: EC2 gives the same error for a new resource that has not propagated yet. */
   readonly transient?: true;
 }
 

@@ -28,8 +28,8 @@ const unicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toStrin
 const wellFormed = (text: string): string => Buffer.from(text, 'utf8').toString('utf8');
 
 /**
- * Go prints the shortest digits that read back, with an exponent below 1e-6 and from 1e21: as JavaScript does, but for
- * the sign of zero.
+ * Formats a number as Go does: the shortest digits that parse back to it, with an exponent below 1e-6 and from 1e21. JavaScript
+ * does the same, except that it drops the sign of -0.
  */
 const goNumber = (value: number): string => (Object.is(value, -0) ? '-0' : String(value));
 

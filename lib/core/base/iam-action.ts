@@ -6,7 +6,7 @@ const PREFIXES: Readonly<Record<string, string>> = {
   SFN: 'states',
 };
 
-/** The operations that an action of another name authorizes. */
+/** The API operations whose IAM action has a different name, each mapped to that action. */
 const ACTIONS: Readonly<Record<string, string>> = {
   'lambda:Invoke': 'lambda:InvokeFunction',
   's3:HeadObject': 's3:GetObject',

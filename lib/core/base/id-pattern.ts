@@ -1,4 +1,7 @@
-/** Whether a pattern names an id: `*` is any text, `?` any one character. A regular expression would backtrack for each `*`. */
+/**
+ * Whether an ID matches a glob pattern, where `*` is any text and `?` is any one character. It avoids regular expressions, which
+ * would backtrack for each `*`.
+ */
 export const matchesIdPattern = (pattern: string, id: string): boolean => {
   const [first = '', ...parts] = pattern.split('*');
   const fits = (part: string, at: number) =>

@@ -12,11 +12,11 @@ export type VolumeId = Branded<'VolumeId'>;
 export type LogicalId = Branded<'LogicalId'>;
 /** InfraKit's `InstanceHash` over what the user wrote: decides whether an instance is up to date. */
 export type ConfigHash = Branded<'ConfigHash'>;
-/** Content hash of a stored spec with its pins. */
+/** The content hash of a stored spec, including the values that were resolved and fixed at commit time, such as image IDs. */
 export type SpecHash = Branded<'SpecHash'>;
 /** Content hash of a rendered RunInstances request. */
 export type LaunchHash = Branded<'LaunchHash'>;
-/** The id of an order. A launch order's id is its EC2 client token. */
+/** The ID of an order (a stored intent to launch, start, drain or terminate). A launch order's ID is also its EC2 client token. */
 export type OrderId = Branded<'OrderId'>;
 /** The random id of one rollout. */
 export type RolloutId = Branded<'RolloutId'>;

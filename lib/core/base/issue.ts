@@ -6,9 +6,9 @@ export interface InputIssue {
   /** The dotted path from the document's root, such as `groups.web.Properties.Allocation.Size`; empty for the document itself. */
   readonly path: string;
   readonly message: string;
-  /** Where the path stands in the text, when the text is known. Lines and columns count from 1. */
+  /** The position of the faulty key in the source file, if the source text is known. Lines and columns count from 1. */
   readonly at?: { readonly file: string; readonly line: number; readonly column: number };
-  /** A resource that was just created causes this refusal too, until it has propagated. */
+  /** The issue may be temporary: a new AWS resource that has not propagated yet causes the same error. */
   readonly transient?: true;
 }
 

@@ -1,4 +1,4 @@
-/** An SDK client's timeouts for each attempt, and its attempts. The local cloud's clients have the same. */
+/** An SDK client's timeouts per attempt, and its number of attempts. Clients of the local AWS simulation use the same values. */
 export interface ClientTimeouts {
   readonly connectMs: number;
   readonly answerMs: number;

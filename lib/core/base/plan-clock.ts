@@ -1,9 +1,9 @@
 import type { Instant } from './ids.js';
 
 /**
- * The current time, as one plan sees it. Every comparison with it sets the plan's timer, so a rule that depends on time cannot lack
- * one. Compare only where the answer matters: each future time costs a pass
- * (docs/internals/protocol/replacement.md#waits-and-timers).
+ * The clock that the planner uses. It remembers the earliest future time that was compared with it, and the next reconcile pass is
+ * scheduled for then, so no time-based rule can lack a timer. Compare only where the answer matters, because each future time costs
+ * a pass (docs/internals/protocol/replacement.md#waits-and-timers).
  */
 export interface PlanClock {
   /** The current time, for timestamps, ages in texts and the length of polls. Never compare it, because that would set no timer. */
@@ -16,7 +16,10 @@ export interface PlanClock {
   readonly next: () => Instant;
 }
 
-/** The current time, for a rule that the planner shares with code that sets no timers. */
+/**
+ * The current time, either as the planner's clock, which schedules a pass for each future time compared with it, or as a plain
+ * timestamp.
+ */
 export type ClockOrInstant = PlanClock | Instant;
 
 export const planClock = (instant: Instant): PlanClock => {
@@ -40,10 +43,16 @@ export const instantOf = (now: ClockOrInstant): Instant => (typeof now === 'numb
  */
 export const nowWithoutTimer = instantOf;
 
-/** A state that went out of date between its computation and the plan is computed again after this long. */
+/**
+ * If a precomputed state, such as a maintenance window, has already changed when the plan reads it, the next pass runs after this
+ * delay.
+ */
 const RECOMPUTE_MS = 1_000;
 
-/** Reads a state that was computed before the plan, such as a window or a schedule. Its next change sets the timer. */
+/**
+ * Returns a precomputed state unchanged, such as a maintenance window or a schedule, and schedules a pass for the time of its next
+ * change.
+ */
 export const readStateAndSetTimer = <State extends { readonly changesAt?: Instant }>(
   state: State | undefined,
   now: ClockOrInstant,

@@ -17,8 +17,8 @@ interface Facts {
 }
 
 /**
- * Returns the members from before a finished recovery that take no part in the new cluster. They are reported until the group
- * converges.
+ * Returns the members that predate a finished quorum recovery and have not joined the recovered cluster. They are reported until
+ * the group converges.
  */
 export const abandonedMembers = ({ group, records, cluster, identity }: Facts): StatusReport['abandoned'] => {
   const { refounding, status } = group;

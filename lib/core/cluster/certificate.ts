@@ -22,7 +22,7 @@ export const firstExpiringCertificate = (
   isMember: (instance: InstanceId) => boolean,
 ): ExpiringCertificate | undefined => {
   const silent = known !== undefined && isMember(known.instance) && !answered.has(known.instance);
-  // Managers also answer the health checks of their workers' group.
+  // Certificates of non-members are filtered out, because swarm managers also answer the health checks of their workers' group.
   const all = [...(silent ? [known] : []), ...ending.filter(({ instance }) => isMember(instance))];
   return all.sort((one, other) => one.endsAt - other.endsAt)[0];
 };

@@ -1,4 +1,7 @@
-/** When a group's only member is repaired like a pet (docs/internals/protocol/clusters.md#clusters-of-one). */
+/**
+ * The conditions under which the failed member of a one-member cluster is replaced on its own volumes
+ * (docs/internals/protocol/clusters.md#clusters-of-one).
+ */
 
 import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../member/instance.js';
 import { differsFromDeclared } from '../member/outdated.js';
@@ -12,8 +15,9 @@ export const onlyQuorumMember = ({ revision, records }: ClusterFacts): InstanceR
 };
 
 /**
- * Whether a successor would resume the member's data with the same config and image. Otherwise a release or a refresh that waits for
- * `AllowQuorumLoss` would reach the only volume. With another ID in the cluster's parameter, the successor would set the data aside.
+ * Whether a replacement would start on this member's data with the same config and image. If the config or image differed, the
+ * repair would apply a change that still waits for `AllowQuorumLoss` to the only copy of the data. If the cluster's SSM parameter
+ * named another cluster ID, the replacement would not use the data.
  */
 export const wouldSuccessorResumeUnchanged = (
   facts: ClusterFacts & { readonly identity?: ClusterIdentity | undefined },

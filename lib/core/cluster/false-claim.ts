@@ -2,8 +2,8 @@ import type { Problem } from '../problem/problem.js';
 import type { ClusterView } from './cluster.js';
 
 /**
- * Returns the problem of a cluster in which a member claims another member's instance. The groups that hold the cluster's quorum
- * report it.
+ * Returns the problem to report when a listed cluster member claims to run on another member's instance. Only groups whose members
+ * vote in the cluster report it.
  */
 export const falseClaimProblem = ({
   falseClaims: [claim] = [],

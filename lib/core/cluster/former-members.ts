@@ -8,11 +8,11 @@ import { plural } from '../text/plural.js';
 import { type ListedClusterMember, memberRunsOnInstance } from './cluster.js';
 import { majoritySize } from './quorum-rule.js';
 
-/** The pending or reported problem. */
+/** Returns the problem, pending or already reported, that a terminated member is still in the cluster's member list. */
 export const formerMemberListedProblem = (findings: StatusFindings): Problem | undefined =>
   findingByName(findings, 'dead voter') ?? findingByName(findings, 'member still listed');
 
-/** Returns the cause of that problem, which has the members' names. */
+/** Returns the problem's cause if that is `member-not-removed`. The cause holds the names of the members that are still listed. */
 export const formerMemberCause = (problem: Problem | undefined): Cause<'member-not-removed'> | undefined =>
   problem?.cause?.kind === 'member-not-removed' ? problem.cause : undefined;
 
@@ -25,7 +25,10 @@ export const isUnknownDeadVoter = (
   instances: readonly { readonly id: InstanceId; readonly privateIp?: string }[],
 ): boolean => member.votes && !member.reachable && !instances.some((it) => memberRunsOnInstance(it, member));
 
-/** Says how many more voters may fail. A former member has no vote to give, whatever the list says about it. */
+/**
+ * Returns a sentence that says how many more voters may fail before the quorum is lost. The `former` members count as dead, even if
+ * the list shows them as reachable.
+ */
 export const quorumMarginText = (
   list: readonly ListedClusterMember[],
   former: readonly ListedClusterMember[],

@@ -1,4 +1,7 @@
-/** Nodes take a missing parameter `cluster` for "never founded", so the table remembers it (docs/internals/protocol/clusters.md#the-clusters-id). */
+/**
+ * The cluster that a group's members belong to, as stored in DynamoDB. It is kept there because a node that finds the SSM parameter
+ * `cluster` missing assumes that no cluster was ever formed (docs/internals/protocol/clusters.md#the-clusters-id).
+ */
 
 import type { GroupId, InstanceId, Instant } from '../base/ids.js';
 import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../member/instance.js';
@@ -7,7 +10,7 @@ import { type ClusterView, isWaitingToJoin, memberRunsOnInstance } from './clust
 export interface ClusterIdentity {
   /** The path of the cluster's parameters. */
   readonly path: string;
-  /** Absent if the parameter was deleted before a pass had read it. */
+  /** The cluster's ID; absent if its SSM parameter was deleted before the control plane had read it. */
   readonly id?: string | undefined;
   /** The members that have this cluster's data. The identity ends with the last of them. */
   readonly members: readonly InstanceId[];
@@ -20,20 +23,20 @@ export interface ClusterIdentity {
   readonly mayHaveRival?: true | undefined;
   /** A user may have recovered the cluster by hand while the group was unwatched. */
   readonly wasUnwatched?: true | undefined;
-  /** The time of the last `ClusterRefounding` that was applied. */
+  /** The time of the last recovery or restore that this identity already reflects. */
   readonly refoundedAt?: Instant | undefined;
 }
 
 /** A recovery or restore. It is stored before its command is sent, and again when that has finished. */
 export interface ClusterRecoveryOrRestore {
   readonly at: Instant;
-  /** No member with data was left, and the waiting members found an empty cluster. */
+  /** No member with data was left, so the waiting members create a new, empty cluster. */
   readonly isEmpty?: true;
   /** With a recovery: the member whose data the new cluster has. */
   readonly survivor?: InstanceId;
   /** The cluster's ID after the recovery or restore. */
   readonly id?: string | undefined;
-  /** The ID of a second cluster that was in the parameter before, and is no result of the command. */
+  /** The ID of a rival cluster that the SSM parameter held before the command. That ID must not be taken for the command's result. */
   readonly except?: string | undefined;
   /** Set until the node's outcome is known. */
   readonly open?: RunningRecoveryOrRestore;
@@ -47,13 +50,13 @@ export interface RunningRecoveryOrRestore {
   readonly instance: InstanceId;
   /** The reason for the event that is published if the command succeeds. */
   readonly does: string;
-  /** The ID of the node's command, once that has outlasted its call. */
+  /** The ID of the SSM command, set if the command was still running when the API call that sent it returned. */
   readonly command?: string;
 }
 
 interface IdentityFacts {
   readonly path: string;
-  /** The ID in the parameter. */
+  /** The cluster ID that the cluster's SSM parameter holds now. */
   readonly named: string | undefined;
   readonly view: ClusterView | undefined;
   readonly records: readonly InstanceRecord[];
@@ -62,7 +65,7 @@ interface IdentityFacts {
   readonly now: Instant;
 }
 
-/** The documents that change a cluster's ID run for at most an hour. */
+/** How long after a recovery or restore began a new cluster ID is attributed to it. Their SSM documents run for at most an hour. */
 const REFOUNDING_MS = 2 * 3_600_000;
 const MAX_IDENTITY_MEMBERS = 15;
 
@@ -77,7 +80,10 @@ export const liveClusterIdentity = (
   return members.length === 0 ? undefined : { ...stored, members };
 };
 
-/** The identity after a health check. `known` is the `liveClusterIdentity`. */
+/**
+ * Returns the cluster's identity, updated from a health check. `known` is the stored identity without its terminated members, as
+ * `liveClusterIdentity` returns it.
+ */
 export const clusterIdentityAfterCheck = (
   known: ClusterIdentity | undefined,
   facts: IdentityFacts,
@@ -104,7 +110,8 @@ export const clusterIdentityAfterCheck = (
   if (named !== known.id && !(mayChange && isOwnList)) return { ...known, conflict: 'different' };
   const isInDoubt = known.conflict !== undefined || known.mayHaveRival;
   const leaders = (view?.kind === 'unreadable' && view.leaders) || [];
-  // If both clusters answer, the flavor reports the list of either.
+  // Finds a healthy new member that is missing from the list. It may belong to a second cluster: if two clusters answer, the flavor
+  // reports only one of their lists.
   const isElsewhere = (it: InstanceRecord) => it.health === 'healthy' && !isKnown(it) && !listed.includes(it);
   const hasRival =
     view?.kind === 'read'
@@ -127,7 +134,10 @@ const idsOf = (records: readonly InstanceRecord[]): readonly InstanceId[] =>
     .sort()
     .slice(0, MAX_IDENTITY_MEMBERS);
 
-/** The members whose health proves that the declared cluster was founded. An adoption only presumes health. */
+/**
+ * Returns the members whose past health proves that the declared cluster was formed. An adopted member is only assumed healthy, so
+ * it counts only if a member list was read.
+ */
 const membersProvingFounding = (present: readonly InstanceRecord[], { view, configHash }: IdentityFacts) =>
   present.filter(
     (it) =>

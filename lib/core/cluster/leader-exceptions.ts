@@ -16,8 +16,8 @@ export const mayTerminateOnlyLeader = (
   allocation.logicalIds.every((id) => id === logicalId);
 
 /**
- * Whether a member that a user asked to terminate needs no confirmed leader for that. Its successor must get its data, and it must
- * have been out of health for longer than a handover or a lost answer explains.
+ * Whether a member that a user asked to terminate may be terminated although no leader is confirmed. Its replacement must inherit
+ * its volumes, and the member must have been unhealthy or unknown for longer than a failover takes.
  */
 export const mayTerminateWithoutLeader = (
   group: GroupRecord,

@@ -20,8 +20,9 @@ export const successorJoinsFirst = (revision: Revision): boolean =>
   onlyMemberReplacementMethod(revision) === 'surge' && disruptionBudgetOf(revision.spec, 1).ceiling > 1;
 
 /**
- * Whether a rollout has launched this only member, which was never healthy, and a later commit has outdated it. The outage that
- * `AllowQuorumLoss` has accepted goes on until it is replaced, but a rollback removes that key together with the release.
+ * Whether the only member of a cluster was launched by a rollout, was never healthy, and has been outdated by a later commit. The
+ * outage that the user accepted with `AllowQuorumLoss` lasts until this member is replaced, even though a rollback removes that
+ * setting.
  */
 export const isFailedSuccessor = ({ quorum, spec }: Revision, member: InstanceRecord): boolean =>
   quorum?.majorityOf === 1 &&

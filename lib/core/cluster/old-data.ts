@@ -1,4 +1,4 @@
-/** The data that a node has set aside, by its own report. Holdfast never deletes it. */
+/** Old data that a node reports having moved out of its data directory. Holdfast never deletes it. */
 export interface OldNodeData {
   /** Absolute paths, separated by spaces. They are safe in a shell without quotes. */
   readonly paths: string;

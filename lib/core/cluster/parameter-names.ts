@@ -7,7 +7,7 @@
  * A parameter that a user's script writes, such as `ids/mongodb-key` in `examples/mongodb.yaml`, also outlasts a destroy.
  */
 const CLUSTER_PARAMETER_NAMES = [
-  // The instance that founds the cluster. The first writer wins.
+  // The SSM parameter that names the instance which creates the cluster. The first instance to write it wins.
   /^first$/,
   // The cluster's ID, once it is founded.
   /^cluster$/,
@@ -17,7 +17,7 @@ const CLUSTER_PARAMETER_NAMES = [
   /^managers\/i-[0-9a-z]+$/,
   // The CA of an encrypted cluster, and the certificate that its clients share.
   /^ids\/(?:ca|client)\.(?:key|crt)$/,
-  // The encryption step of the member that booted last.
+  // The stage of switching encryption on or off that the most recently booted member was configured with.
   /^ids\/encryption$/,
   // A ZooKeeper server's ID. With the flavor `cluster`, an address as a number, which says what data belongs to that member.
   /^ids\/[0-9]+$/,

@@ -10,13 +10,13 @@ export const LEADER_FAILOVER_MS = 90_000;
 export interface QuorumHistory {
   /** When members first reported no quorum, with no good read since. */
   readonly noQuorumSince?: Instant;
-  /** Set with `noQuorumSince` if the cluster lacks a leader instead of a majority. */
+  /** Set together with `noQuorumSince` if what the cluster lacks is a leader, not a majority. */
   readonly leaderless?: true;
-  /** A current member that has started, and since when it has reported no leader. */
+  /** A running member with up-to-date data that reports no leader, and since when it has done so. */
   readonly elector?: { readonly instance: InstanceId; readonly since: Instant };
-  /** Set when a report has outlasted an election, with the reason that the cluster gives. */
+  /** The cluster's own reason for the lost quorum. It is set once the loss has lasted longer than an election takes. */
   readonly quorumLost?: string;
-  /** The first good read after the last report of no quorum. */
+  /** When the member list was first read successfully after the last report of no quorum. */
   readonly quorumRegainedAt?: Instant;
 }
 
@@ -53,7 +53,10 @@ export const nextQuorumHistory = (
 export const lacksQuorum = ({ noQuorumSince, quorumLost }: QuorumHistory): boolean =>
   noQuorumSince !== undefined || quorumLost !== undefined;
 
-/** When a second report can confirm the first; `undefined` when no report awaits that. */
+/**
+ * Returns the time from which another report of no quorum confirms the loss; `undefined` if no loss is suspected, or it is already
+ * confirmed.
+ */
 export const quorumLossConfirmableAt = (history: QuorumHistory = {}): Instant | undefined =>
   history.noQuorumSince === undefined || history.quorumLost !== undefined
     ? undefined

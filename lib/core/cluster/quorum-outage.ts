@@ -1,7 +1,10 @@
 import type { GroupRecord } from '../group/group-record.js';
 import { findingByName } from '../problem/lasting-problems.js';
 
-/** Why a cluster has no quorum, by its last pass. The work that a command asks for waits until the quorum returns. */
+/**
+ * Returns why the group's cluster had no quorum at the last reconcile pass; `undefined` if no outage is known. Work that a user's
+ * command requests waits until the quorum returns.
+ */
 export const quorumOutageReason = (
   group: Pick<GroupRecord, 'watch' | 'status'> | undefined,
 ): string | undefined => {

@@ -3,17 +3,23 @@ import type { InstanceRecord } from '../member/instance.js';
 import type { ClusterView } from './cluster.js';
 import type { ClusterRecoveryOrRestore } from './identity.js';
 
-/** How a lost quorum is recovered: by `flavor recover`, by that once the document has a `Recover` command, or by hand. */
+/**
+ * How a lost quorum is recovered. `guided`: with `flavor recover`. `needs-command`: with `flavor recover`, after a `Recover`
+ * command is added to the config. `manual`: by hand.
+ */
 export type QuorumRecoveryMethod = 'guided' | 'needs-command' | 'manual';
 
-/** The facts about a group's cluster that decide which commands its steps may offer. */
+/** The facts about a group's cluster that decide which commands the advice to operators may suggest. */
 export interface ClusterTraits {
-  /** The path of its parameters. */
+  /** The SSM Parameter Store path of the cluster's parameters. */
   readonly path: string;
   readonly recovery: QuorumRecoveryMethod;
   /** A backup can be restored without founding an empty cluster first. */
   readonly restoresAlone: boolean;
-  /** Set if it has an archive. `new` and `restoring`: it has never had a leader, and is founded empty or from another archive. */
+  /**
+   * Set if the cluster has a WAL archive. `new` and `restoring` mean that it has never had a leader, and starts empty or from
+   * another archive, respectively.
+   */
   readonly archive?: 'new' | 'restoring' | 'founded';
   /** Set for a sharded store. `moving`: the instances that may be moving their data away. */
   readonly shards?: { readonly moving: readonly string[] };
@@ -28,7 +34,10 @@ export interface RestoringMember {
   readonly until: Instant;
 }
 
-/** A member that misses its health checks counts as restoring for this long, so that one lost check offers no termination. */
+/**
+ * How long a member that stops answering health checks still counts as restoring. Otherwise one lost check would make the advice
+ * suggest terminating it.
+ */
 const RESTORE_SILENCE_MS = 3 * 60_000;
 
 /**

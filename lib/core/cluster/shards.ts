@@ -9,7 +9,7 @@ import { petsReturningWithData } from '../volumes/returning.js';
 import { type ClusterView, isWaitingToJoin, memberRunsOnInstance } from './cluster.js';
 import type { ClusterFacts } from './without-list.js';
 
-/** Whether the member may have shards, and no successor would get them with its volumes. */
+/** Whether terminating the member could lose shards: it may hold some, and no replacement would inherit its volumes. */
 export const mayTerminationLoseShards = (facts: ClusterFacts, member: InstanceRecord): boolean => {
   const { group, revision, volumes, cluster } = facts;
   if (!revision.quorum?.sharded || isWaitingToJoin(cluster, member)) return false;
@@ -26,7 +26,10 @@ export const mayTerminationLoseShards = (facts: ClusterFacts, member: InstanceRe
 const wasAdmitted = ({ copy }: InstanceRecord): boolean =>
   copy !== undefined && (!copy.queued || copy.endedAt !== undefined);
 
-/** Whether the list shows the member as healthy or copying, so `Complete` may rely on its shards. */
+/**
+ * Whether the cluster's member list shows the member as reachable or copying data. If so, the store's claim that all shards have a
+ * copy may depend on this member.
+ */
 export const takesPartInCluster = (view: ClusterView | undefined, member: InstanceRecord): boolean =>
   view?.kind === 'read' &&
   view.members.some((it) => memberRunsOnInstance(member, it) && (it.reachable || it.copying));
@@ -42,8 +45,8 @@ export const isDeclaredPet = ({ allocation }: Revision['spec'], { logicalId }: I
   allocation.kind === 'logicalIds' && allocation.logicalIds.some((id) => id === logicalId);
 
 /**
- * Returns the key of the group's network interfaces if it no longer names one for the member. It becomes part of the cause of the
- * member's move.
+ * Returns the config key `NetworkInterfaceIds` if that setting no longer has an interface for this member, and an empty object
+ * otherwise. The key is reported as part of the reason why the member moves its shards away.
  */
 export const removedInterfaceConfigKey = (
   { spec, interfaces }: Revision,

@@ -10,10 +10,16 @@ import type { QuorumHistory } from './quorum-history.js';
  */
 export type StaleStartMode = 'stale' | 'last';
 
-/** Current members have this long to elect among themselves. Some software needs the votes of stale members too. */
+/**
+ * How long members with up-to-date data may try to elect a leader before members with stale data are started too. Some software
+ * needs the stale members' votes.
+ */
 const ELECTION_ALONE_MS = 300_000;
 
-/** Returns when members with stale data start without a leader; `undefined` until a current member reports that there is none. */
+/**
+ * Returns when members with stale data may start although there is no leader; `undefined` until a member with up-to-date data
+ * reports that it sees no leader.
+ */
 export const staleMembersStartAt = ({ elector }: QuorumHistory = {}): Instant | undefined =>
   elector && elector.since + ELECTION_ALONE_MS;
 

@@ -2,8 +2,8 @@ import { type InstanceRecord, isStoppingOrStopped, wasEverHealthy } from '../mem
 import type { ClusterView } from './cluster.js';
 
 /**
- * The view of a cluster with a leader when members with data exist, but none of them runs. Without a view they would be repaired like
- * instances that hold nothing. `undefined` in any other case.
+ * Returns a substitute cluster view for a leader-based cluster whose members have data, but run no server; `undefined` in any other
+ * case. Without a view, repair would treat these members like instances that hold no data.
  */
 export const clusterViewWithoutServers = (
   view: ClusterView | undefined,

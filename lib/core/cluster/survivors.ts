@@ -31,7 +31,7 @@ export const recommendedSurvivor = (reports: Reports): InstanceId | undefined =>
   return positions.length < voters.length ? undefined : positions.sort((a, b) => b.value - a.value)[0]?.id;
 };
 
-/** The waiting member that was current last, unless a voter has started. */
+/** Returns the member with stale data whose data was up to date most recently; `undefined` if any member reports itself as a voter. */
 export const leastStaleMember = (
   reports: Reports,
   records: readonly InstanceRecord[],
@@ -45,7 +45,10 @@ export const leastStaleMember = (
         (a.id < b.id ? -1 : 1),
     )[0];
 
-/** Why a recovery from this member would discard the cluster's data; `undefined` if no running voter has any. With a leader, a user may choose stale data. */
+/**
+ * Returns why recovering the cluster from this member would discard data; `undefined` if the member is a valid choice, or no better
+ * one runs. In a leader-based cluster, a user may choose a member with stale data.
+ */
 export const whyUnfitAsSurvivor = (
   survivor: InstanceId,
   reports: Reports,

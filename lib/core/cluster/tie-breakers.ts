@@ -1,4 +1,7 @@
-/** A failed host beside a leader (docs/internals/protocol/clusters.md#a-failed-host-beside-a-leader). */
+/**
+ * Decides when a member on a failed host may be ignored in confirming a cluster's leader
+ * (docs/internals/protocol/clusters.md#a-failed-host-beside-a-leader).
+ */
 
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
@@ -10,7 +13,10 @@ import { volumesWithNewestData } from '../volumes/newest-data.js';
 /** After this long without a confirmed leader, a silent member may have led meanwhile, and have the only copy of those writes. */
 const DATA_CURRENT_FOR_MS = 5 * 60_000;
 
-/** The members whose failed host may break a tie: the leader holds a lease, and they were healthy minutes ago on the newest data. */
+/**
+ * Returns the members that may be ignored in confirming the leader if their host has failed. This needs a leader that holds an
+ * external lease, and members that had the newest data and were healthy within the last five minutes.
+ */
 export const tieBreakingMembers = (
   group: Pick<GroupRecord, 'volumes'>,
   revision: Revision,

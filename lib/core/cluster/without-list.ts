@@ -30,8 +30,8 @@ export const terminationLosesData = (
   (member.logicalId === undefined || !petsReturningWithData(group, revision, volumes).has(member.logicalId));
 
 /**
- * Whether a stopped member that a user asked to terminate may be terminated without a drain, because no member list can be read.
- * That does not apply while running members report a lost quorum, which its start could end.
+ * Whether a stopped member that a user asked to terminate may be terminated without a drain, because no member list can be read. It
+ * may not while running members report a lost quorum, since starting this member could restore the quorum.
  */
 export const mayTerminateWithoutMemberList = (
   { group, revision, records, cluster }: ClusterFacts,

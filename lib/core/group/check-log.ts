@@ -7,7 +7,7 @@ import { truncateText } from '../text/issue-path.js';
 export interface SweepCheckLog {
   /** The groups that have node checks, or whose health was not read when it was due. */
   readonly groups: readonly GroupCheckState[];
-  /** The longest recent time between two reads of a group, while a source's rate is too low for the fleet. */
+  /** For each health source whose rate limit is too low for the fleet: the longest recent interval between two reads of one group. */
   readonly slowed?: ByHealthSource<{ readonly everyMs: number; readonly at: Instant }>;
   /** The instances of groups that the table lacks; absent if there are none. */
   readonly orphans?: readonly OrphanedInstances[];
@@ -45,7 +45,7 @@ export interface HealthReadFailure {
 export interface HealthReadLag extends HealthReadFailure {
   /** When the source was last read for the group. */
   readonly since: Instant;
-  /** Set if that read is too long ago. */
+  /** Set if the last successful read of this health source is too old. */
   readonly stale?: true;
   /** The group's instances could not be listed, which `status` reports instead. */
   readonly unlisted?: true;
@@ -55,9 +55,12 @@ export interface HealthReadLag extends HealthReadFailure {
 export interface NodeCheckState {
   /** The start of the sweep that last sent the check; 0 before the first. */
   readonly sentAt: Instant;
-  /** Set until the check is read: the commands of each part of the probe, and a short hash of their documents and parameters. */
+  /**
+   * The SSM commands of a health check whose results have not been read yet, grouped by the part of the check. `config` is a short
+   * hash of their documents and parameters.
+   */
   readonly pending?: { readonly config: string; readonly commands: readonly (readonly SentCommand[])[] };
-  /** Why the last attempt to send it failed. */
+  /** Why the last attempt to send the health check command failed. */
   readonly unsent?: HealthReadFailure;
   /** A few members whose last result was unknown, and that are not on record as impaired. */
   readonly silent?: readonly InstanceId[];

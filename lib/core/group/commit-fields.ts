@@ -45,7 +45,7 @@ export interface ValidatedCommit {
   readonly naming?: readonly DestroyRequest[];
 }
 
-/** The fields that declare a revision. */
+/** Returns the fields of the group's record that make `entry` its declared revision. */
 export const groupFieldsForRevision = (
   record: GroupRecord | undefined,
   entry: CommittedRevision,
@@ -99,7 +99,10 @@ export const groupFieldsSetByCommit = (
   };
 };
 
-/** A document records its `Size`. Any other change of size, except a rollback, keeps that record valid. */
+/**
+ * Returns the change to `lastDocument`, which remembers the `Size` in the last committed config. A scale command keeps that `Size`
+ * and updates the declared size stored beside it; a rollback changes neither.
+ */
 const lastDocumentAfter = (
   record: GroupRecord | undefined,
   { entry, revision, documentSize }: ValidatedCommit,
@@ -130,13 +133,16 @@ const restartTimeOf = (
   record: GroupRecord | undefined,
   { entry, restart, before, revision: { spec } }: ValidatedCommit,
 ): Instant | undefined => {
-  // A refresh follows a pass, which may have launched the old image within the same second.
+  // For an image refresh, round up: the preceding reconcile pass may have launched the old image within the same second.
   if (revisionOriginOf(entry) === 'refresh') return floorToSecond(entry.at) + 1000;
   if (restart) return floorToSecond(entry.at);
   return before?.spec.configHash === spec.configHash ? record?.restartBefore : undefined;
 };
 
-/** A rollback keeps the last lookup's result on record, so that the next `Refresh` does not apply the same images again. */
+/**
+ * Returns what the image aliases resolved to, for storing with the commit. A rollback keeps the result of the last lookup, so that
+ * the next `Refresh` does not apply the rolled-back images again.
+ */
 const lookedUpAfterCommit = (
   record: GroupRecord | undefined,
   { entry, before, revision }: ValidatedCommit,
@@ -159,7 +165,7 @@ const rolloutBasisOf = (
   record: GroupRecord | undefined,
   { restart, before, revision: { spec, quorum } }: ValidatedCommit,
 ): Allocation | undefined => {
-  // A sharded store may need the new members as room for the shards of those that it replaces.
+  // A sharded store grows at once, because it may need the new members to hold the shards of the members being replaced.
   if (quorum?.sharded) return undefined;
   const rollsAnew = restart || before?.spec.configHash !== spec.configHash;
   const grows =
@@ -176,7 +182,10 @@ const rolloutBasisOf = (
   return growsFirst ? undefined : basis;
 };
 
-/** Keeps adoptions that no pass has processed yet. A commit that adopts nothing leaves the list alone, so as not to race a pass. */
+/**
+ * Adds `ids` to the instances that wait for adoption, keeping those that no reconcile pass has processed yet. With no IDs, a
+ * watched group's list is not written at all, so that the commit does not race with a pass.
+ */
 const adoptingWith = (
   record: GroupRecord | undefined,
   ids: readonly InstanceId[],
@@ -189,7 +198,10 @@ const adoptingWith = (
   return { adopting, adoptingSince: adopting.length > 0 ? since : undefined };
 };
 
-/** Merges `naming` into the instances that users have already asked to destroy. */
+/**
+ * Returns the group's pending `destroy-instance` requests with those in `naming` added. A new request replaces an older one for the
+ * same instance.
+ */
 export const mergeDestroyRequests = (
   record: GroupRecord | undefined,
   naming: readonly DestroyRequest[],

@@ -1,6 +1,9 @@
 import type { GroupRecord } from './group-record.js';
 
-/** Attributes that a command or the lease holder sets; `undefined` removes one. Other methods change the counters. */
+/**
+ * An update to attributes of a group's record; `undefined` removes an attribute. It cannot change the revision or the counters that
+ * guard writes, which other store methods change.
+ */
 export type GroupChange = Attributes & { readonly [Name in RevisionAttribute]?: never };
 
 /** A change that puts a revision in force. */

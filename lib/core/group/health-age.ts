@@ -30,7 +30,10 @@ export interface CheckedGroup {
 const STALE_MS = 10 * 60_000;
 const STALE_INTERVALS = 3;
 
-/** The log after a sweep. It is empty for a fleet without node checks whose health was read. */
+/**
+ * Returns the health check log to store after a sweep. The log is empty if no group runs checks on its nodes and all health sources
+ * were read.
+ */
 export const nextCheckLog = (
   before: SweepCheckLog,
   checked: readonly CheckedGroup[],

@@ -13,7 +13,10 @@ export const closedWindowBlocker = (
     ? temporaryBlocker('window', 'its maintenance window is closed', { until: window?.changesAt })
     : undefined;
 
-/** Returns why a plan may not act at all: a freeze, or an adoption. An instance that awaits adoption may hold any place. */
+/**
+ * Returns why a plan may take no action at all: the group is frozen, or an adoption is pending. An instance that awaits adoption
+ * could turn out to be any of the members that seem to be missing.
+ */
 export const blockerOfAllActions = (group: GroupRecord, now: ClockOrInstant): WorkBlocker | undefined => {
   const freeze = freezeInForce(group, now);
   if (freeze !== undefined)

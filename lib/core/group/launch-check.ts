@@ -6,7 +6,10 @@ import { type Cause, causeResource, configKeyOfCause } from '../problem/cause.js
 export interface LaunchCheckRefusal {
   readonly why: string;
   readonly cause: Cause;
-  /** `all`: every pool is refused. `some`: another pool works. `unknown`: no pool was found to work, and some were not checked. */
+  /**
+   * Which combinations of subnet and instance type EC2 refuses. `all`: every one. `some`: at least one works. `unknown`: none was
+   * found to work, but not all were checked.
+   */
   readonly extent: 'all' | 'some' | 'unknown';
   readonly missingSubnets: readonly string[];
   /** The pet whose own launch is refused, although that of another is accepted. Later checks repeat its launch. */
@@ -15,7 +18,7 @@ export interface LaunchCheckRefusal {
 
 /** The answer to "could this group replace its instances?" (docs/internals/protocol/orders.md#launch-checks). */
 export interface LaunchCheckVerdict {
-  /** The `launchCheckKey` of the revision. */
+  /** Identifies the revision's launch settings that were checked; see `launchCheckKey`. */
   readonly key: string;
   readonly result: 'accepted' | 'inconclusive' | LaunchCheckRefusal;
 }

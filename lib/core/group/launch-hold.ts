@@ -4,8 +4,8 @@ import type { Cause } from '../problem/cause.js';
 import type { PurchaseMarket } from '../spec/group-spec.js';
 
 /**
- * A reason to avoid some of a group's launch candidates for a time (docs/internals/protocol/orders.md#failed-launches). Without
- * `quota`, `evacuated` or `failure`, one pool had insufficient capacity.
+ * A reason to avoid some subnets, instance types, markets or images for a time (docs/internals/protocol/orders.md#failed-launches).
+ * If none of `quota`, `evacuated` and `failure` is set, EC2 had insufficient capacity for this subnet and type.
  */
 export interface LaunchHold {
   readonly market?: PurchaseMarket;
@@ -30,11 +30,11 @@ export interface LaunchHold {
 }
 
 export interface LaunchFailure {
-  /** The `launchFailureKey` of the revision. */
+  /** Identifies the revision whose launches failed; see `hashOfLaunchSettings`. */
   readonly of: string;
   /** `launch`: the provider refused the call. `boot`: the instance never became healthy. */
   readonly stage: 'launch' | 'boot';
-  /** The failures that count against the candidates; 0 while they may be transient. */
+  /** The number of failures that count against these launch options; 0 while the failures may still be transient. */
   readonly count: number;
   /** The time of the last failure that counted, or of the first while none has. */
   readonly at: Instant;

@@ -80,8 +80,9 @@ const dropRequests = (record: GroupRecord, now: Instant): GroupChange => ({
 });
 
 /**
- * Returns the entries of retained instances, which outlast the reset of users' requests. Such an instance must not return to
- * service when its group is watched again, nor wait for its hook in a destroy.
+ * Returns the change that keeps the list of retained instances (kept out of service after a failed hook) when users' other requests
+ * are reset. Otherwise such an instance would return to service when the group is managed again, or wait for its hook again in a
+ * destroy.
  */
 const stillRetained = (record: GroupRecord): GroupChange => {
   const aside = retainedMembersOf(record);
@@ -147,7 +148,8 @@ const changeAfterRollback = (
     ...(targetSize !== undefined && { targetSize }),
     ...(admission ?? signatureInfoOfRevision(group, good.number)),
   };
-  // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.
+  // After an image `Refresh`, the failed and the restored revision have the same config hash. Only a restart time then marks the
+  // failed revision's instances for replacement.
   const { configHash } = good.spec;
   const restartBefore =
     configHash === group.configHash || mayRunOtherImages(group, good, members) ? now : undefined;

@@ -1,7 +1,10 @@
 import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from './group-record.js';
 
-/** The longest wait of a refresh. By then, the group of `ImagesFrom` has had two monthly refreshes of its own. */
+/**
+ * The longest that an image refresh waits for the group named in `ImagesFrom`. In 60 days, that group has had two monthly
+ * refreshes.
+ */
 const MAX_REFRESH_WAIT_MS = 60 * 86_400_000;
 
 /** Whether a refresh has waited so long for the group of `ImagesFrom` that it counts as failed. */

@@ -4,7 +4,10 @@ import type { GroupRecord } from './group-record.js';
 
 type Named = Pick<GroupRecord, 'destroying' | 'shrunkFor'>;
 
-/** The instances for which a shrink has lowered the size. Each does so at most once, however often it is named. */
+/**
+ * Returns the instances whose destroy request has already decremented the group's size. An instance decrements it at most once,
+ * however often a user asks.
+ */
 export const instancesThatLoweredSize = ({ destroying, shrunkFor = [] }: Named): ReadonlySet<InstanceId> =>
   new Set([...shrunkFor, ...destroying.filter(({ shrunk }) => shrunk).map(({ instance }) => instance)]);
 

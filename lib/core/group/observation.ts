@@ -16,7 +16,10 @@ import type { MemberRemovalFailure } from './group-status.js';
 import type { QuotaRefusal } from './quota-refusal.js';
 import type { CapacityShortage } from './shortage.js';
 
-/** The input of a plan: the ledger and EC2, read under the lease. */
+/**
+ * The input of the planner: the group's stored member records and what EC2 and the health checks report, read while holding the
+ * group's lease.
+ */
 export interface Observation {
   /** Every member on record, including terminated ones while they still matter. */
   readonly members: readonly InstanceRecord[];
@@ -44,9 +47,9 @@ export interface Observation {
     readonly awaited?: GroupId;
   };
   readonly identity?: ClusterIdentity;
-  /** Why an empty member might found or join another cluster than that of `identity`. */
+  /** Why a new member without data might create or join a different cluster than the one in `identity`. */
   readonly identityDoubt?: string | undefined;
-  /** Includes the health check that `cluster` comes from. */
+  /** The history of the cluster's quorum, up to and including the health check that produced `cluster`. */
   readonly quorum?: QuorumHistory;
   /** Names of listed members whose instance has terminated. They are removed from the list before their replacements join. */
   readonly terminatedMembers?: readonly string[];
@@ -64,11 +67,11 @@ export interface Observation {
   readonly ruleAlarms?: AlarmStates;
   /** Volumes that EC2 shows for the group; absent: not read. */
   readonly volumes?: readonly VolumeDescription[];
-  /** Recent capacity errors of all groups. */
+  /** Recent insufficient-capacity errors that any group of this control plane has received. */
   readonly shortages?: readonly CapacityShortage[];
   /** Recent quota errors of all groups. */
   readonly quotaRefusals?: readonly QuotaRefusal[];
-  /** The group's turn under the account's limit on launched instances, while it waits for it. */
+  /** When the group may launch again under the account's rate limit on launched instances; set only while it waits. */
   readonly launchTurn?: Instant;
   /** Whether this pass has run a launch check; absent if the group gets none. */
   readonly launchCheck?: 'done' | 'possible';
@@ -79,7 +82,7 @@ export interface Observation {
 }
 
 export interface SizeLimitsInForce extends SizeLimits {
-  /** When `soonMin` begins. */
+  /** When the upcoming scheduled minimum size (`soonMin`) takes effect. */
   readonly soonAt?: Instant;
   /** When a schedule opens or closes next; absent when none does within a year. */
   readonly changesAt?: Instant;

@@ -17,19 +17,25 @@ export interface QuotaRefusal extends VcpuQuota {
   readonly lastAt: Instant;
 }
 
-/** A group that still lacks the quota tries again after three minutes. */
+/** How long after its last refusal a group is assumed to still need the quota. A group that does retries after three minutes. */
 const QUOTA_RETRY_MS = 4 * 60_000;
-/** The longest time for which other groups yield a quota. A size that can never fit must not switch their repairs off. */
+/**
+ * The longest time for which other groups leave a full vCPU quota to a refused group. Without a limit, a group whose size can never
+ * fit would block their repairs for ever.
+ */
 const MAX_QUOTA_YIELD_MS = 15 * 60_000;
 const REMEMBERED_MS = 60 * 60_000;
 /** The maximum number of stored refusals. It is small, because every pass reads the list. */
 const MAX_REFUSALS = 40;
 
-/** Returns the time until which spares and probes leave the quota to the refused group. */
+/** Returns the time until which other groups launch no optional extra instances, so that the refused group can use the vCPU quota. */
 export const quotaReservedUntil = ({ firstAt, lastAt }: QuotaRefusal): Instant =>
   Math.min(lastAt + QUOTA_RETRY_MS, firstAt + MAX_QUOTA_YIELD_MS);
 
-/** Adds a refusal. A full list takes no further entry, since a dropped one would start its time again. */
+/**
+ * Returns the list with this group's quota refusal added or updated. A full list accepts no new entry, because evicting an old one
+ * would restart that group's time limit.
+ */
 export const addQuotaRefusal = (
   before: readonly QuotaRefusal[],
   group: GroupId,

@@ -3,7 +3,7 @@ import type { Revision } from '../spec/group-spec.js';
 import { poolsForLogicalId } from '../spec/pools.js';
 import type { LaunchCheckRefusal } from './launch-check.js';
 
-/** Whether the refusal of a launch check leaves no pool that is known to work for this member's successor. */
+/** Whether a refused launch dry run leaves no subnet and instance type that is known to work for this member's replacement. */
 export const refusalBlocksSuccessor = (
   { extent, missingSubnets }: LaunchCheckRefusal,
   revision: Revision,

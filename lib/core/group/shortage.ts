@@ -9,7 +9,10 @@ export interface CapacityOffering {
   readonly market: PurchaseMarket;
 }
 
-/** An offering in which some group got a capacity error. All groups prefer other pools until the entry expires. */
+/**
+ * An instance type, zone and market for which some group got an insufficient-capacity error. All groups prefer other options until
+ * `until`.
+ */
 export interface CapacityShortage extends CapacityOffering {
   readonly until: Instant;
 }

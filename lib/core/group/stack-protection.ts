@@ -7,8 +7,8 @@ export const hasClusterOnRootDisks = ({ quorum, volumes = [] }: Revision): boole
   quorum !== undefined && volumes.length === 0;
 
 /**
- * Why the cleanup of a stack's update must not destroy the group, or `undefined` if it may. A group with volumes may be destroyed,
- * because it gets them back with its construct.
+ * Returns why CloudFormation's cleanup after a stack update must not destroy the group; `undefined` if it may. A group whose data
+ * is on declared volumes may be destroyed, because adding its construct again reattaches them.
  */
 export const whyCleanupMustNotDestroy = (
   revision: Revision,

@@ -3,7 +3,7 @@ import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import { plural } from '../text/plural.js';
 import { type GroupEvent, groupEvent } from './group-event.js';
 
-/** This many members of a group can be unknown with an event of their own. */
+/** The maximum number of members with unknown health that each get a separate event. Further members share one event. */
 const MAX_UNKNOWN_EVENTS = 10;
 /** The maximum number of member IDs that are stored with one shared event. */
 const MAX_IDS_IN_EVENT = 500;

@@ -4,25 +4,35 @@ import { wasRestartedBetweenReads } from '../member/stale-reads.js';
 import { runningSince } from '../member/standing.js';
 import { applyMemberEvent } from '../member/transition.js';
 
-/** The maximum number of new members that an unwatch remembers. It keeps the youngest, because a read is likeliest to miss them. */
+/**
+ * The maximum number of recently launched members whose IDs are stored when Holdfast stops managing a group. The youngest are kept,
+ * because an EC2 read is likeliest to miss them.
+ */
 export const MAX_RECENT_MEMBERS_AT_UNWATCH = 1_000;
 
 type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
 
 /**
- * An unwatch drops the members' records. These attributes keep what the commit that watches the group again cannot read from EC2. Only
- * this file reads or writes them. If a fourth is needed, consider keeping the members' records instead.
+ * The member data that is kept when Holdfast stops managing (unwatches) a group and drops its member records. It holds what cannot
+ * be read from EC2 when management resumes. Only this file reads or writes these attributes; if a fourth is needed, consider
+ * keeping the member records instead.
  */
 export interface MemberDataKeptAtUnwatch {
   /** Members that were so new that reads may miss them, and until when. */
   readonly young?: { readonly instances: readonly InstanceId[]; readonly until: Instant };
-  /** The group's pets. A list of live instances omits a pet that is shutting down and still holds its place. */
+  /**
+   * The instance IDs of the group's pets. They are stored because EC2's list of live instances omits a pet that is shutting down,
+   * which still occupies its logical ID.
+   */
   readonly freedPets?: readonly InstanceId[];
-  /** The pets that were launched for volumes. They are kept until the next unwatch, since a later commit may still find a missing pet. */
+  /**
+   * The pets that were launched with declared volumes. The list is kept until the group is next unwatched, because a later commit
+   * may still find a pet that was missing.
+   */
   readonly freedDisks?: readonly FreedDisks[];
 }
 
-/** Returns the member data that an unwatch stores before it drops the records. */
+/** Returns the member data to keep when Holdfast stops managing (unwatches) a group and drops its member records. */
 export const memberDataToKeepAtUnwatch = (
   before: MemberDataKeptAtUnwatch,
   records: readonly InstanceRecord[],
@@ -45,7 +55,10 @@ export const memberDataToKeepAtUnwatch = (
   };
 };
 
-/** Former members that are missing from a list of live instances, although they may hold a place. */
+/**
+ * Returns the members from before the group was unwatched that EC2's list of live instances omits, although they may still exist:
+ * recent launches, and pets.
+ */
 export const unlistedFormerMembers = (
   { young, freedPets = [] }: MemberDataKeptAtUnwatch,
   listed: readonly { readonly id: InstanceId }[],

@@ -3,7 +3,10 @@ import type { ClassifiedMember } from './classify.js';
 import { isStoppingOrStopped, stopCause } from './instance.js';
 import { awaitsLargerVolume } from './standing.js';
 
-/** Whether repair is due at the end of the member's grace. One that a user has stopped is set aside instead, unless it is reported or in a quorum. */
+/**
+ * Whether the member is unhealthy and will be replaced when its grace period ends. A member that a user stopped is left alone,
+ * unless it was reported unhealthy or belongs to a quorum.
+ */
 export const awaitsRepair = ({ spec, quorum }: Revision, { bucket, member }: ClassifiedMember): boolean =>
   bucket === 'unhealthy' &&
   spec.repair.enabled &&

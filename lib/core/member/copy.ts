@@ -23,7 +23,10 @@ export const unfinishedDataCopy = ({
     ? copy
     : undefined;
 
-/** The earliest end of the grace of a member that has copied. The grace begins when the copy ends. */
+/**
+ * Returns the earliest end of the grace period of a member that copies its cluster's data; 0 if it has not copied. The period
+ * begins when the copy ends.
+ */
 export const graceEndAfterCopy = (member: InstanceRecord, graceMs: number, now: Instant): Instant => {
   const from = unfinishedDataCopy(member) === undefined ? member.copy?.endedAt : now;
   return from === undefined ? 0 : from + graceMs;

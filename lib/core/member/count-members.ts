@@ -23,7 +23,8 @@ export const countMembers = (
   }
   for (const order of orders) {
     if (order.kind !== 'launch' || order.warm) continue;
-    // An order is closed only after its instances are on record.
+    // Subtract the instances that already have a member record, because a launch order stays open until after those records are
+    // written.
     const launched = members.filter(({ member }) => member.token === order.id).length;
     counts.launching += Math.max(0, order.count - launched);
   }

@@ -1,12 +1,15 @@
-/** Failures that are each too short for a repair add up (docs/internals/protocol/health.md#flapping). */
+/**
+ * Detects flapping: repeated failures of a member that are each too short to trigger a repair
+ * (docs/internals/protocol/health.md#flapping).
+ */
 
 import type { Instant } from '../base/ids.js';
 import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { FailureSeries, InstanceRecord } from './instance.js';
 
 /**
- * The longest gap between two failures of one series. It is longer than a spare stays, so that an overload which returns when the
- * spares are terminated is one series.
+ * The longest gap between two failures that count as one series. It exceeds the time for which extra (spare) instances are kept, so
+ * that an overload which returns when they are terminated continues the same series.
  */
 export const FAILURE_SERIES_GAP_MINUTES = 20;
 const MIN_FLAPPING_FAILURES = 3;
@@ -14,13 +17,19 @@ const MIN_FLAPPING_DOWN_MS = 600_000;
 
 const seriesEndsAt = ({ lastAt }: FailureSeries): Instant => lastAt + FAILURE_SERIES_GAP_MINUTES * 60_000;
 
-/** The start of the member's current failure, if that counts. */
+/**
+ * Returns when the member's current failure began; `undefined` if it is not failing, was never healthy, is in standby, or its
+ * failure is excused.
+ */
 const failedAt = (member: InstanceRecord): Instant | undefined => {
   if (!member.everHealthy || member.excused || member.standby) return undefined;
   return member.health === 'unhealthy' ? member.healthSince : member.sickSince;
 };
 
-/** Adds the current failure to the series, without its time of silence. It is counted once, when the member recovers. */
+/**
+ * Returns the member's series of failures with the current one added. Time with unknown health is not counted as downtime, and the
+ * failure count rises only when the member recovers.
+ */
 export const seriesWithCurrentFailure = (
   member: InstanceRecord,
   recovers: boolean,

@@ -102,7 +102,10 @@ export const serviceHookState = (
     : { kind: 'failed', at: until, reason: 'its hook BeforeService was not answered in time' };
 };
 
-/** The report that overrides a flavor's `healthy` while the hook is not open. Waiting is never a reason to terminate the instance. */
+/**
+ * Returns the health report that replaces `healthy` while the `BeforeService` hook is pending or has failed. A pending hook gives
+ * `unknown`, so that waiting never causes a termination.
+ */
 export const serviceHookHealthReport = (state: ServiceHookState): HealthReport | undefined => {
   if (state.kind === 'open') return undefined;
   if (state.kind === 'failed') return { health: 'unhealthy', reason: state.reason };

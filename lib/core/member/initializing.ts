@@ -11,11 +11,17 @@ const FIRST_CHECK_MS = 120_000;
 
 /** The member's last verdict was that it waits only for status checks that are `initializing`. */
 export interface InitializingState {
-  /** Since when its checks have been unanswered instead, such as by a target that is `initial`. */
+  /**
+   * When the wait for EC2's status checks ended and health checks began to go unanswered instead, such as for a target in the state
+   * `initial`.
+   */
   readonly endedAt?: Instant;
 }
 
-/** Applies a health report, and returns the same object if nothing has changed. */
+/**
+ * Returns whether a member still waits for EC2's `initializing` status checks, updated from a health report. It returns the same
+ * object if nothing has changed.
+ */
 export const nextInitializingState = (
   before: InitializingState | undefined,
   report: { readonly initializing?: true; readonly unanswered?: true },
@@ -26,7 +32,7 @@ export const nextInitializingState = (
   return report.initializing && (isOpen ? before : {});
 };
 
-/** Until when EC2's delay excuses a member that is not healthy yet. */
+/** Returns the time until which a new member may stay not healthy because EC2's status checks are slow to initialize. */
 export const statusCheckGraceEndsAt = (
   { endedAt = Number.POSITIVE_INFINITY }: InitializingState,
   launchedAt: Instant,

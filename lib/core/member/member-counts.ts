@@ -1,6 +1,7 @@
 /**
- * The one word that every view shows for a member. It is the member's bucket, except that a new member which waits for its
- * `BeforeService` hook is `waiting`, one without a verdict after `HealthTimeout` is `unknown`, and one that EC2 is shutting down is `terminating`.
+ * The one word that every view shows for a member's state. It is normally the planner's category for the member. The exceptions are
+ * `waiting` (for the `BeforeService` hook), `unknown` (no health verdict after `HealthTimeout`) and `terminating` (EC2 is shutting
+ * it down).
  */
 export type MemberStatus =
   | 'healthy'
@@ -17,11 +18,11 @@ export type MemberStatus =
 
 /** A group's members by status, without the warm pool. */
 export interface MemberCounts extends Record<Exclude<MemberStatus, 'warm' | 'terminating'>, number> {
-  /** Members that hold a place or are leaving it: all but those in standby and those that a user stopped. */
+  /** The number of members, including those that are leaving, but without those in standby and those that a user stopped. */
   readonly instances: number;
-  /** Members that hold a declared place and have the declared config. */
+  /** The number of members that count towards the declared size or logical IDs, and have the declared config. */
   readonly upToDate: number;
-  /** Instances that are ordered and do not exist yet. They are in no other count. */
+  /** The number of instances whose launch is requested, but which EC2 does not list yet. They are in no other count. */
   readonly launching: number;
 }
 

@@ -12,7 +12,7 @@ export interface TakenSnapshotSet {
 
 /** The state of a member's snapshots. Only the lease holder writes it. */
 export interface MemberSnapshots {
-  /** When its first set became due. */
+  /** When the member's first set of EBS snapshots became due. */
   readonly since?: Instant;
   /** The member's termination deletes a disk that its snapshot sets include. */
   readonly losesData?: true;
@@ -23,7 +23,7 @@ export interface MemberSnapshots {
   readonly good?: TakenSnapshotSet;
   /** When the newest completed scheduled set was requested. */
   readonly scheduledAt?: Instant;
-  /** When a set that its removal waits for was seen completed. */
+  /** When the snapshots that must precede the member's removal were seen to be complete. */
   readonly readyAt?: Instant;
   /** Why the last set has failed. A completed set clears it. */
   readonly failure?: string;
@@ -31,9 +31,9 @@ export interface MemberSnapshots {
   readonly isTransient?: true;
   /** With `failure`: a policy has denied the last call. */
   readonly isDenied?: true;
-  /** When an expiry that was denied, throttled or not answered is repeated. */
+  /** When to retry the deletion of expired snapshots, after the call was denied, throttled or not answered. */
   readonly expiryAt?: Instant;
-  /** The newest request of a user that was served, and why EC2 refused it. */
+  /** The time of the newest manual snapshot request that was handled, and EC2's error if it failed. */
   readonly manual?: { readonly at: Instant; readonly failure?: string };
   /** When the snapshot set before the member's termination was attempted. */
   readonly lastAt?: Instant;

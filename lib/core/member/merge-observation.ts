@@ -17,7 +17,7 @@ export interface Ec2Reads {
   readonly describedById: readonly InstanceDescription[];
   /** Known members that were not queried, so nothing is known about them. */
   readonly unasked?: ReadonlySet<InstanceId>;
-  /** Members of a plugin whose absence counts; see `confirmedAbsentMembers`. */
+  /** The members that an instance plugin's list omits, and whose omission can be trusted; see `confirmedAbsentMembers`. */
   readonly corroborated?: ReadonlySet<InstanceId> | undefined;
 }
 
@@ -56,7 +56,8 @@ export const mergeObservation = (
     const missing = { kind: 'read-missing', corroborated: seen.corroborated?.has(id) === true } as const;
     if (description === undefined)
       return seen.unasked?.has(id) ? record : applyMemberEvent(record, missing, now);
-    // A member that only the id filter finds has lost a tag, or the list was older: its tags decide.
+    // A member that the query by tags missed, but the query by ID found, has either lost a tag or was missed by a stale read. Its
+    // current tags show which.
     const lostTags =
       !listed.has(id) && !isTagged(description, claims.owner) && !claims.adopting?.includes(id);
     return applyMemberEvent(record, { kind: 'read-shown', description, lostTags }, now);

@@ -33,7 +33,10 @@ export const blocksSuccessor = (
   allocation.kind === 'logicalIds' &&
   allocation.logicalIds.some((it) => it === logicalId);
 
-/** Whether Holdfast has terminated this EC2 instance while it was unhealthy. A user terminates a retained one, which is in standby. */
+/**
+ * Whether Holdfast terminated this EC2 instance while it was unhealthy. Instances in standby are excluded, because a retained
+ * instance is in standby, and a user terminates it.
+ */
 const isTerminatedAsFailed = ({
   destroyedByUs,
   standby,
@@ -56,8 +59,8 @@ const canSkipShutdown = (
 };
 
 /**
- * Whether a lifeless member may be powered off. Silence is weak evidence for a member that has never been healthy, or that only a
- * user's report calls unhealthy: its agent may be at fault.
+ * Whether a member whose machine appears dead may be powered off. It may not if it was never healthy, or if a user's report is what
+ * makes it unhealthy, because then only its agent may be at fault.
  */
 const mayLosePower = (
   { lifeless, everHealthy, reported }: InstanceRecord,

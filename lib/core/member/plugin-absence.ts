@@ -5,8 +5,9 @@ import type { InstanceDescription, InstanceRecord } from './instance.js';
 import { hasIdDerivedFromLaunchToken } from './plugin-listing.js';
 
 /**
- * The unlisted members of a plugin whose absence counts towards their end (docs/reference/instance-plugins.md#guarantees): a user has given the
- * member up; or the plugin cannot prove ends, and has accepted our `Destroy` or lists another member of this control plane.
+ * Returns the members that an instance plugin no longer lists, and whose absence counts as evidence of termination
+ * (docs/reference/instance-plugins.md#guarantees). That holds if a user has given the member up. For a plugin that cannot confirm
+ * terminations, it also holds if the plugin accepted our `Destroy`, or lists another member of this control plane.
  */
 export const confirmedAbsentMembers = (
   { orders, destroying }: Pick<GroupRecord, 'orders' | 'destroying'>,

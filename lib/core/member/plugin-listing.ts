@@ -74,7 +74,10 @@ export const memberIdOfOrderToken = (token: string): InstanceId =>
 const unmanagedIdOf = (pluginId: string): InstanceId =>
   instanceId(`i-y${contentHash(pluginId).slice(0, 16)}`);
 
-/** Whether the instance is the only one that stands for its launch order. */
+/**
+ * Whether the instance has the member ID that is derived from its launch token. If one launch produced several instances, only one
+ * of them does.
+ */
 export const hasIdDerivedFromLaunchToken = ({ id, token }: InstanceDescription): boolean =>
   token !== undefined && id === memberIdOfOrderToken(token);
 

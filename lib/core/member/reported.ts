@@ -25,7 +25,10 @@ const asHealth = ({ by, reason }: UnhealthyReport): Pick<HealthReport, 'health' 
   reason: `reported${by === undefined ? '' : ` by ${by.name}`}: ${reason}`,
 });
 
-/** The report of a member that another source has found unhealthy. A missing answer of its own check no longer matters. */
+/**
+ * Returns the health report changed to `unhealthy` with the given reason, for a member that another source has found unhealthy. The
+ * flags about a missing answer to its own check are removed.
+ */
 export const overrideAsUnhealthy = (report: HealthReport, reason: string): HealthReport => {
   const { unanswered, unreached, unasked, running, initializing, ...answer } = report;
   return { ...answer, health: 'unhealthy', reason };

@@ -2,7 +2,10 @@ import type { InstanceId } from '../base/ids.js';
 import type { DrainOrder, LedgerOrder } from '../order.js';
 import type { SetAsideEntry } from './set-aside.js';
 
-/** The most instances that a group retains. They are billed until a user terminates them, and a broken handler fails every hook. */
+/**
+ * The maximum number of instances that a group keeps running after their `BeforeEnd` hook failed. They are billed until a user
+ * terminates them, and a broken hook handler would otherwise retain every instance.
+ */
 export const MAX_RETAINED_INSTANCES = 10;
 
 interface Retaining {
@@ -16,7 +19,10 @@ export const retainedMembersOf = ({ aside = [] }: Retaining): readonly SetAsideE
 export const retainedInstanceIds = (group: Retaining | undefined): readonly InstanceId[] =>
   retainedMembersOf(group ?? {}).map(({ instance }) => instance);
 
-/** The drains that can still end in a retention, in the order of their claim to one of the places. */
+/**
+ * Returns the drains whose `BeforeEnd` hook has failed or is still open, so that their instance may be retained. Earlier ones have
+ * priority under the limit on retained instances.
+ */
 export const drainsThatMayRetain = (orders: readonly LedgerOrder[]): readonly DrainOrder[] =>
   orders
     .filter((order) => order.kind === 'drain')

@@ -13,7 +13,10 @@ import { applyMemberEvent } from './transition.js';
 export const SET_ASIDE_KINDS = ['protected', 'standby', 'detached'] as const;
 export type SetAsideKind = (typeof SET_ASIDE_KINDS)[number];
 
-/** A member that a user has set aside, or that is retained. A user's entry always expires. */
+/**
+ * A user's request to protect a member, put it in standby or detach it, or the record that it is retained after a failed hook. A
+ * user's request always expires.
+ */
 export interface SetAsideEntry {
   readonly instance: InstanceId;
   readonly as: SetAsideKind;
@@ -28,14 +31,14 @@ export interface SetAsideEntry {
   readonly retained?: true;
   /** For `detached`: the instance has left its group. The entry is kept until the instance terminates or is taken back. */
   readonly left?: true;
-  /** With `left`: the last read did not show the instance. The next read, at `until`, decides whether it is gone. */
+  /** The last EC2 read did not show this detached instance. The next read, at `until`, decides whether it is gone. */
   readonly unseen?: true;
 }
 
 /** The maximum characters of a reason. It is repeated in status and events, and the group's item holds 400 KB. */
 export const MAX_ASIDE_REASON_LENGTH = 200;
 
-/** The maximum number of set-aside entries in a group's item. */
+/** The maximum number of protected, standby and detached members that a group's item records. */
 export const MAX_SET_ASIDE_ENTRIES = 50;
 
 const HOUR_MS = 3_600_000;
@@ -81,8 +84,8 @@ export const groupSetAsideEntriesByKind = (
   ).filter((all) => all.length > 0);
 
 /**
- * Marks the members in standby. A member back from standby counts as restarted: its health is unchecked, and its stand-in is not
- * surplus until it is healthy.
+ * Returns the records with their `standby` flags updated from users' requests. A member that returns from standby counts as
+ * restarted: its health is unknown, and the instance that covered for it is kept until the member is healthy.
  */
 export const applyStandby = (
   records: readonly InstanceRecord[],
@@ -93,7 +96,8 @@ export const applyStandby = (
   const standing = outOfServiceEntries(aside, now);
   return records.map((record) => {
     const stands = standing.get(record.id)?.since !== undefined;
-    // The end of a terminated member's standby would make an old failure count for the breaker.
+    // A terminated member keeps its standby flag. Clearing it would make the member's old failure count towards the repair circuit
+    // breaker.
     if (stands === (record.standby === true) || !isLiveMember(record)) return record;
     const begun = standing.get(record.id)?.retained ? 'retained' : 'standby-begun';
     return applyMemberEvent(record, { kind: stands ? begun : 'standby-ended' }, now);

@@ -30,12 +30,13 @@ export const wasRestartedBetweenReads = (
 
 const rank = (state: InstanceState): number => (isLiveState(state) ? 0 : state === 'shutting-down' ? 1 : 2);
 
-/** Whether the read is from before a start that is on record, so nothing in it is current. */
+/** Whether EC2's description of the instance predates a start that is already recorded, and is therefore stale. */
 export const isReadBeforeLastStart = (
   record: InstanceRecord,
   { state, launchedAt }: InstanceDescription,
 ): boolean => {
-  // A warm member may have run before its start order, so the order's time only outdates a read that shows it stopped.
+  // A warm-pool member may have been running before its start was requested. So the time of that request only proves a read stale
+  // if the read shows the member stopped.
   const ordered = record.drawn && isStoppingOrStopped(state) ? bootingSince(record) : 0;
   const lastStart = Math.max(record.lastStartAt ?? 0, record.stopSeen?.launchedAt ?? 0, ordered);
   return isLiveState(state) && launchedAt < lastStart - SKEW_MS;
@@ -51,7 +52,8 @@ export const isStaleRead = (
   if (record.provider !== undefined) return state === 'pending' && record.state === 'running';
   if (!isLiveState(state) || !isLiveState(record.state)) return rank(state) < rank(record.state);
   if (state === 'pending' && record.state === 'running') return true;
-  // Only a start leads back from a stop, and it moves LaunchTime. Once no read can be as old as the stop, `running` is believed.
+  // A stopped instance runs again only through a start, which changes its LaunchTime. A read of `running` with the old LaunchTime
+  // is therefore stale, until the stop is older than any read can lag.
   const stop = record.stopSeen;
   if (stop === undefined || launchedAt > stop.launchedAt) return false;
   if (isStoppingOrStopped(state)) return state === 'stopping' && record.state === 'stopped';
@@ -68,7 +70,7 @@ export const isActionableStateChange = (
 ): boolean => {
   if (record.goneAt !== undefined) return false;
   if (state === undefined) return true;
-  // The health checks of its rollout follow a new member.
+  // No pass is needed when a rollout's new member reaches `running`, because the rollout's health checks already track it.
   if (state === 'running' && record.proving !== undefined && record.state === 'pending') return false;
   if (!isLiveState(state) && isLiveState(record.state)) return true;
   if (!isLiveState(state)) return rank(state) > rank(record.state) && record.logicalId !== undefined;

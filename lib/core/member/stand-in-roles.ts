@@ -10,8 +10,8 @@ export type StandInCounts = Readonly<Partial<Record<StandInRole, number>>>;
 const isHealthy = ({ health }: InstanceRecord): boolean => health === 'healthy';
 
 /**
- * Returns which extra instances the views show as stand-ins, and which as spares. No link ties a stand-in to its member, so the
- * healthy and oldest ones count as needed.
+ * Labels each extra instance for display: `stand-in` if it covers for a member that is not healthy, and `spare` if it is no longer
+ * needed. Extra instances are not linked to particular members, so the healthy and oldest ones count as needed.
  */
 export const standInRoles = (
   records: readonly InstanceRecord[],

@@ -1,4 +1,7 @@
-/** The record of stand-ins (docs/internals/protocol/stand-ins.md). No link ties one to its member, since one order launches many. */
+/**
+ * The stored state of stand-ins: extra instances that run beside a member until that is removed
+ * (docs/internals/protocol/stand-ins.md). A stand-in is not linked to a particular member, because one launch request creates many.
+ */
 
 import type { InstanceId } from '../base/ids.js';
 
@@ -8,21 +11,27 @@ import type { InstanceId } from '../base/ids.js';
  */
 export type StandInKind = 'early' | 'probe' | 'usual';
 
-/** Why a member that no cause may terminate yet gets a stand-in. `repair`: with `LaunchFirst: true`, its repair waits for one. */
+/**
+ * Why an extra instance (a stand-in) is launched beside a member that may not be terminated yet. `repair`: with `LaunchFirst:
+ * true`, the member's repair waits for that instance.
+ */
 export type StandInCause = 'failed' | 'repair' | 'halted' | 'unreached' | 'zone-failure';
 
 export interface StandInRecordFields {
-  /** The instance runs beyond the size. It loses the mark when it takes over a place. */
+  /** The instance is an extra one, beyond the group's size. The mark is removed when the instance replaces a member. */
   readonly standIn?: StandInKind;
-  /** The member has a stand-in. A desired size below `size` shows that the group is scaling in. */
+  /**
+   * An extra instance (a stand-in) was launched for this member, when the desired size was `size`. A lower desired size shows that
+   * the group is scaling in.
+   */
   readonly hasStandIn?: { readonly cause: StandInCause; readonly size: number };
-  /** The member leaves as the spare of a move, and this instance has taken its place. */
+  /** The instance that has replaced this member in a relocation. This member is now surplus and will leave. */
   readonly movedTo?: InstanceId;
 }
 
 /**
- * Whether the instance is an early stand-in or a probe. The failures of such launches have their own back-off, so that they delay
- * no refill.
+ * Whether the instance is an extra one launched early beside a failed member, including one that tests launches while the circuit
+ * breaker is open. Such launches have a separate back-off, so that their failures do not delay the replacement of missing members.
  */
 export const isEarlyStandIn = ({ standIn }: Pick<StandInRecordFields, 'standIn'>): boolean =>
   standIn === 'early' || standIn === 'probe';

@@ -6,9 +6,9 @@ import { UNKNOWN_GRACE_MS } from './standing.js';
 export type UncheckedMembers = ReadonlyMap<InstanceId, string>;
 
 /**
- * Returns the members whose last result stays on record, because their check is still running or was throttled. A throttled check
- * changes no verdict, and ends no silence. It is recorded only for a member without either, so that the end of its grace is not a
- * failed launch.
+ * Returns the members that keep their previous health result, because their check is still running or was throttled. A throttled
+ * check neither changes a known health nor ends a long time without answers. For any other member it is recorded, so that the end
+ * of the grace period does not count as a failed launch.
  */
 export const findUncheckedMembers = (
   records: readonly InstanceRecord[],

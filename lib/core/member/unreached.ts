@@ -8,7 +8,8 @@ export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classif
   if (member.everHealthy) return false;
   if (proving) return noVerdict === true;
   if (bucket === 'unknown') return Boolean(member.unreached ?? member.unasked ?? member.checks);
-  // Its rollout has ended, and `Repair.Grace` is longer than `HealthTimeout`.
+  // This covers a member whose rollout has ended, and that is still `booting` because `Repair.Grace` is longer than
+  // `HealthTimeout`.
   return bucket === 'booting' && member.checks?.unreached === true && member.unanswered === true;
 };
 

@@ -2,8 +2,8 @@ import type { Instant } from '../base/ids.js';
 import type { HealthReport, UnstartedChecks } from './instance.js';
 
 /**
- * Adds the agent's error to the report of a member whose health check could not start. If the flavor takes that error for a failed
- * check, it is counted here, because the node can no longer count.
+ * Adds the SSM agent's error to the report of a member whose health check could not start. If the flavor treats that error as a
+ * failed check, the consecutive failures are counted here, since the script that normally counts them did not run.
  */
 export const addAgentErrorToHealthReport = (
   { failsAfter, ...report }: HealthReport,
@@ -12,7 +12,8 @@ export const addAgentErrorToHealthReport = (
   now: Instant,
 ): HealthReport => {
   const reason = `${report.reason}; ${error}`;
-  // On a full disk the agent only sometimes says why it fails, so its other failures keep the count.
+  // An agent error that does not count as a failed check leaves the count unchanged, because on a full disk the agent only
+  // sometimes names the cause.
   if (failsAfter === undefined) return { ...report, reason, unstarted: before ?? { failures: 0 } };
   const { failures = 0, countedAt = Number.NEGATIVE_INFINITY } = before ?? {};
   const counts = failures < failsAfter.threshold && now - countedAt >= failsAfter.intervalSeconds * 1000;

@@ -1,7 +1,10 @@
 import { failedOnVolumeQuota, type InstanceRecord, volumeWaitReason } from '../member/instance.js';
 import type { Cause } from './cause.js';
 
-/** Returns the cause of a new member's failure if any revision would have failed in that way. */
+/**
+ * Returns the cause of a new member's failure if it does not depend on the config: a stuck volume, or a full EBS quota. Otherwise
+ * it returns `undefined`.
+ */
 export const configIndependentFailureCause = (
   member: InstanceRecord | undefined,
 ): Cause<'volume-stuck' | 'resource-quota-full'> | undefined => {

@@ -48,7 +48,7 @@ export const launchPoolsInAllMarkets = (
   return markets.flatMap((market) => pools.map((pool) => ({ ...pool, market })));
 };
 
-/** The fields of a pool that an order stores. */
+/** Returns the subnet, zone, instance type and market of a launch pool, without undefined fields, for storing in a launch request. */
 export const poolFieldsOf = ({ subnet, zone, instanceType, market }: LaunchPool): LaunchPool => ({
   ...(subnet === undefined ? {} : { subnet }),
   ...(zone === undefined ? {} : { zone }),
@@ -62,7 +62,7 @@ export const launchCandidateNote = (revision: Revision, pool: LaunchPool): strin
   return names.length === 0 ? '' : `; ${names.join(' from ')}`;
 };
 
-/** Whether a member was launched from `revision`, which is the declared one or its fallback. */
+/** Whether a member was launched from `revision`, which is either the declared revision or the last converged one. */
 export const isLaunchedFromRevision = (
   { outdated, member }: ClassifiedMember,
   revision: Revision,

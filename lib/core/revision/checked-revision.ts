@@ -4,7 +4,10 @@ import { isRolloutRunning, isRolloutSuspended } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import { revisionKey } from './untried.js';
 
-/** Identifies the launches of a revision. A change of size keeps the key, and so the result. */
+/**
+ * Returns a hash of what a revision launches and where, to identify the result of a launch dry run. A change of size keeps the
+ * hash, so the result stays valid.
+ */
 export const launchCheckKey = (revision: Revision): string =>
   contentHash([revisionKey(revision), revision.pools.map((pool) => ({ ...pool }))]);
 

@@ -17,8 +17,9 @@ export const failedRevisions = (
   );
 
 /**
- * The revisions whose failure is evidence against a new one: those with its config, unless the group has converged under that config
- * since. A config that converged before its failure failed for its images, so only the same spec counts.
+ * Returns the earlier revisions whose failure suggests that this new one will fail: those with the same config hash since that
+ * config last converged. If the config has converged before, a later failure was due to its images, so only revisions with the
+ * identical spec count.
  */
 export const earlierAttemptsAtConfig = (
   group: RevisionFacts,

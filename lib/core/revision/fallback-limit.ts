@@ -1,12 +1,15 @@
 import type { ConfigHash } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 
-/** How many instances of the steady revision a group may run; `undefined` if there is no limit. It ends with a convergence or a rollback. */
+/**
+ * Returns how many instances a group may run from its last converged revision; `undefined` if there is no limit. The limit ends
+ * when the group converges or is rolled back.
+ */
 export const maxInstancesOfSteadyRevision = (
   group: Pick<GroupRecord, 'fallbackLimit' | 'steady' | 'configHash'>,
 ): number | undefined => group.steady && maxInstancesOfEarlierConfig(group, group.steady.configHash);
 
-/** The limit that applies while a revision with this config is the steady one. */
+/** Returns how many instances of this config a group may run while it is the last converged one; `undefined` if there is no limit. */
 export const maxInstancesOfEarlierConfig = (
   { fallbackLimit, configHash }: Pick<GroupRecord, 'fallbackLimit' | 'configHash'>,
   config: ConfigHash,

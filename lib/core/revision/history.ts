@@ -27,7 +27,10 @@ export const prependRevisionToHistory = (
   return prunedHistory({ ...group, history: [entry, ...history.map(marked)] }, entry);
 };
 
-/** Marks the revisions since the last change of images, for a rollback that keeps the config and restores other images. */
+/**
+ * Returns the history with the revisions since the last change of images marked as rolled back (`imagesLeft`). It is used by a
+ * rollback that keeps the config and restores earlier images.
+ */
 export const markImagesRolledBack = (
   history: readonly CommittedRevision[],
   restores = 0,
@@ -42,9 +45,9 @@ export const markImagesRolledBack = (
 };
 
 /**
- * Drops the entries beyond `RECENT_REVISIONS_LISTED`, except the steady revision and those without which a rollback would have
- * another target, now or after the `current` revision has converged. Five can remain: these two targets, a restart, a refresh or
- * rollback, and a change of config.
+ * Drops history entries beyond the newest `RECENT_REVISIONS_LISTED`. It keeps the last converged revision, and any entry without
+ * which a rollback would choose another target, now or after `current` has converged. Up to five such entries remain: these two
+ * targets, a restart, a refresh or rollback, and a change of config.
  */
 const prunedHistory = (group: RevisionFacts, current: CommittedRevision): readonly CommittedRevision[] => {
   const now = { ...group, specHash: current.specHash, configHash: current.configHash };
@@ -65,7 +68,10 @@ const prunedHistory = (group: RevisionFacts, current: CommittedRevision): readon
 
 const MAX_HISTORY_ENTRIES = RECENT_REVISIONS_LISTED + 5;
 
-/** A withdrawn release that may become the steady revision again, and the target that a rollback would have then. */
+/**
+ * Returns two history entries worth keeping: a withdrawn release that may become the last known good revision again, and the target
+ * that a rollback would then have.
+ */
 const displacedEntries = (group: RevisionHistory): readonly CommittedRevision[] => {
   const steady = withdrawnReleaseNoLongerSteady(group);
   if (steady === undefined) return [];
@@ -96,7 +102,10 @@ const notableEntries = (group: RevisionHistory): readonly CommittedRevision[] =>
   ].filter((it) => it !== undefined);
 };
 
-/** Whether a user's file or template made a revision. A stored edit without `edited` counts as a file. */
+/**
+ * Whether a revision was committed from a user's file or template. An edit that was stored without the flag `edited` counts as a
+ * file too.
+ */
 export const isFromDocument = (entry: CommittedRevision): boolean =>
   (['api', 'upload'].includes(revisionOriginOf(entry)) || entry.reverts === true) && !entry.edited;
 
@@ -121,7 +130,10 @@ export const isRolledBack = (
     : restores < entry.number && entry.specHash !== specHash;
 };
 
-/** Replaces the signatures of an entry with those of a document that has all its values. */
+/**
+ * Returns the history entry with its signatures replaced by those of a document that contains all its values. The signer sets
+ * inherited from other revisions are dropped.
+ */
 export const replaceRevisionSignatures = (
   { keptFrom: _, ...entry }: CommittedRevision,
   admission: RevisionSignatureInfo,

@@ -27,7 +27,7 @@ export const subnetsForRollback = (
   });
   if (needed.length === 0) return undefined;
   const subnets = [...new Set([...own, ...needed])];
-  // `Subnets` excludes the other ways to name a subnet.
+  // Remove the other ways to name a subnet, because they cannot be combined with `Subnets`.
   const replaced = [
     ...(getAtPath(target.properties, [...INPUT, 'SubnetId'])
       ? [{ path: [...INPUT, 'SubnetId'], value: undefined }]

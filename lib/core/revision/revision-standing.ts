@@ -6,7 +6,10 @@ export type RevisionFacts = Pick<GroupRecord, 'history' | 'steady' | 'finished' 
 
 /** Everything that a group knows about one revision. The parts are independent: a user can roll back from a revision that converged. */
 export interface RevisionTrackRecord {
-  /** `untried`: a pass found that none of its instances has been healthy. `tried`: neither that nor a convergence is on record. */
+  /**
+   * What is known about the revision. `untried`: none of its instances has been healthy. `converged`: the group has converged on
+   * it. `tried`: neither is recorded.
+   */
   readonly evidence: 'untried' | 'tried' | 'converged';
   /** Why its rollout failed, unless the group converged under it or an old member's drain was at fault. */
   readonly failure: RolloutFailure | undefined;
@@ -20,7 +23,7 @@ export const trackRecordOfRevision = (
   rollouts: readonly Rollout[] = [],
 ): RevisionTrackRecord => {
   const rolledBackFrom = history.some((entry) => entry.number === number && (entry.left || entry.imagesLeft));
-  // A record may have only `steady`.
+  // Check `steady` too, because a stored group may lack the list `finished`.
   if (finished.includes(number) || steady?.number === number)
     return { evidence: 'converged', failure: undefined, rolledBackFrom };
   const failure = rollouts

@@ -8,6 +8,6 @@ export interface RevisionStep {
   readonly after: Json;
   /** The history has dropped revisions in between, so `entry` may not have made the change. */
   readonly hasGap: boolean;
-  /** `entry` is known to have changed the config. */
+  /** This revision is known to have changed the instances' config, not just settings such as the size. */
   readonly isRelease: boolean;
 }

@@ -32,7 +32,8 @@ export const revisionOfHealthyMembers = (
   const isDeclared = !differsFromDeclared(oldest, group);
   const isRunBy = (it: InstanceRecord) =>
     it.configHash === configHash && differsFromDeclared(it, group) !== isDeclared;
-  // A `Refresh` keeps the config hash, so the time of the launch decides. EC2 rounds it down to the second.
+  // After an image `Refresh`, two revisions have the same config hash, so the member's launch time decides between them. EC2 rounds
+  // that time down to the second.
   const before = isDeclared || configHash !== group.configHash ? Number.POSITIVE_INFINITY : launchedAt + 1000;
   const entry = group.history.find((it) => it.configHash === configHash && it.at < before);
   if (entry === undefined || isOfDestroyedGroup(group, entry.number) || !healthy.every(isRunBy))
@@ -41,8 +42,8 @@ export const revisionOfHealthyMembers = (
 };
 
 /**
- * Returns the revision to advise after a successor has failed. Members that still run the revision from before a rollout need no
- * advice: its rollback keeps them.
+ * Returns the revision that the operator is advised to keep after a cluster's replacement has failed, and the command that keeps
+ * it. No advice is needed if the members still run the revision from before the rollout, since its rollback keeps them.
  */
 export const revisionToKeep = (
   group: GroupRecord,
@@ -51,7 +52,8 @@ export const revisionToKeep = (
 ): Problem['toKeep'] => {
   const { backoff, fallbackBackoff, rollout, steady } = group;
   const running = revisionOfHealthyMembers(group, revision, records);
-  // The back-off ends when the group converges, and the older version still cannot join then.
+  // Keep earlier advice too: the launch back-off ends when the group converges, but the older version still cannot join the
+  // cluster.
   const hasFailed = backoff.instance !== undefined || fallbackBackoff?.failures || group.status.toKeep;
   if (running === undefined || steady === undefined || !hasFailed) return undefined;
   const { number, configHash } = running.entry;

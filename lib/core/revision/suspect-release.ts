@@ -4,8 +4,8 @@ import { revisionChangesImages } from './origin.js';
 import { rollbackTarget } from './rollback-target.js';
 
 /**
- * How long a release is suspect after its rollout. A release whose instances fail some time after their boot has converged all the
- * same.
+ * How long after its rollout a release is still suspected of causing failures. A release can converge although its instances fail
+ * some time after their boot.
  */
 export const RELEASE_SUSPECT_MS = 6 * 3_600_000;
 

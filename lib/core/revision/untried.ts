@@ -11,8 +11,8 @@ export const revisionKey = (revision: Revision): string =>
   contentHash([revision.spec.configHash, resolvedAliasesOf(revision)]);
 
 /**
- * The steady revision, if it launches other instances than the declared one. With the same config hash, only a restart tells their
- * instances apart.
+ * Returns the last converged (steady) revision if its instances would differ from those of the declared one. With the same config
+ * hash, they differ only after a restart with other images.
  */
 export const fallbackRevisionOf = (
   { restartBefore }: Pick<GroupRecord, 'restartBefore'>,
@@ -54,7 +54,8 @@ const isEvidence = ({ bucket, finished, outdated, adoptedAsIs }: ClassifiedMembe
 const repeatsConverged = (group: GroupRecord): boolean => {
   const { history, specHash, configHash } = group;
   const restored = history[0]?.restores;
-  // The images of a failed `Refresh` have the config hash of a revision that converged.
+  // A rollback to a revision that never had a healthy instance does not count, even if its config converged: a failed image
+  // `Refresh` has the same config hash as a good revision.
   const restoresUntried =
     restored !== undefined && trackRecordOfRevision(group, restored).evidence === 'untried';
   const restoresConfig = revisionOriginOf(history[0]) === 'rollback' && !restoresUntried;
@@ -66,8 +67,9 @@ const repeatsConverged = (group: GroupRecord): boolean => {
 };
 
 /**
- * The revisions in the history that are untried, after a plan for the revision `number`. Revisions since the last roll launch the
- * same instances, so they become tried together. A commit after an unwatch changes the config without a roll.
+ * Returns the numbers of the revisions that never had a healthy instance, updated after a plan for revision `number`. All revisions
+ * since members last had to be replaced launch the same instances, so they leave the list together. Their config hash is compared
+ * too, because a commit after an unwatch can change it without replacements.
  */
 export const untriedRevisions = (
   { history, untried = [], rollsSince = 0 }: Pick<GroupRecord, 'history' | 'untried' | 'rollsSince'>,

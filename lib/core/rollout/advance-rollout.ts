@@ -23,7 +23,7 @@ import { failRollout, whyRolloutMustHoldOrFail } from './rollout-trouble.js';
 export interface AdvancedRollout {
   readonly rollout: Rollout;
   readonly rollBack?: { readonly reason: string };
-  /** The most up-to-date instances, proved or not, that the current phase allows. */
+  /** The maximum number of up-to-date instances, verified or not, that the rollout's current phase allows. */
   readonly cap: number;
   /** Why nothing is replaced now, although the cap would allow it. */
   readonly hold?: string;
@@ -41,9 +41,9 @@ export interface AdvanceRolloutInput {
   readonly fallback?: Revision | undefined;
   /** No instance of the declared revision has been healthy yet. */
   readonly untried?: boolean;
-  /** The group needs a launch, with which the revision can be tried. */
+  /** The group needs to launch an instance, which can serve to test the untried revision. */
   readonly tries?: boolean;
-  /** The size being rolled, without growth that is launched after the roll. */
+  /** The number of instances that the rollout updates, without any growth that is launched after it. */
   readonly size: number;
   readonly now: ClockOrInstant;
 }
@@ -51,7 +51,7 @@ export interface AdvanceRolloutInput {
 /** Advances a rollout as far as the observation allows: counts failures, passes phases and detects its end. */
 export const advanceRollout = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout => {
   if (!isRolloutRunning(before)) return { rollout: completedByRepair(before, input) ?? before, cap: 0 };
-  // No timer: neither the window nor the deadline matters to a rollout that ends now.
+  // Try advancing without setting timers first. If the rollout ends now, its maintenance window and deadline need no further pass.
   const ended = advance(before, { ...input, now: nowWithoutTimer(input.now) });
   return isRolloutRunning(ended.rollout) ? advance(before, input) : ended;
 };
@@ -64,7 +64,8 @@ const completedByRepair = (rollout: Rollout, input: AdvanceRolloutInput): Rollou
   const { status, isRollback, configHash, failedRevision, failure } = rollout;
   const hasFailed = isRollback && (status === 'failed' || status === 'paused');
   if (!hasFailed || configHash !== input.group.configHash || !isRolloutComplete(input)) return undefined;
-  // An empty group proves nothing, and only an open rollout launches the fallback when the group grows again.
+  // Do not complete the rollback of an empty group. Nothing was verified, and only an unfinished rollout can launch from the last
+  // converged revision when the group grows again.
   if (input.facts.proved === 0 && input.fallback !== undefined) return undefined;
   return succeeded(
     failedRevision === undefined
@@ -106,8 +107,8 @@ const advance = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout =
 };
 
 /**
- * Returns the members whose failures count now. A canary that has waited for its quorum gets a full `HealthTimeout` from the user's
- * consent, like the members that it has waited for.
+ * Returns the members whose failures count against the rollout now. After a user confirms the revision as an outage's fix, an
+ * earlier canary that could not become healthy without a quorum gets a fresh `HealthTimeout`, like the members that it waited for.
  */
 const membersJudgedNow = (rollout: Rollout, input: AdvanceRolloutInput): readonly ClassifiedMember[] =>
   isOutageFixWithinHealthTimeout(rollout, input.spec, input.now)
@@ -126,8 +127,9 @@ const withLaunchCheck = (
     : rollout;
 
 /**
- * Whether an alarm only delays the rollout instead of failing it. With `OnFailure: continue` it does so for as long as it lasts. It
- * also only delays a fix on trial, because the outage raises the alarm too, and a failure would end the consent before any launch.
+ * Whether a firing alarm only delays the rollout instead of failing it. It does with `OnFailure: continue`, for as long as it
+ * fires. It also does while a confirmed outage fix is within its `HealthTimeout`, because the outage raises the alarm too, and a
+ * failure would cancel the confirmation before any launch.
  */
 const toleratesAlarm = (rollout: Rollout, input: AdvanceRolloutInput): boolean => {
   const { spec, observed, now } = input;
@@ -313,7 +315,7 @@ const upToDateLimitOf = (rollout: Rollout, input: AdvanceRolloutInput): number =
     case 'canary-bake': {
       const own = withoutAdopted(input);
       const canaries = canarySize(rollout, own);
-      // Even a canary of several begins with one.
+      // Even if the canary has several instances, only one is launched until that is verified.
       const isFirst = rollout.phase === 'canary' && own.facts.proved === 0;
       return input.size - own.size + (isFirst ? Math.min(1, canaries) : canaries);
     }

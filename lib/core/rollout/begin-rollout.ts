@@ -13,8 +13,8 @@ export interface BegunRollout {
 }
 
 /**
- * Keeps the rollout to the declared config, or begins one when members are outdated or a launch `tries` an untried revision. An
- * unfinished rollout to another config is superseded, so that a failing rollout never blocks a newer revision.
+ * Continues the rollout to the declared config, or begins one if members are outdated or a launch would test an untried revision
+ * (`tries`). An unfinished rollout to another config is superseded, so that a failing rollout never blocks a newer revision.
  */
 export const beginRollout = (
   group: GroupRecord,

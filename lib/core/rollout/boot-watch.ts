@@ -32,8 +32,8 @@ export const bootSucceededInTime = (
 ): boolean => script === 'succeeded' && seconds <= healthTimeoutSeconds;
 
 /**
- * Whether the next rollout takes over the wait for boot scripts. Its outdated members may all have the broken script, so it must
- * not check them.
+ * Whether the next rollout inherits the requirement that boot scripts succeed. It must not decide that from its outdated members,
+ * which may all have the broken script.
  */
 export const nextRolloutAwaitsBootScripts = ({ rollout, steady }: Watching): boolean =>
   rollout?.watchesBoot === true &&
@@ -42,8 +42,9 @@ export const nextRolloutAwaitsBootScripts = ({ rollout, steady }: Watching): boo
   rollout.status !== 'rolled-back';
 
 /**
- * Whether a member is healthy only once its boot script has succeeded. A member of an earlier, failed release stays subject to that, or a
- * later rollout would count it as serving. Repairs with the last converged config and a rollback's members are exempt.
+ * Whether a member counts as healthy only once its boot script has succeeded. That still applies to a member of an earlier, failed
+ * release, or a later rollout would count it as serving. Repairs with the last converged config, and a rollback's members, are
+ * exempt.
  */
 export const awaitsBootScript = ({ rollout, steady }: Watching, member: InstanceRecord): boolean => {
   if (!rollout?.watchesBoot || !(isRolloutRunning(rollout) || isRolloutSuspended(rollout))) return false;
@@ -58,7 +59,10 @@ const SILENCE_MS = 600_000;
 const REMEDY =
   'If that is intended, end the script with exit 0, raise Updating.HealthTimeout, or set a HealthCheck';
 
-/** Returns the report for a member that passes its status checks. Silence is no failure, and a script may reboot its instance. */
+/**
+ * Returns the health of a member that passes EC2's status checks, judged by its boot script. A node that gives no answer has not
+ * failed, and a script that rebooted its instance counts as successful.
+ */
 export const bootScriptHealthReport = (
   status: HealthReport,
   boot: FirstBootResult | undefined,
@@ -78,17 +82,22 @@ export const bootScriptHealthReport = (
   const isChecked = isRolloutRunning(rollout) && member.proving === rollout.id;
   const age = now - member.launchedAt;
   if (boot === undefined) {
-    // A rollout's own member is admitted when `hasSilentSuccessor` ends the watch.
+    // After ten minutes without an answer, the status checks decide. For a rollout's own member, that happens only when
+    // `hasSilentSuccessor` turns the boot script check off.
     if (!isChecked && member.health !== 'unhealthy' && age >= SILENCE_MS) return status;
     return { health: 'unknown', reason: 'the result of its boot script is not known yet', unanswered: true };
   }
   const reason = `its boot script is still running. ${REMEDY}`;
   if (age >= updating.healthTimeoutSeconds * 1000) return { health: 'unhealthy', reason };
-  // `Repair.Grace`, which judges the other members, may be shorter than the script.
+  // Outside a rollout, mark the report as unanswered, so that the member is not repaired when `Repair.Grace` is shorter than its
+  // script.
   return { health: 'unknown', reason, ...(!isChecked && { unanswered: true }) };
 };
 
-/** Whether a new member has given no answer to ten minutes of checks. The watch then ends, or every further member would wait as long. */
+/**
+ * Whether a rollout's new member has answered no health check for ten minutes. The rollout then stops waiting for boot scripts, or
+ * every further member would wait as long.
+ */
 export const hasSilentSuccessor = (rollout: Rollout, members: readonly InstanceRecord[]): boolean =>
   members.some((member) => {
     const { proving, checks, launchedAt } = member;

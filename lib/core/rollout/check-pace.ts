@@ -4,7 +4,7 @@ import type { DurationBounds } from '../rollout.js';
 import type { UpdatePolicy } from '../spec/group-spec.js';
 import { CHECK_INTERVAL_MS, hasEnoughHealthyChecks } from './prove.js';
 
-/** A new instance that is not proved yet. */
+/** A rollout's new instance that has not passed its health checks yet. */
 export interface UnverifiedInstance {
   readonly launchedAt: Instant;
   readonly checks?: RolloutHealthChecks;
@@ -12,7 +12,7 @@ export interface UnverifiedInstance {
 
 const MIN_CHECK_WAIT_MS = 1_000;
 const MAX_CHECK_WAIT_MS = 60_000;
-/** When the bounds differ by at most this fraction, the check is scheduled at the upper bound. */
+/** If the lower and upper bounds of the boot time differ by at most this fraction, the health check is scheduled at the upper bound. */
 const CLOSE = 0.05;
 
 /**
@@ -59,7 +59,8 @@ export const expectedBootTime = (
     ? current
     : healthy.filter(({ destroyedByUs }) => !destroyedByUs))
     atMost = Math.min(atMost, Math.max(0, healthSince - launchedAt));
-  // The figure is useless for a member that was adopted, or was unhealthy for a time.
+  // Discard an estimate above `HealthTimeout`. It comes from a member that was adopted or was unhealthy for a time, not from a
+  // boot.
   if (atMost > healthTimeoutSeconds * 1000) return undefined;
   return { atLeast: atMost * PREVIOUS_CHECK, atMost, isGuess: true };
 };
@@ -81,9 +82,9 @@ const bootWait = (
 };
 
 /**
- * Returns when to check an instance that waits for its target group. The check that finds the status checks passed also registers
- * the instance, so the next ones back off from that time. Otherwise every instance is found healthy at the upper bound, which then
- * never falls.
+ * Returns when to check an instance that waits for its target group's first health check. The intervals grow from when it passed
+ * EC2's status checks, which is also when it was registered. Otherwise every instance would be found healthy only at the upper
+ * bound of the boot time, which would then never fall.
  */
 const targetCheckAt = (checks: RolloutHealthChecks | undefined): Instant =>
   checks?.initializing?.endedAt === undefined || checks.failedCall !== undefined

@@ -10,14 +10,14 @@ import { type AdvancedRollout, advanceRollout } from './advance-rollout.js';
 import { beginRollout } from './begin-rollout.js';
 import { effectiveAllocation, type RolloutFacts, rolloutFacts } from './rollout-facts.js';
 
-/** The state of a group's rollout, and the classified members, whose buckets depend on it. */
+/** The state of a group's rollout after one planning step, with the members classified according to that state. */
 export interface RolloutStep {
   /** The classified members, oldest first. */
   readonly members: readonly ClassifiedMember[];
   readonly facts: RolloutFacts;
   /** No instance of the declared revision has been healthy yet. */
   readonly untried: boolean;
-  /** The steady revision, if it launches other instances than the declared one. */
+  /** The last converged revision, if its instances would differ from those of the declared one. */
   readonly fallback: Revision | undefined;
   /** The updated rollout; absent if the group has never had one. */
   readonly advanced?: AdvancedRollout;
@@ -75,8 +75,8 @@ export const beginOrAdvanceRollout = (
 };
 
 /**
- * Whether a launch has to begin a rollout that tries the revision. Members adopted with another config would count as its canary, and
- * the canary of a quorum cannot become healthy without older members.
+ * Whether a launch must start a rollout that tests the untried revision. It must not if members were adopted with another config,
+ * since they would count as its canary. Nor in a quorum without older members, where a canary cannot become healthy.
  */
 export const needsTrialRollout = (
   { untried, fallback, advanced, members, facts }: RolloutStep,

@@ -80,14 +80,14 @@ export const hasEnoughHealthyChecks = (
 
 export interface MemberVerificationResult {
   readonly records: readonly InstanceRecord[];
-  /** The records that became healthy members, to be written. */
+  /** The records of the instances that have just passed verification, which the caller must store. */
   readonly changed: readonly InstanceRecord[];
   /** How long each took from its launch until its first healthy check, in milliseconds. */
   readonly times: ReadonlyMap<InstanceId, number>;
   readonly boot?: DurationBounds;
 }
 
-/** Marks new instances healthy once their checks have proved them. */
+/** Marks a rollout's new instances as healthy once they have passed enough consecutive health checks. */
 export const markVerifiedMembersHealthy = (
   records: readonly InstanceRecord[],
   rollout: Rollout,
@@ -121,8 +121,8 @@ export const markVerifiedMembersHealthy = (
 };
 
 /**
- * Whether passes, which check the member while its rollout is suspended, have found it healthy for as long as its checks would have
- * taken.
+ * Whether ordinary reconcile passes, which check the member while its rollout is suspended, have found it healthy for as long as
+ * the rollout would require.
  */
 const hasServed = (
   { everHealthy, health, healthSince }: InstanceRecord,

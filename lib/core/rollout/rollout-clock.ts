@@ -2,7 +2,10 @@ import type { Instant } from '../base/ids.js';
 import { type ClockOrInstant, hasReached } from '../base/plan-clock.js';
 import type { Rollout } from '../rollout.js';
 
-/** A dead execution is replaced two minutes after its step was due. A step that is this late means that no pass ran. */
+/**
+ * If the state machine's next step is this overdue, the control plane was down. A running one replaces a dead execution after two
+ * minutes.
+ */
 const OUTAGE_MS = 300_000;
 
 /**

@@ -6,15 +6,15 @@ import { type LaunchOrder, launchesOutdatedInstances } from '../order.js';
 import { isRolloutRunning, type Rollout } from '../rollout.js';
 import { type Allocation, declaredSize, type GroupSpec } from '../spec/group-spec.js';
 
-/** A rollout's progress, counted from the members and the ledger. */
+/** A rollout's progress, counted from the members and the pending launches and terminations. */
 export interface RolloutFacts {
-  /** Outdated members that hold a place. */
+  /** The number of outdated members that count towards the group's size. */
   readonly outdated: number;
-  /** Outdated instances that are leaving or on order. */
+  /** The number of outdated instances that are being terminated, or whose launch is requested. */
   readonly outdatedUnderWay: number;
-  /** The number of up-to-date instances that hold a place or are on order, healthy or not. */
+  /** The number of up-to-date members and requested launches, healthy or not. */
   readonly fresh: number;
-  /** The number of members that are up to date, healthy and proved. */
+  /** The number of up-to-date members that are healthy and have passed the rollout's checks. */
   readonly proved: number;
 }
 
@@ -43,8 +43,8 @@ export const rolloutFacts = (
 };
 
 /**
- * Counts the up-to-date members that fail while a stand-in among these members serves for them. A rollout treats them as unavailable.
- * Otherwise a revision whose instances fail late would spread, or succeed, before the first failure counts.
+ * Counts the up-to-date members that are unhealthy while a healthy extra instance covers for them. A rollout treats them as
+ * unavailable. Otherwise a revision whose instances fail late would spread, or succeed, before the first failure counts.
  */
 export const countFailuresCoveredByStandIns = (members: readonly ClassifiedMember[]): number => {
   const serving = members.filter(
@@ -56,8 +56,8 @@ export const countFailuresCoveredByStandIns = (members: readonly ClassifiedMembe
 };
 
 /**
- * Counts the booting runners that count as proved. Runners with short jobs terminate before health checks prove them, so each one
- * that has done its job proves one that is booting.
+ * Counts the booting job runners that count as verified. Runners with short jobs terminate before health checks can verify them, so
+ * each one that has finished its job vouches for one that is booting.
  */
 const provedByJobs = (members: readonly ClassifiedMember[]): number => {
   const done = members.filter((entry) => hasDoneJob(entry) && !entry.outdated).length;
@@ -82,7 +82,7 @@ export const effectiveAllocation = (
   const staying = members.filter(countsTowardsGroupSize);
   if (allocation.kind === 'size') {
     const ordered = launches.reduce((sum, order) => sum + order.count, 0);
-    // Stand-ins exceed the rollout's total and do not count as growth.
+    // Cap the count at the rollout's total, so that temporary extra instances do not count as growth.
     const there = Math.min(staying.length + ordered, rollout?.total ?? 0);
     return { kind: 'size', size: Math.min(allocation.size, Math.max(declaredSize(basis), there)) };
   }
@@ -91,7 +91,8 @@ export const effectiveAllocation = (
     ...had,
     ...staying.map((entry) => entry.member.logicalId),
     ...launches.map((order) => order.slot),
-    // The cluster may still list a pet that has data, and then releases no other member until that pet is back.
+    // Include pets with up-to-date data, because the cluster may still list them and then lets no other member leave until they are
+    // back.
     ...(group.volumes ?? []).filter(({ current }) => current).map(({ slot }) => slot),
   ]);
   const remainingIds = allocation.logicalIds.filter((id) => occupiedIds.has(id));
@@ -113,7 +114,7 @@ const beforeGrowth = (
   const replaces =
     isRolloutRunning(rollout) && !rollout.opportunistic && basis !== undefined && declaredSize(basis) > 0;
   const growsLater = replaces && rollout.phase !== 'growing' && rollout.phase !== 'bake';
-  // A size that follows a schedule or the load is needed at once.
+  // With `Scaling`, growth is never delayed, because a size that follows a schedule or the load is needed at once.
   return growsLater && scaling === undefined && basis?.kind === allocation.kind ? basis : undefined;
 };
 

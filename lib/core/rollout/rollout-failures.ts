@@ -40,8 +40,9 @@ export const recordNewRolloutFailures = (
 };
 
 /**
- * Counts a confirmed refusal of the launch check that keeps an outdated member, once until the rollout is resumed. Only a pass that has
- * just repeated the check may call this, so that a refusal which has ended fails nothing.
+ * Counts a failed launch dry run as a failure of the rollout, if it is confirmed and blocks replacing an outdated member. It counts
+ * once until the rollout is resumed. Call this only right after repeating the dry run, so that a refusal that has ended fails
+ * nothing.
  */
 export const recordFailedLaunchDryRun = (
   rollout: Rollout,
@@ -89,7 +90,7 @@ export const recordFailedDrains = (
   lastFailure: { ...last, drain: true },
 });
 
-/** The most undrained members that a rollout records: as many as drains can be on order at once. */
+/** The maximum number of members with a failed drain that a rollout records. It equals the limit on concurrent drains. */
 export const MAX_UNDRAINED_MEMBERS = 200;
 
 /** Records the members that stay after a failed drain, and forgets those that are no longer `present`. */
@@ -133,7 +134,7 @@ const isFailed = (entry: ClassifiedMember, rollout: Rollout): boolean => {
   const { member, bucket, outdated, pastGrace } = entry;
   // Failures of the config that a rollback is leaving do not count.
   if (outdated || entry.finished) return false;
-  // A probe fails in any shared outage, whatever its config.
+  // A test instance under the open circuit breaker does not count, because it fails in any general outage, whatever its config.
   if (member.standIn === 'probe') return false;
   const proving = member.proving === rollout.id;
   if (proving && member.failureCounted) return false;

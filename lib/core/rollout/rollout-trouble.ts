@@ -66,12 +66,12 @@ export const rolloutAlarmObstacle = (
 
 export interface RolloutFailureOutcome {
   readonly rollout: Rollout;
-  /** The steady revision is to be committed again. */
+  /** Set if the group is to be rolled back, by committing its last converged revision again. */
   readonly rollBack?: { readonly reason: string };
 }
 
 interface History extends RevisionHistory {
-  /** Set only once an instance of the declared revision has been healthy. */
+  /** The revision under which the cluster was down. It is set only once an instance of the declared revision has been healthy. */
   readonly downRevision?: OutageRevision | undefined;
 }
 

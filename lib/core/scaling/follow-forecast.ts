@@ -21,7 +21,10 @@ interface ForecastInput {
 
 const STEP_MS = 60_000;
 
-/** The size of the source whose forecast needs the most, and the reason. A group of `current` instances keeps those that a newest point needs. */
+/**
+ * Returns the largest size that any load source's forecast needs, and the reason. The size does not fall below what the newest data
+ * point needs, up to the `current` size.
+ */
 export const largestForecast = (
   { track, totals }: ForecastInput,
   current: number,
@@ -32,7 +35,8 @@ export const largestForecast = (
     const forecast = typeof total === 'object' ? total.forecast : undefined;
     if (forecast === undefined) continue;
     const size = Math.max(forecast.size, Math.min(current, forecast.latest ?? 0));
-    // The reason is stored until the size changes, so a figure for the reserve would contradict the current one.
+    // The reason gives no figure for the reserve, because it stays stored until the size changes, and the figure would go out of
+    // date.
     if (top.because === '' || size > top.size)
       top = {
         size,
@@ -51,8 +55,8 @@ export const forecastText = (source: TrackedLoad, forecast: LoadForecast): strin
   `${needText(source, forecast)}, with ${forecastReserveOf(forecast).toFixed(1)} in reserve`;
 
 /**
- * The size with `Scaling.Short`; `current` is within the limits. The group scales out at once. It scales in at most once a minute,
- * and never while a source is unknown or has a gap.
+ * Returns the size of a group that scales by forecast (`Scaling.Short`); `current` must be within the limits. The group scales out
+ * at once. It scales in at most once a minute, and never while a source is unknown or has a gap.
  */
 export const sizeByForecast = (
   current: ScalingState,
@@ -70,7 +74,7 @@ export const sizeByForecast = (
   const need = short.afterSeconds === 0 ? wanted : Math.min(size - 1, Math.max(wanted, shrinks?.need ?? 0));
   const at = shrinks?.at ?? Math.max(now + short.afterSeconds * 1000, since + STEP_MS);
   if (now < at) return { ...settled, shrinks: { at, need } };
-  // A limit in the document is applied by the planner, as it is without `Short`.
+  // Limit the step to a quarter only if the config sets no scale-in limit. The planner applies a configured limit itself.
   const next = short.limit === undefined ? Math.max(need, sizeAfterQuarterStep(size)) : need;
   return {
     size: next,

@@ -31,7 +31,7 @@ export interface LoadScalingInput {
   readonly held?: string;
   /** The minimum size once a load has been unknown for `LOAD_UNKNOWN_MS`. */
   readonly fallback?: number;
-  /** Sources other than queues are sized by the forecasts in `totals`. */
+  /** Set if the group scales by forecast (`Scaling.Short`). Sources other than queues are then sized by the forecasts in `totals`. */
   readonly short?: ForecastPolicy;
   readonly now: Instant;
 }
@@ -43,11 +43,14 @@ const SPARE = 0.1;
 const WORTH_IT = 0.2;
 /** An oscillating load counts as lower only below this share of its peak. A swing of a fifth up and down stays above it. */
 const CLEARLY_LESS = 0.65;
-/** A group that scales out again soon grows by at least this share: two steps cover a load that swings by a fifth. */
+/**
+ * A group that scales out again soon after a scale-out grows by at least this share. Two such steps cover a load that swings by a
+ * fifth.
+ */
 const AHEAD = 0.2;
 /**
- * The headroom and minimum saving for a load that moves by more than such a swing, as between day and night. It is tracked
- * closely.
+ * The smaller headroom and minimum saving that apply to a load with large swings, as between day and night, so that the size
+ * follows it closely.
  */
 const CLOSELY = 0.05;
 
@@ -69,7 +72,10 @@ export const sizeByLoad = (before: ScalingState | undefined, input: LoadScalingI
   };
 };
 
-/** After a change of size, decides again to start the scale-in timers at once, so that the same load again changes nothing. */
+/**
+ * Decides the size, and decides again if it changed. The second run starts the scale-in timers at once, so that reading the same
+ * load again changes nothing.
+ */
 const followKnown = (before: ScalingState | undefined, input: LoadScalingInput): ScalingState => {
   const found = decideLoadSize(before, input);
   return found.size === before?.size ? found : decideLoadSize(found, input);
@@ -90,7 +96,10 @@ const decideLoadSize = (before: ScalingState | undefined, input: LoadScalingInpu
     : followQueues(current, input);
 };
 
-/** With `Short` and a queue, the queue's rule decides, and the forecasts of the other sources are its minimum. */
+/**
+ * Sizes a group that has both a queue and forecast sources. The queue's load decides, and the other sources' forecasts set the
+ * minimum.
+ */
 const followQueues = (current: ScalingState, input: LoadScalingInput): ScalingState => {
   const forecast = largestForecast(input, current.size);
   const min = clampToSizeLimits(forecast.size, input.limits);

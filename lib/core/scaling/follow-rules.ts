@@ -52,13 +52,16 @@ const followOnce = (before: ScalingState | undefined, input: ScalingInput): Scal
   const size = clampToSizeLimits(unheld, input.limits);
   if (size < held.size && isNeededNow(held, input)) {
     const found = followBoth(held, input);
-    // An alarm that raised the size overrides the size from before the hold.
+    // If an alarm has raised the size meanwhile, that size replaces the one from before the user's pinned size.
     return found.size > held.size ? found : { ...found, unheld };
   }
   return followBoth({ ...held, size, since: input.now, because: 'as before a user held it' }, input);
 };
 
-/** Whether a size that only a user asked for must stay a little longer. */
+/**
+ * Whether a size that a user had pinned must be kept after the pin expires: scaling in is blocked, or a scale-out alarm is active
+ * or unreadable.
+ */
 const isNeededNow = (before: ScalingState, input: ScalingInput): boolean =>
   input.held !== undefined ||
   input.alarms === 'unreadable' ||
@@ -104,7 +107,7 @@ const loadOf = (before: ScalingState | undefined, hasLoad: boolean): ScalingStat
   return (hasLoad ? lifted?.load : undefined) ?? own;
 };
 
-/** Alarms that are or recently were in ALARM, including those whose rule was removed. */
+/** Returns the alarms that are in ALARM or recently were, including those whose scaling rule was removed. */
 const raisedNow = (before: ScalingState | undefined, input: ScalingInput): readonly RaisedAlarm[] => {
   const { rules = [], alarms: states = NONE, now } = input;
   const known = before?.alarms ?? [];
@@ -173,7 +176,10 @@ const loweredBy = (
   return { size, since: now, because: ruleText(rule, from), ...left };
 };
 
-/** An active alarm that cannot add more still prevents scaling in. */
+/**
+ * Returns the size to keep while a scale-out alarm is active but cannot add more instances. Such an alarm still prevents scaling
+ * in.
+ */
 const sizeWhileAlarmRaised = (
   before: ScalingState | undefined,
   raising: readonly ScalingRule[],
@@ -185,8 +191,8 @@ const sizeWhileAlarmRaised = (
 };
 
 /**
- * Returns the larger of the alarm's size and the load's size, and stores both in `lifted`. `by` says why the size stays after the
- * alarm.
+ * Returns the larger of the size that an alarm set and the size that the load needs, and stores both in `lifted`. `by` is the
+ * reason why the group cannot scale in after the alarm has ended.
  */
 const largerOf = (
   to: SizeDecision,

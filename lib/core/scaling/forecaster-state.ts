@@ -2,10 +2,10 @@ import { HISTOGRAM_BINS, type Histogram } from './histogram.js';
 
 /** The spans of the moving averages, in minutes. */
 export const AVERAGE_SPAN_MINUTES = [3, 10, 40, 180, 720];
-/** The size covers the highest forecast of this many minutes. */
+/** The group's size covers the highest of this many most recent one-minute forecasts. */
 export const RECENT_FORECASTS = 3;
 
-/** The offsets within a slot, which stores a forecast until its minute has come. */
+/** The offsets of the values in a slot: the part of the forecaster's memory that holds one forecast until its minute arrives. */
 export const FORECAST_SLOT = { root: 0, guess: 1, peak: 2, unit: 3, floor: 4, size: 5, features: 6 } as const;
 export const FORECAST_SLOT_LENGTH = FORECAST_SLOT.features + AVERAGE_SPAN_MINUTES.length;
 
@@ -14,36 +14,39 @@ export const FORECAST_SLOT_LENGTH = FORECAST_SLOT.features + AVERAGE_SPAN_MINUTE
  * so a state that was stored and read back continues exactly as one that was not.
  */
 export interface ForecasterState {
-  /** The memory that the lists below are views of. */
+  /** The buffer that backs all the typed arrays below. */
   readonly all: Float32Array;
   readonly bytes: Buffer;
   /** The number of minutes that it has learned from. */
   seen: number;
-  /** The minutes since the last known one. */
+  /** The number of minutes since the last minute with a known load. */
   gap: number;
   /** The minutes in a row without any load. */
   idle: number;
-  /** The mean absolute error of the forecast root, over a day and over a quarter of an hour. */
+  /**
+   * The mean absolute error of the forecast, in square roots of the load: over a day (`usualError`), and over a quarter of an hour
+   * (`recentError`).
+   */
   usualError: number;
   recentError: number;
-  /** The feedback on the reserve. It is positive when the group lacked capacity more often than allowed. */
+  /** The feedback term that adjusts the capacity reserve. It is positive when the group has lacked capacity more often than allowed. */
   debt: number;
   size: number;
   /** The last load, if it was a jump that the next one has to confirm; otherwise 0. */
   unconfirmed: number;
-  /** The moving averages of the root, and the weight of each in the forecast. */
+  /** The moving averages of the load's square root, and the weight of each in the forecast. */
   readonly means: Float32Array;
   readonly weights: Float32Array;
-  /** The normal equations of the weights' least squares. */
+  /** The normal equations (XᵀX and Xᵀy) of the least-squares fit that finds the weights. */
   readonly xx: Float32Array;
   readonly xy: Float32Array;
-  /** The last forecast roots and the last loads, newest first. */
+  /** The last forecasts, as square roots (`guesses`), and the last loads (`latest`), newest first. */
   readonly guesses: Float32Array;
   readonly latest: Float32Array;
-  /** The reserve that each minute would have needed, in typical errors. */
+  /** A histogram of the reserve that each past minute would have needed, in multiples of the typical forecast error. */
   readonly margins: Histogram;
   readonly roots: Histogram;
-  /** One slot for each minute of the horizon. A `unit` of 0 marks an empty slot. */
+  /** The pending forecasts: one slot for each minute that the forecaster looks ahead. A `unit` of 0 marks an empty slot. */
   readonly slots: Float32Array;
 }
 
@@ -55,7 +58,7 @@ const FIXED_LENGTH =
   2 * HISTOGRAM_BINS;
 
 const emptyState = (ahead: number): ForecasterState => {
-  // One more number, for an unconfirmed jump.
+  // Allocate one extra number, for a jump in the load that the next data point has yet to confirm.
   const all = new Float32Array(FIXED_LENGTH + ahead * FORECAST_SLOT_LENGTH + 1);
   let offset = SCALARS;
   const next = (length: number): Float32Array => {
@@ -85,7 +88,10 @@ const emptyState = (ahead: number): ForecasterState => {
   };
 };
 
-/** One state for each horizon. A replay unpacks a state for each minute, and allocating it took longer than the forecast. */
+/**
+ * A reusable state object for each forecast horizon. A replay unpacks a state for every minute, and allocating a new one took
+ * longer than the forecast.
+ */
 const reused = new Map<number, ForecasterState>();
 
 /**

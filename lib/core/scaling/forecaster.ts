@@ -42,29 +42,29 @@ const RECENT_MINUTES = 15;
 /** The histograms are used from this many minutes on. Until then the reserve is `FIRST_MARGIN` typical errors. */
 const FIRST_MINUTES = 60;
 const FIRST_MARGIN = 3;
-/** The feedback aims below the allowed share, since it misses to both sides. */
+/** The feedback aims at this fraction of the allowed share of minutes with too little capacity, since it errs in both directions. */
 const AIM = 0.9;
-/** A week with a tenth too many short minutes adds 0.2 to the debt. */
+/** The gain of the feedback on the reserve. A week with a tenth too many minutes of insufficient capacity adds 0.2 to `debt`. */
 const GAIN = 0.0002;
 const MAX_DEBT = 2.5;
-/** A size above this multiple of the latest loads needs a load that was seen often enough. */
+/** The size exceeds this multiple of the latest loads only if so high a load has occurred often enough. */
 const CAP = 1.3;
 /** A load counts as often seen only after more than this many minutes, however short the history is. */
 const RARE_MINUTES = 2;
 /** A load above this multiple of the usual ones may be a faulty point, so it needs a second one. */
 const JUMP = 3;
-/** A newest point that falls by more than this many typical errors may be incomplete. */
+/** If the newest data point falls by more than this many typical forecast errors, it may be an incomplete sum. */
 const DROP = 4;
-/** A saving of less than this many typical errors is not worth a change of size. */
+/** The size is lowered only if the saving is at least this many typical forecast errors. */
 const BAND = 0.75;
 const IDLE_MINUTES = 30;
 /**
- * The largest load that a forecaster accepts, in instances. It is above the largest size of a group, and within the range of
- * `ROOTS`.
+ * The largest load that a forecaster accepts, in instances. It exceeds the largest size of a group, and fits the range of the load
+ * histogram (`ROOTS`).
  */
 export const MAX_FORECAST_LOAD = 12_000;
 const MIN_FORECAST_ERROR = 1e-3;
-/** Near a planned step, a change of more than this many typical errors is that step. */
+/** Near a time at which the load usually jumps, a change of more than this many typical errors counts as that expected jump. */
 const STEP = 3;
 
 const MARGINS: HistogramScale = { zeroAt: 32, fineness: 14 };
@@ -82,26 +82,29 @@ export interface ForecasterTrainingInput {
   readonly from: number;
   /** The load of each minute, in instances. */
   readonly loads: MetricPoints;
-  /** The number of loads that are final. The others may still change, so they count for the forecast and are not stored. */
+  /**
+   * The number of leading `loads` that are final. CloudWatch may still change the others, so they affect the forecast but not the
+   * stored state.
+   */
   readonly settled: number;
   /** Whether no instance was in service in that minute. */
   readonly isDown: (minute: number) => boolean;
   /** The pattern's prediction for each load. */
   readonly hints?: readonly PatternHint[];
-  /** The tally to which the minutes are added. */
+  /** The running totals of minutes, instances and shortfalls, to which these minutes are added. */
   readonly tally?: ForecastTally | undefined;
 }
 
 /** The prediction of a load's pattern for one minute. */
 export interface PatternHint {
-  /** The root that the load is expected to rise to within the horizon, or 0. */
+  /** The square root of the load that is expected after a rise within the forecast horizon; 0 if no rise is expected. */
   readonly root: number;
   /** Whether a rise or a fall is expected around this minute, and around the one in which it was forecast. */
   readonly isNear: boolean;
   readonly wasNear: boolean;
 }
 
-/** The minutes whose size could be judged, the sum of their sizes, and those that were short. */
+/** Running totals for scoring a forecaster: the minutes judged, the sum of their sizes, and the minutes with too little capacity. */
 export interface ForecastTally {
   minutes: number;
   instances: number;
@@ -122,7 +125,8 @@ export const trainForecaster = (
     const minute = from + index;
     const isProvisional = index >= settled && index === loads.length - 1;
     if (isProvisional && load !== undefined && looksIncomplete(state, load)) break;
-    // The first point had nothing to be compared with.
+    // Start again if the very first data point was far above the second. It may have been faulty, and nothing could be compared
+    // with it then.
     if (state.seen === 1 && load !== undefined && highest(state.latest) > JUMP * Math.max(1, load))
       state = unpackForecasterState(undefined, goal.ahead);
     // The load during an outage measures the outage, unless the forecaster itself chose a size of zero.
@@ -225,7 +229,10 @@ const addTo = (tally: ForecastTally, size: number, isShort: boolean): void => {
   if (isShort) tally.short += 1;
 };
 
-/** After a planned step, the averages and forecasts from before it would pull the size back to the old level. */
+/**
+ * Resets the moving averages and forecasts after an expected jump in the load. Their earlier values would pull the size back to the
+ * old level.
+ */
 const forgetLevel = ({ means, guesses, usualError }: ForecasterState, root: number): void => {
   const reach = STEP * usualError;
   resetDistant(means, root, reach);
@@ -237,10 +244,11 @@ const resetDistant = (values: Float32Array, root: number, reach: number): void =
     if (Math.abs((values[index] ?? 0) - root) > reach) values[index] = root;
 };
 
-/** Records which reserve this minute would have needed, and returns whether it was short of the chosen size. */
+/** Records the reserve that this minute would have needed, and returns whether its load exceeded the chosen size. */
 const judgeSize = (state: ForecasterState, goal: ForecastGoal, slot: number, load: number): boolean => {
   const { slots } = state;
-  // A launch takes the whole horizon, and a termination only the lag: the lowest size chosen in between is in service.
+  // Find the lowest size chosen since this minute was forecast, because only that many instances are in service: a launch takes the
+  // whole horizon, but a termination only the metric lag.
   let peak = Number.POSITIVE_INFINITY;
   let size = Number.POSITIVE_INFINITY;
   for (
@@ -256,13 +264,13 @@ const judgeSize = (state: ForecasterState, goal: ForecastGoal, slot: number, loa
     if (otherSize < size) size = otherSize;
   }
   const need = roundUpInstances(load);
-  // Sizes are rounded up, so any wish above `need - 1` would have sufficed.
+  // Sizes are rounded up, so any unrounded size above `need - 1` would have sufficed.
   const margin =
     need <= (slots[slot + FORECAST_SLOT.floor] ?? 0)
       ? Number.NEGATIVE_INFINITY
       : (Math.sqrt(need - 1) - peak) / (slots[slot + FORECAST_SLOT.unit] ?? 1);
   addToHistogram(state.margins, MARGINS, margin, FADE);
-  // The chosen size counts, not the actual one: `Max` and failed launches must not raise the debt.
+  // Compare with the chosen size, not the actual one, so that `Max` and failed launches do not make the feedback raise the reserve.
   const debt = state.debt + GAIN * ((need > size ? 1 / goal.share : 0) - AIM);
   state.debt = Math.fround(Math.max(-MAX_DEBT, Math.min(MAX_DEBT, debt)));
   return need > size;
@@ -315,7 +323,8 @@ const chooseSize = (state: ForecasterState, goal: ForecastGoal, slot: number, pl
   const floor = roundUpInstances(Math.max(planned ** 2, Math.min(latest[0] ?? 0, latest[1] ?? 0)));
   const size = Math.max(floor, roundUpInstances(wish));
   const isWorthIt = size >= state.size || Math.sqrt(state.size - 1) - Math.sqrt(wish) >= BAND * unit;
-  // Each start from zero costs short minutes, so an idle group keeps its reserve while the debt is high.
+  // An idle group scales to zero only while it has not been short of capacity too often, because each start from zero adds such
+  // minutes.
   if (state.idle >= IDLE_MINUTES && debt < 1 && planned === 0) state.size = 0;
   else if (isWorthIt) state.size = size;
   slots[slot + FORECAST_SLOT.peak] = peak;

@@ -1,10 +1,7 @@
-/** The weights of values, in bins that are narrow near zero and wide far from it. Old values fade. */
+/** A histogram whose bins are narrow near zero and wide far from it. The weights of old values decay. */
 export type Histogram = Float32Array;
 
-/**
- * The number of bins. It is a multiple of four: the loops below take four bins a turn, since a replay spends much of its time in
- * them.
- */
+/** The number of bins. It must be a multiple of four, because the loops below are unrolled to speed up replays. */
 export const HISTOGRAM_BINS = 96;
 
 /** The layout of a histogram's bins. Values beyond its range count in the first or the last bin. */

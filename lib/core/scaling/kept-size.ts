@@ -9,7 +9,10 @@ import { clampToSizeLimits, scheduledSizeLimits } from './size-limits.js';
 export const lastDocumentSize = ({ lastDocument, declared }: GroupRecord): number | undefined =>
   lastDocument?.declared === declared ? lastDocument.size : undefined;
 
-/** The size to declare so that a group keeps its current size under the `next` spec; `undefined` if that spec declares it. */
+/**
+ * Returns the `Size` that a commit of `next` must declare for the group to keep its current size; `undefined` if `next` already
+ * declares it.
+ */
 export const sizeToCarryOver = (
   { scaled }: GroupRecord,
   current: GroupSpec,

@@ -21,18 +21,21 @@ import {
 import { roundUpInstances } from './whole-instances.js';
 
 /**
- * The learned state of a group with `Scaling.Short`. Passes store it with the status. The sweep continues from it in memory with the
- * newer points of CloudWatch, so a minute that changes no size needs no write. Minutes count from 1970.
+ * What the forecaster of a group with `Scaling.Short` has learned; times are in minutes since 1970. Reconcile passes store it with
+ * the status. The sweep updates it in memory from newer CloudWatch points, so a minute that changes no size needs no write.
  */
 export interface LearnedLoadState {
   /** One forecast model for each source that is not a queue, in the order of `Track`. */
   readonly models: readonly Model[];
-  /** One outlook for each model whose source has been read. Without them, `models` alone sizes the group. */
+  /**
+   * For each source that has been read: the expected daily and weekly jumps in its load for the next hours. Without them, `models`
+   * alone sizes the group.
+   */
   readonly outlooks?: readonly LoadPatternSummary[];
   /** The measured time from launch to service. */
   readonly bootSeconds?: number;
   readonly serving: InServiceLog;
-  /** The first minute that counts of each member whose CPU is read. */
+  /** For each member whose CPU use is read: the first minute that counts, after its warm-up. */
   readonly warmFrom?: Readonly<Record<string, number>>;
   /** The last minute that `days` includes. */
   readonly counted: number;
@@ -50,7 +53,7 @@ interface Model {
   readonly ahead: number;
   /** The source reports every five minutes. */
   readonly isSparse?: true;
-  /** The packed forecaster; absent until the source has been read. */
+  /** The forecaster's state in base64; absent until the source has been read. */
   readonly state?: string;
 }
 
@@ -64,7 +67,7 @@ export const ASSUMED_BOOT_SECONDS = 120;
 /** The period of EC2's basic monitoring. */
 export const BASIC_MONITORING_MINUTES = 5;
 const CPU_LATE = 12;
-/** A boot that ends this little after a full minute does not lengthen the horizon. */
+/** A boot that takes up to this many seconds longer than a whole number of minutes does not lengthen the forecast horizon. */
 const LATE_BOOT_SECONDS = 15;
 /** The group does not scale in before a forecaster has seen this many minutes. */
 const READY_MINUTES = 15;
@@ -113,13 +116,16 @@ export const fitLearnedStateToSettings = (
 };
 
 /**
- * Returns each source's share of the minutes that may lack capacity. The group is short when any source is, so the sources divide
- * the allowed share.
+ * Returns the share of minutes in which one source may lack capacity. The group lacks capacity when any source does, so the allowed
+ * share is divided among the sources.
  */
 const shareOf = ({ models }: LearnedLoadState, { short }: ForecastSettings): number =>
   short.share / models.length;
 
-/** The goal of a source's pattern. A planned step comes at a known time, so its horizon covers the whole boot. */
+/**
+ * Returns the target share and horizon for forecasting a source's daily and weekly pattern. A recurring jump comes at a known time,
+ * so the horizon covers the whole boot.
+ */
 export const patternGoalOf = (
   learned: LearnedLoadState,
   settings: ForecastSettings,
@@ -181,11 +187,12 @@ export const learnFromLoadReadings = (
     const total = totals[index];
     if (taught === undefined || typeof total === 'number') continue;
     if (total === undefined) {
-      // A planned growth needs no reading. Without an upper bound the load still counts as unknown.
+      // A scale-out that the learned pattern expects happens even without a reading. The total gets no upper bound, so the load
+      // still counts as unknown.
       if (taught.forecast.isPlanned) totals[index] = { least: 0, forecast: taught.forecast, isUnread: true };
       continue;
     }
-    // The current load counts even if it taught nothing, so that a group recovers from an outage.
+    // The current load sets a minimum even if the forecaster skipped it, as during an outage, so that the group can recover.
     const size = Math.max(taught.forecast.size, roundUpInstances(lowerOfNewestLoads(need, now)));
     const forecast = size === taught.forecast.size ? taught.forecast : { ...taught.forecast, size };
     const { least, most } = total;
@@ -197,7 +204,8 @@ export const learnFromLoadReadings = (
   const through = Math.min(...models.map((model) => model.through));
   const { serving, bootSeconds, warmFrom } = learned;
   const counted = Math.max(learned.counted, through);
-  // A replay comes here for each minute, and spreading `learned` took a sixth of its time.
+  // The object is built field by field for speed: a replay runs this for every minute, and spreading `learned` took a sixth of its
+  // time.
   const next: { -readonly [Key in keyof LearnedLoadState]: LearnedLoadState[Key] } = {
     models,
     serving,
@@ -260,7 +268,8 @@ const trainModel = (
   const isSparse = reading.isSparse ?? model.isSparse;
   const ahead = aheadOf(settings, learned.bootSeconds, isSparse);
   let from = model.through + 1;
-  // A metric whose silence means zero seems to have been idle before it existed. That is no history.
+  // Skip leading minutes without load. A metric for which missing data means zero looks idle before it existed, which must not be
+  // learned as history.
   while (model.state === undefined && from < end - 2 * READY_MINUTES && !need(from)) from += 1;
   const loads: (number | undefined)[] = [];
   for (let minute = from; minute < end; minute += 1) loads.push(need(minute));
@@ -273,7 +282,7 @@ const trainModel = (
     input,
     end,
   );
-  // The plain forecaster always learns the final minutes, so that it can take over at any time.
+  // The forecaster without a pattern always learns the final data points, so that it can take over from the pattern at any time.
   const lesson = followed.forecast
     ? { from, loads: loads.slice(0, input.settled), settled: input.settled, isDown }
     : input;

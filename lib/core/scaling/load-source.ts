@@ -34,7 +34,10 @@ export interface CpuSource {
 /** A source, and how much of its load one instance takes. */
 export type TrackedLoad = LoadSource & { readonly perInstance: number };
 
-/** Whether `Scaling.Short` applies to the source. A queue holds its work until an instance takes it, so it is never short. */
+/**
+ * Whether the source is scaled by forecast under `Scaling.Short`. A queue is not, because it holds its work until an instance takes
+ * it, so nothing is lost for lack of capacity.
+ */
 export const isForecastableSource = (source: LoadSource): boolean => !('queue' in source);
 
 /** The last part of a queue's URL. */
@@ -66,8 +69,8 @@ export const isLoadComplete = (total: RecentLoad): boolean =>
   typeof total === 'object' && total.most !== undefined;
 
 /**
- * Whether a load is unknown: it has no upper bound, and is not merely settling. The size, `Fallback` and the status all use this
- * definition.
+ * Whether a load is unknown: it has no upper bound, and that is not just because members are warming up or a forecaster is new. The
+ * size, `Fallback` and the status all use this definition.
  */
 export const isLoadUnknown = (total: RecentLoad): boolean =>
   total === undefined || (typeof total === 'object' && total.most === undefined && !total.isSettling);
@@ -78,7 +81,7 @@ export interface LoadBounds {
   readonly most?: number;
   /** The source's forecast; set only in a group with `Scaling.Short`. */
   readonly forecast?: LoadForecast;
-  /** There is no reading, only the forecast of a planned rise. */
+  /** The source could not be read. Only the forecast of a rise that its learned pattern expects is available. */
   readonly isUnread?: true;
   /** `most` is absent only for some minutes, while members warm up or a forecaster begins. */
   readonly isSettling?: true;
@@ -92,7 +95,10 @@ export interface LoadForecast {
   readonly size: number;
   /** The number of minutes that the forecaster has learned from. */
   readonly minutes: number;
-  /** With a pattern in use: the instances that the newest point needs. The group does not scale in below them. */
+  /**
+   * The number of instances that the newest data point needs; set while a learned pattern is in use. The group does not scale in
+   * below it.
+   */
   readonly latest?: number;
   /** The expected load is a rise that the pattern plans, and not yet the measured one. */
   readonly isPlanned?: true;

@@ -27,12 +27,12 @@ export const recentLoadOf = (points: MetricPoints): RecentLoad => {
 
 /** The longest period of a metric that is followed, in minutes. */
 const MAX_METRIC_PERIOD_MINUTES = 5;
-/** `withRepeatedPoints` needs this many earlier minutes to recognize a period. */
+/** The number of earlier minutes that `fillGapsOfSparseMetric` needs to recognize a metric's reporting period. */
 export const MINUTES_TO_DETECT_METRIC_PERIOD = 2 * (MAX_METRIC_PERIOD_MINUTES + 1) + 1;
 
 /**
- * Repeats each point of a metric that reports every two to five minutes, until the next is due. Such a point has no neighbor. One
- * that comes a minute late still counts, but a gap in a metric of one minute stays a gap.
+ * Fills the gaps of a metric that reports every two to five minutes, by repeating each point until the next is due. Such points are
+ * recognized by having no neighbor, even if one comes a minute late. A gap in a one-minute metric stays a gap.
  */
 export const fillGapsOfSparseMetric = (points: MetricPoints): MetricPoints => {
   const known: number[] = [];

@@ -3,7 +3,7 @@ import type { CountOrPercent, GroupSpec } from '../spec/group-spec.js';
 
 const QUARTER: CountOrPercent = { kind: 'percent', percent: 25 };
 
-/** The size after one step of a group with `Short` whose document sets no limit. */
+/** Returns the size after one scale-in step of a quarter. It applies to a group that scales by forecast and sets no scale-in limit. */
 export const sizeAfterQuarterStep = (size: number): number =>
   size - Math.max(1, resolveAmount(QUARTER, size, 'down'));
 

@@ -6,13 +6,16 @@ export interface ScalingState {
   readonly since: Instant;
   /** The reason for the size, with numbers. */
   readonly because: string;
-  /** Fewer instances would suffice, by enough to scale in after `After`. */
+  /** Set while clearly fewer instances would suffice. The group scales in once that has lasted for `ScaleIn.After`. */
   readonly below?: ScaleInWindow;
-  /** Fewer instances would suffice, even if only by one. */
+  /** Set while fewer instances would suffice, even if only by one. The group scales in only after a much longer time. */
   readonly less?: ScaleInWindow;
   /** Set if fewer instances would suffice, but the group must not scale in: how many its load needs now, and why the size stays. */
   readonly kept?: { readonly need: number; readonly by: string };
-  /** With `Short`: fewer instances would suffice. When the group scales in next, and the peak need since the wait began. */
+  /**
+   * Set while the forecast needs fewer instances (`Scaling.Short`): when the group scales in next, and the peak need since the wait
+   * began.
+   */
   readonly shrinks?: { readonly at: Instant; readonly need: number };
   /** The largest size that the group recently scaled in from, and when it last scaled in. */
   readonly left?: { readonly size: number; readonly at: Instant };
@@ -24,7 +27,7 @@ export interface ScalingState {
   readonly blindSince?: Instant;
   /** Alarms of rules that are in ALARM, or were lately. */
   readonly alarms?: readonly RaisedAlarm[];
-  /** The size that an alarm raised the group to, and the state by the load alone meanwhile. */
+  /** While an alarm has raised the size: that size (`to`), and the scaling state that the load alone would give (`load`). */
   readonly lifted?: { readonly to: SizeDecision; readonly load: ScalingState };
   /** The size before a user pinned one, for a group that scales on alarms alone. */
   readonly unheld?: number;
@@ -55,8 +58,8 @@ export interface RaisedAlarm {
 }
 
 /**
- * "Soon", as a multiple of `After`: a day by default. A load that needs removed capacity again within this time is oscillating.
- * With a shorter time, a seven-hour cycle would look like a lasting change, and the size would follow every swing.
+ * A load counts as oscillating if it needs removed capacity again within this multiple of `ScaleIn.After`, which is a day by
+ * default. With a shorter time, a seven-hour cycle would look like a lasting change, and the size would follow every swing.
  */
 export const OSCILLATION_AFTER_MULTIPLE = 96;
 

@@ -13,7 +13,10 @@ const MAX_SERVICE_LOG_ENTRIES = 30;
 export const inServiceCountAt = (log: InServiceLog, minute: number): number | undefined =>
   log.findLast(({ from }) => from <= minute)?.count;
 
-/** Adds the current count, and forgets the minutes before `needed`. A minute has the count that holds in its middle. */
+/**
+ * Returns the log with the current number of instances in service appended, and with the minutes before `needed` dropped. Each
+ * minute gets the count at its midpoint.
+ */
 export const appendInServiceCount = (
   log: InServiceLog,
   count: number,
@@ -31,7 +34,10 @@ export const appendInServiceCount = (
 export const countMembersInService = (members: readonly InstanceRecord[], now: Instant): number =>
   members.filter((member) => inServiceStateOf(member, now) !== 'no').length;
 
-/** The longest time that counts as a boot. A longer one is taken for a recovery. */
+/**
+ * The longest time from launch to healthy that counts as a boot. A member that took longer is assumed to have recovered from a
+ * failure.
+ */
 export const MAX_BOOT_SECONDS = 1_800;
 const BOOTS_MEASURED = 9;
 

@@ -1,4 +1,7 @@
-/** The cap on a need. A broken metric can report any number, and the table stores none above `Number.MAX_SAFE_INTEGER`. */
+/**
+ * The cap on the number of instances that a load can need. A broken metric can report any number, and the table stores none above
+ * `Number.MAX_SAFE_INTEGER`.
+ */
 const MAX_INSTANCES_NEEDED = 1e9;
 
 /** Rounds up, ignoring floating-point error. */

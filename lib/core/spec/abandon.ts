@@ -7,9 +7,9 @@ import type { Revision } from './group-spec.js';
 
 /** Data that a commit deletes, or takes away from its software. */
 export interface DataLoss {
-  /** The entries that `Abandon` needs. */
+  /** The entries that the config's `Abandon` list must contain to accept this loss. */
   readonly entries: readonly string[];
-  /** The line of the plan. */
+  /** The line that describes the loss in the commit's plan. */
   readonly line: string;
 }
 
@@ -43,7 +43,7 @@ export const consentTextForQuorumChange = ({ quorum }: Pick<Revision, 'quorum'>)
 const ENTRY_FORM =
   /^(?:volume \S|pet \S|files under \/|all backups$|\d{1,6} (?:backups|snapshots) every \d|quorum (?:leader|shards)$)/;
 
-/** Whether a text has the form of an entry. Any other would allow nothing. */
+/** Whether a text has the form of a valid `Abandon` entry. Any other text would not permit any loss of data. */
 export const isAbandonEntry = (text: string): boolean => ENTRY_FORM.test(text);
 
 /** Returns the volume that holds a path: the innermost one that is mounted at or above it. */
@@ -55,7 +55,10 @@ export const volumeContainingPath = (
     .filter(({ mount }) => `${path}/`.startsWith(`${mount}/`))
     .sort((one, other) => other.mount.length - one.mount.length)[0];
 
-/** Returns the entries for data that the revision still declares. Such an entry would allow a loss in a later commit. */
+/**
+ * Returns the `Abandon` entries that name data which the revision still declares. Such an entry would silently permit a loss in a
+ * later commit.
+ */
 export const prematureAbandonEntries = (
   revision: Pick<Revision, 'spec' | 'volumes' | 'quorum'>,
 ): readonly string[] => {

@@ -14,8 +14,8 @@ export interface PluginCapabilities {
 
 const MAX_PROVISION_SECONDS = 24 * 3600;
 /**
- * The longest boot script of any plugin. A launch request is one item of the table, which holds 400 KB with the plugin's
- * properties.
+ * The upper limit on the boot script size that an instance plugin may declare. The launch request, with the script and the plugin's
+ * properties, must fit into one 400 KB DynamoDB item.
  */
 const MAX_INIT_BYTES = 200_000;
 

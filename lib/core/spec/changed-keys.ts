@@ -28,7 +28,7 @@ export const changedKeys = (
     after: valueAtPath(after, path),
     isCommand: commands.includes(path.join('.')),
   });
-  // The causes of a roll come from the hash's own input, so that none can be missed.
+  // Compare exactly the values that the config hash covers, so that no change that replaces instances is missed.
   const rolling =
     hashes.from === hashes.to ? [] : differingPaths(hashedConfigParts(before), hashedConfigParts(after), []);
   const named = new Set(rolling.map((path) => JSON.stringify(path)));
@@ -40,7 +40,7 @@ export const changedKeys = (
 };
 
 const listed = (all: readonly Difference[], text: (one: Difference) => string): readonly string[] => [
-  // A plan has one line for each change, and a tag's key may have line breaks.
+  // Escape line breaks, which a tag's key may contain, so that each change stays on one line of the plan.
   ...all.slice(0, MAX_LISTED_CHANGES).map((one) => text(one).replace(/\r\n?|\n/g, '\\n')),
   ...(all.length > MAX_LISTED_CHANGES ? [plural(all.length - MAX_LISTED_CHANGES, 'more key')] : []),
 ];
@@ -74,7 +74,10 @@ const objectOf = (value: Json | undefined): JsonObject | undefined =>
 
 const isUnset = (value: Json | undefined): boolean => ['', 'null', '{}'].includes(spelled(value));
 
-/** Empty values hold no secret, and a change between them is easy to overlook, so they are always shown. */
+/**
+ * Describes a change that replaces instances. A change between empty values, such as `null` and `{}`, is always shown, because it
+ * holds no secret and is easy to overlook.
+ */
 const causeText = (difference: Difference): string => {
   const [old, now] = [difference.before, difference.after].map(emptyText);
   return old === undefined || now === undefined
@@ -82,7 +85,10 @@ const causeText = (difference: Difference): string => {
     : `${difference.path.join('.')}${changeText(old, now)}`;
 };
 
-/** An object with keys is itself a cause only if the hash covers none of them, and the other side has no object. */
+/**
+ * Returns the display text of an empty value or an object; `undefined` for anything else. A non-empty object gets here only if the
+ * hash covers none of its keys, and the other document has no object there.
+ */
 const emptyText = (value: Json | undefined): string | undefined => {
   if (isUnset(value) || spelled(value) === '[]') return spelled(value);
   return isJsonObject(value) ? 'an object' : undefined;
@@ -108,7 +114,7 @@ const MAX_SHOWN_VALUE_LENGTH = 60;
 
 /** Returns a value for display: `undefined` when it is not shown, and empty when it is not set. */
 const valueText = (path: readonly string[], value: Json | undefined): string | undefined => {
-  // A volume is often called "data".
+  // Skip a volume's name when looking for secret keys, because volumes are often called "data", which is redacted.
   const keys = isOfVolume(path) ? path.slice(4) : path.slice(1);
   if (keys.some((key) => REDACTED.test(key)) || path.includes('Tags')) return undefined;
   if (value === undefined || value === null) return '';

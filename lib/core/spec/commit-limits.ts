@@ -8,7 +8,7 @@ export const MAX_GROUPS = 1_000;
  * (Developer Guide, "Lambda quotas").
  */
 export const MAX_GROUPS_BYTES = 5_000_000;
-/** The most files in a commit that has signatures. An open commit stores the signers of each in one item. */
+/** The maximum number of files in a signed commit. A commit in progress stores the signers of every file in one DynamoDB item. */
 export const MAX_SIGNED_FILES = 500;
 
 /** Sums up the files of one commit while they are read. The returned function adds a file's groups, and names the limit that is then exceeded. */

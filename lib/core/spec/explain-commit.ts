@@ -8,13 +8,13 @@ export interface AllocationChange {
   readonly outdated: number;
   /** Members that a rolling update keeps. */
   readonly upToDate: number;
-  /** The number of instances that a shrink terminates, if some declared ones are missing. */
+  /** The number of instances that a decrease in size terminates; set if some declared instances are missing. */
   readonly ends?: number;
-  /** The number of instances that a growth launches, if it adopts others. */
+  /** The number of instances that an increase in size launches; set if the commit adopts other instances. */
   readonly adds?: number;
   /** New pets are launched while undeclared ones still run, also before a rolling update. */
   readonly addsFirst?: boolean;
-  /** Pets that have an instance, where it is known which do. */
+  /** The logical IDs that currently have an instance; absent if that is not known. */
   readonly present?: ReadonlySet<LogicalId>;
 }
 

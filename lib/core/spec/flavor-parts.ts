@@ -13,8 +13,8 @@ export const mapFlavorParts = (flavor: JsonObject, change: (part: JsonObject) =>
 };
 
 /**
- * The flavor whose check judges the members. That is the first part of a combo whose other parts only add boot commands, as the
- * `userData` of a `StatefulGroup` does.
+ * Returns the flavor whose health check applies to the members. For a `combo` whose other parts only add boot commands, as the
+ * `userData` of a `StatefulGroup` does, that is its first part.
  */
 export const healthCheckingFlavor = (flavor: PluginSpec): PluginSpec => {
   const parts = isJsonObject(flavor.properties) ? flavor.properties.Flavors : flavor.properties;

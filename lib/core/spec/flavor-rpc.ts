@@ -56,7 +56,7 @@ export const parseHealthAnswer = (plugin: string, answer: Json | undefined): Hea
   return health === 'unknown' ? { health, reason, unanswered: true } : { health, reason };
 };
 
-/** The instance that a plugin is to prepare, in InfraKit's words. */
+/** The instance description that is passed to a flavor plugin's `Flavor.Prepare`, with InfraKit's field names. */
 export interface SpecToPrepare {
   readonly Properties: Json;
   readonly Tags: Readonly<Record<string, string>>;

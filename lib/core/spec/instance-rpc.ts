@@ -12,11 +12,11 @@ export interface InstanceRpc {
   'Instance.Provision': { params: ProvisionParams; result: ProvisionResult };
   'Instance.Destroy': { params: DestroyParams; result: AcceptedResult };
   'Instance.DescribeInstances': { params: DescribeParams; result: DescribeResult };
-  /** Extension. A plugin without this method has no capabilities. */
+  /** Holdfast's extension to InfraKit's protocol, which returns the plugin's capabilities. A plugin without this method has none. */
   'Instance.Capabilities': { params: Record<never, never>; result: InstanceCapabilities };
-  /** Extension; needs the capability `Run`. */
+  /** Holdfast's extension to InfraKit's protocol, which starts a command on instances. It needs the capability `Run`. */
   'Instance.Run': { params: RunParams; result: AcceptedResult };
-  /** Extension; needs the capability `Run`. */
+  /** Holdfast's extension to InfraKit's protocol, which reads a command's results. It needs the capability `Run`. */
   'Instance.ReadRun': { params: ReadRunParams; result: ReadRunResult };
 }
 
@@ -41,14 +41,14 @@ export type AcceptedResult = { readonly OK: boolean };
 export type ValidateParams = {
   /** `Instance.Properties` of the document, as written. */
   readonly Properties: Json;
-  /** Extension. */
+  /** The group's declared size or logical IDs. This is Holdfast's extension to InfraKit's protocol. */
   readonly Allocation?: { readonly Size?: number; readonly LogicalIDs?: readonly string[] };
 };
 
 export type ProvisionParams = {
   readonly Spec: {
     readonly Properties: Json;
-    /** Every listing of the instance must show all of these, from the first one on. */
+    /** The tags of the new instance. The plugin must show all of them whenever it lists the instance, from the first listing on. */
     readonly Tags: Tags;
     /** The boot script, as plain text; empty for none. */
     readonly Init: string;
@@ -64,16 +64,16 @@ export type ProvisionParams = {
 export type ProvisionResult = { readonly ID: string };
 
 export type DestroyParams = {
-  /** The plugin's ID. */
+  /** The plugin's own ID of the instance to destroy. */
   readonly Instance: string;
   readonly Context: { readonly Reason: 'terminate' | 'rolling_update' };
 };
 
 export type DescribeParams = {
-  /** An instance is listed if it has all of these. */
+  /** The tags to filter by: an instance is listed if it has all of them. */
   readonly Tags: Tags;
   readonly Properties: false;
-  /** Extension: IDs to look up directly, for `Gone`. */
+  /** Extension: instance IDs that the plugin should look up directly, and report in `Gone` if they do not exist. */
   readonly Missing?: readonly string[];
 };
 
@@ -101,16 +101,22 @@ export type PluginDescription = {
 export type DescribeResult = {
   /** The complete list. InfraKit's plugins answer `null` for an empty one. */
   readonly Descriptions: readonly PluginDescription[] | null;
-  /** Extension, with `Ends`: the IDs of `Missing` that a direct look-up has shown not to exist. */
+  /**
+   * Extension for plugins with the capability `Ends`: the IDs from the request's `Missing` that a direct look-up has shown not to
+   * exist.
+   */
   readonly Gone?: readonly string[];
-  /** Extension, with `Ends`: what the plugin looked at, such as an engine or a resource group; at most 256 characters. */
+  /**
+   * Extension for plugins with the capability `Ends`: where the plugin looked for instances, such as an engine or a resource group.
+   * It has at most 256 characters.
+   */
   readonly Scope?: string;
 };
 
 export type RunParams = {
   /** Holdfast's ID of the command, at most 64 letters, digits and hyphens. A command starts at most once on each instance. */
   readonly Command: string;
-  /** The plugin's IDs, at most 50. */
+  /** The plugin's own IDs of the instances that run the command, at most 50. */
   readonly Instances: readonly string[];
   /** The name of a node document, such as `etcd-look`. A request never contains a script. */
   readonly Document: string;
@@ -137,11 +143,14 @@ export type ReadRunResult = { readonly Answers: Readonly<Record<string, RunAnswe
 
 /** The capabilities that a plugin promises. A commit stores them with the revision. */
 export type InstanceCapabilities = {
-  /** A `Token` never creates a second instance while the first exists. */
+  /** The plugin treats a launch's `Token` as an idempotency key: it never creates a second instance while the first exists. */
   readonly Token?: boolean;
-  /** `DescribeInstances` answers `Gone` and `Scope`. */
+  /** The plugin can confirm that an instance no longer exists, by returning `Gone` and `Scope` from `DescribeInstances`. */
   readonly Ends?: boolean;
-  /** Node documents run on instances. `all`: within 10 seconds, so that health checks can use them. */
+  /**
+   * The plugin can run Holdfast's node scripts on instances. With `all`, they run within 10 seconds, so that health checks can use
+   * them too.
+   */
   readonly Run?: 'acts' | 'all';
   /** A logical ID that is an IPv4 address becomes the instance's address. */
   readonly Address?: boolean;
@@ -149,7 +158,7 @@ export type InstanceCapabilities = {
   readonly Node?: boolean;
   /** An instance is listed and has left `pending` within this time, or never will. @default 900 */
   readonly ProvisionSeconds?: number;
-  /** The longest boot script. @default 16384 */
+  /** The maximum size of a boot script, in bytes. @default 16384 */
   readonly InitBytes?: number;
 };
 
@@ -179,7 +188,10 @@ export const instanceRpcResult = (plugin: string, answer: Json): JsonObject => {
   }
 };
 
-/** The aliases of a plugin's function. Only `reconcile` may invoke it through `acts`. The other functions use `reads`. */
+/**
+ * The Lambda aliases of an instance plugin's function. Only `reconcile` may invoke `acts`; the other functions use the read-only
+ * alias `reads`.
+ */
 export const PLUGIN_ALIASES = ['reads', 'acts'] as const;
 
 /**

@@ -3,7 +3,7 @@ import { getAtPath } from '../base/json-path.js';
 import type { ValuesResolvedAtCommit } from './group-spec.js';
 import { imageForInstanceType } from './instance-types.js';
 
-/** The pins that apply where an instance's properties state no value. */
+/** The launch defaults that were fixed at commit time, and that apply where the instance's properties set no value. */
 export type PinnedLaunchDefaults = Pick<ValuesResolvedAtCommit, 'hopLimit' | 'rootDevices'>;
 
 /** The usual names of a root device. Which one is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
@@ -22,11 +22,17 @@ export const hasLaunchTemplate = (properties: Json): boolean =>
 const statedHopLimit = (properties: Json): Json | undefined =>
   inRequest(properties, 'MetadataOptions', 'HttpPutResponseHopLimit');
 
-/** The pinned hop limit, if a launch of these properties applies it. */
+/**
+ * Returns the metadata hop limit fixed at commit time, if it applies: the properties name neither a hop limit nor a launch
+ * template.
+ */
 export const defaultHopLimit = (properties: Json, { hopLimit }: PinnedLaunchDefaults): number | undefined =>
   hasLaunchTemplate(properties) || statedHopLimit(properties) !== undefined ? undefined : hopLimit;
 
-/** Whether a launch is known to have one hop. An image, an account or a launch template may set more. */
+/**
+ * Whether the launch's metadata hop limit is known to be 1. If Holdfast sets none, an image, an account or a launch template may
+ * set a higher one.
+ */
 export const hasMetadataHopLimitOne = (properties: Json, pins: PinnedLaunchDefaults): boolean =>
   (statedHopLimit(properties) ?? defaultHopLimit(properties, pins)) === 1;
 

@@ -16,9 +16,9 @@ export type InterfacesByLogicalId = Readonly<Record<string, NetworkInterface>>;
 export interface InterfaceDescription extends NetworkInterface {
   readonly attachment?: {
     readonly id: string;
-    /** Absent when an AWS service holds the interface. */
+    /** The instance that the interface is attached to; absent if an AWS service holds it. */
     readonly instance?: InstanceId;
-    /** EC2 deletes it with its instance. */
+    /** EC2 deletes the interface when its instance is terminated (`DeleteOnTermination`). */
     readonly endsWithIt: boolean;
   };
 }

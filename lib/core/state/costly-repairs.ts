@@ -28,8 +28,8 @@ const MAX_NAMED_REPAIRS = 5;
 const iso = (at: Instant): string => new Date(at).toISOString();
 
 /**
- * Whether the member's repair would lose data. A quorum has copies of a running member's data. A stopped member may be in a user's
- * hands.
+ * Whether repairing the member would lose data. For a running member of a quorum it would not, since its peers have copies. A
+ * stopped one counts, because a user may be working on it.
  */
 const costsData = (
   { quorum, volumes, spec }: Revision,
@@ -90,7 +90,10 @@ export const pendingRepairProblem = (facts: Facts, now: Instant): Problem | unde
   };
 };
 
-/** The status to store with these new terminations, so that no crash loses the notice. */
+/**
+ * Returns the status with the pets recorded that these terminations repair at the cost of their data. It is stored together with
+ * the terminations, so that a crash cannot lose the notice.
+ */
 export const recordRepairedPets = (
   facts: Facts,
   ended: ReadonlySet<InstanceId>,
@@ -109,7 +112,10 @@ export const recordRepairedPets = (
   return { status: { ...status, repairedPets: [...added, ...earlier].slice(0, MAX_REPAIRED_PETS) } };
 };
 
-/** Dates the terminations that have happened. Cancelled and old ones are dropped. */
+/**
+ * Returns the list of repaired pets with a time set for each termination that has now happened. Cancelled terminations, and those
+ * older than a day, are dropped.
+ */
 export const nextRepairedPets = (
   { group, records }: Facts,
   now: Instant,
@@ -122,7 +128,10 @@ export const nextRepairedPets = (
   return repairedPets.length === 0 || group.watch !== 'watched' ? {} : { repairedPets };
 };
 
-/** Until when `pet replaced` raises the alarm. A pet without snapshots raises none, because no key could silence it. */
+/**
+ * Returns the time until which the notice `pet replaced` raises an alarm. A pet without snapshots raises none, because no config
+ * setting could turn that alarm off.
+ */
 export const petReplacedAlarmEndsAt = (
   { repairedPets = [] }: Pick<StatusReport, 'repairedPets'>,
   now: Instant,
@@ -131,7 +140,10 @@ export const petReplacedAlarmEndsAt = (
     .flatMap(({ at = now, snapshots }) => (snapshots ? at + ALARMING_MS : []))
     .find((end) => now < end);
 
-/** Returns the notice that repair has replaced pets without `Volumes`. Time alone ends it, so it needs no pass. */
+/**
+ * Returns the notice that repair has replaced pets without `Volumes`. It expires by time alone, so no reconcile pass has to clear
+ * it.
+ */
 export const petReplacedNotices = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
   const shown = repairedPets.filter(({ at = now }) => now < at + SHOWN_MS);
   const [last, other] = shown;

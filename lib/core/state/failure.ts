@@ -24,19 +24,22 @@ export interface ControlPlaneFailureSeries extends Omit<ControlPlaneFailure, 'gr
   readonly at: Instant;
   /** The series is over if no failure is stored by then. */
   readonly until: Instant;
-  /** Counts at most one failure in `REFRESH_MS`. */
+  /** The number of failures in the series, counting at most one per `REFRESH_MS`. */
   readonly times: number;
-  /** The affected groups, each with its own end. */
+  /** The affected groups, each with the time at which it no longer counts as affected. */
   readonly groups: readonly { readonly id: string; readonly until: Instant }[];
 }
 
 /**
- * How long a series lasts without a further failure. It is longer than a pass's back-off, and than the wait for a rollout's next
- * execution.
+ * How long a series of failures lasts without a further failure. It exceeds a reconcile pass's back-off and the wait for a
+ * rollout's next execution, so that retries continue the series.
  */
 export const FAILURE_SERIES_TTL_MS = 5 * 60_000;
 const LASTING = { ms: 2 * 60_000, times: 3 };
-/** These two limits bound the writes and the item's size, however many groups fail. */
+/**
+ * The least time between two counted failures. Together with `MAX_AFFECTED_GROUPS`, it bounds the writes and the item's size,
+ * however many groups fail.
+ */
 const REFRESH_MS = 30_000;
 const MAX_AFFECTED_GROUPS = 25;
 
@@ -77,7 +80,10 @@ export const addFailureToSeries = (
   return listed.length >= MAX_AFFECTED_GROUPS || ids.every(isFresh) ? series : { ...series, groups };
 };
 
-/** The series after a success. A denial may concern only some groups, but a rate is shared by all. */
+/**
+ * Returns the series of failures after a call has succeeded for `group`; `undefined` if that ends the series. A denial may concern
+ * only some groups, but throttling ends for all at once.
+ */
 export const failureSeriesAfterSuccess = (
   known: ControlPlaneFailureSeries,
   group: string | undefined,

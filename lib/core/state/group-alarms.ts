@@ -13,7 +13,10 @@ import {
   groupStateInputFromRecord,
 } from './group-state.js';
 
-/** The alarms of a group's problems. A plugin that cannot be read hides the earlier problems, but does not end them. */
+/**
+ * Returns the CloudWatch alarms that a group's problems raise. While its instance plugin cannot be read, the earlier problems are
+ * not shown, but their alarms still count.
+ */
 export const groupAlarmsOf = (facts: GroupStateInput, now: Instant): readonly ProblemAlarm[] => {
   const { status } = facts;
   const shown = [...groupState(facts, now).problems, ...groupNoticesOf(facts, now)];
@@ -22,7 +25,10 @@ export const groupAlarmsOf = (facts: GroupStateInput, now: Instant): readonly Pr
   return [...shown.flatMap((it) => alarmOfProblem(it) ?? []), ...(hidden ?? [])];
 };
 
-/** Whether a stored problem raises an alarm, but has no clock yet. Only a pass starts the clock. */
+/**
+ * Whether the group has a problem that raises `GroupsDivergent`, but no start time is stored for that alarm yet. Only a reconcile
+ * pass stores one.
+ */
 export const lacksAlarmStartTime = (facts: GroupStateInput, now: Instant): boolean =>
   divergenceAlarmStartTime(facts.status) === undefined &&
   !isObserveOnly(facts) &&
@@ -30,20 +36,24 @@ export const lacksAlarmStartTime = (facts: GroupStateInput, now: Instant): boole
 
 const TIMED: readonly ProblemName[] = ['shard unavailable', 'dead voter', 'volume stuck'];
 
-/** Adds `alarmingSince` to the group's next status. The clock keeps running when one problem follows another, or follows a divergence. */
+/**
+ * Returns the status with `alarmingSince`, the time from which the group counts towards `GroupsDivergent`. That time is kept when
+ * one problem follows another, or follows a divergence.
+ */
 export const addAlarmStartTime = (group: GroupRecord, status: GroupStatus, now: Instant): GroupStatus => {
   const facts = groupStateInputFromRecord({ ...group, status }, group.orders.length, undefined);
   if (isObserveOnly(group) || !groupAlarmsOf(facts, now).includes('GroupsDivergent')) return status;
-  // Counted from its report, flapping could raise the alarm long after its last failure.
+  // Count flapping from its first failure. Counted from when it was reported, it could raise the alarm long after its last failure.
   const flapsSince = findingByName(status, 'flapping')?.cause?.since ?? now;
   const alarmingSince = Math.min(
     divergenceAlarmStartTime(group.status) ?? now,
     status.divergentSince ?? now,
     flapsSince,
-    // These were timed before their report, and the alarm does not wait for them twice.
+    // These problems are reported only after they have lasted a while, so count from their start. Otherwise the alarm would wait
+    // for them a second time.
     ...(status.problems ?? []).flatMap(({ name, cause }) => (TIMED.includes(name) && cause?.since) || []),
   );
-  // Time alone turns a divergence into a problem, and no pass needs to store that.
+  // Store no `alarmingSince` if it equals the start of the divergence, which is stored already and becomes a problem by time alone.
   return alarmingSince === divergenceAlarmStartTime(status) ? status : { ...status, alarmingSince };
 };
 
@@ -51,8 +61,9 @@ const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean 
   rollout?.problem !== undefined && alarmOfProblem(rollout.problem) === 'RolloutsStuck';
 
 /**
- * Adds the time since which the rollout has raised its alarm. The sweep uses it to find the group that has raised that alarm first.
- * A problem that is stored without one gets no time, so that an upgrade sends no message.
+ * Returns the status with the time since which the rollout has raised its alarm. The sweep uses that time to find the group that
+ * raised the alarm first. An existing problem that was stored without a time gets none, so that upgrading Holdfast sends no
+ * notification.
  */
 export const addRolloutAlarmStartTime = <Part extends Pick<GroupStatus, 'rollout'>>(
   before: Pick<GroupStatus, 'rollout'>,

@@ -9,7 +9,7 @@ import { findingByName } from '../problem/lasting-problems.js';
 import { alarmOfProblem, type Problem, type ProblemAlarm } from '../problem/problem.js';
 import { type GroupStateInput, groupNoticesOf, groupState } from './group-state.js';
 
-/** A watched group, and the result of `groupAlarmsOf` for it. */
+/** A managed group, with the CloudWatch alarms that its problems raise. */
 export interface AlarmingGroup {
   readonly id: GroupId;
   readonly facts: GroupStateInput;
@@ -22,14 +22,17 @@ export interface ProblemMaskedByActiveAlarm {
   readonly alarm: ProblemAlarm;
   /** The group that has raised the alarm first. */
   readonly raisedBy: GroupId;
-  /** When the event is due. It stays the same while the problem lasts. */
+  /** When the event that reports this problem is due. The time does not change while the problem lasts. */
   readonly dueAt: Instant;
 }
 
 /** Nodes report a certificate this long before it expires. */
 const CERTIFICATE_NOTICE_MS = 14 * 86_400_000;
 
-/** Since when a group that raises an alarm has done so. `SweepMissing` is about no single group. */
+/**
+ * For each fleet-wide alarm, a function that returns since when a group has raised it. `SweepMissing` is left out, because it
+ * concerns no single group.
+ */
 const RAISED_SINCE: Readonly<
   Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: GroupStateInput) => Instant | undefined>
 > = {
@@ -52,7 +55,7 @@ export const problemsMaskedByActiveAlarms = (
       .filter(({ facts, alarms }) =>
         isDivergence ? divergenceAlarmStartTime(facts.status) !== undefined : alarms.includes(alarm),
       )
-      // A problem that is stored without a time counts as the first.
+      // A problem that was stored without a start time sorts as the earliest.
       .map((group) => ({ ...group, since: RAISED_SINCE[alarm](group.facts) ?? 0 }))
       .sort((one, other) => one.since - other.since);
     return others.flatMap(({ id, facts, since }) => {

@@ -19,7 +19,7 @@ interface Facts {
 }
 
 const MAX_NAMED_BLOCKED = 7;
-/** The wait reasons that outlast a thaw. Any other wait can end once the group acts again. */
+/** The wait reasons that still block a termination after a freeze ends. Any other wait can end once the group may act again. */
 const OUTLAST_THAW: readonly WaitReason[] = ['breaker', 'protection', 'repair-off', 'volume-full', 'tags'];
 
 /** Names the pets and quorum members that are terminated when a user ends the freeze, the breaker or the rollout's pause. */
@@ -35,7 +35,8 @@ export const blockedTerminationTexts = (
   if (!isFrozen && !isOpen && !isPaused) return {};
   const withData = records.filter(({ logicalId }) => quorum !== undefined || logicalId !== undefined);
   const entries = classifyMembers(withData, group, revision, now);
-  // A member within its grace has no wait yet, but is terminated before an override ends.
+  // Include failing members that are still within their grace period. The plan has no wait for them yet, but they would be
+  // terminated before a breaker override ends.
   const failing = entries
     .filter((entry) => awaitsRepair(revision, entry) && !entry.pastGrace)
     .map(({ member }) => member.id);

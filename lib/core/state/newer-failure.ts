@@ -3,8 +3,9 @@ import { type InstanceRecord, isLiveMember } from '../member/instance.js';
 import { causeOfProblem, type Problem } from '../problem/problem.js';
 
 /**
- * Returns `launches failing` for the pet's next successor, if that one has turned itself off. Its failure is counted only after its grace,
- * and until then the steps would be those of the earlier failure, whose cause may be fixed.
+ * Returns the problem `launches failing` updated to the pet's latest instance, if that has shut itself down during boot. Its
+ * failure is counted only after its grace period. Until then the advice would describe the earlier failure, whose cause may be
+ * fixed.
  */
 export const updateProblemToLatestFailure = (
   problem: Problem,

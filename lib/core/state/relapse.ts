@@ -6,7 +6,10 @@ const UNSEEN_PAUSE_MS = 60_000;
 
 type Times = Pick<GroupStatus, 'divergentSince' | 'divergentUntil' | 'relapsingSince'>;
 
-/** Returns the next `relapsingSince`. It outlasts a divergence, and is dropped when the next one begins after a real pause. */
+/**
+ * Returns when an intermittent divergence first began. The time is kept after a divergence ends, and dropped if the next one begins
+ * after a pause of more than a minute.
+ */
 export const intermittentDivergenceSince = (
   before: Times,
   isDivergent: boolean,

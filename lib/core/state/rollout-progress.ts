@@ -12,13 +12,16 @@ import type { GroupSpec } from '../spec/group-spec.js';
 /** A rollout is stuck after no progress for this many times the drain and health timeouts of one instance. */
 const STUCK_TIMEOUT_MULTIPLE = 2;
 
-/** The obstacle of a rollout, for the advice. `why` is set if the rollout's own wait may not name it. */
+/** What blocks a rollout, for the advice to operators. `why` is set if the rollout's own `waitsFor` text may not mention it. */
 export type RolloutObstacle = StuckRolloutObstacle &
   Pick<CommonCauseDetails, 'calls'> & { readonly why?: string };
 
-/** The furthest point that a running rollout has reached. Its own counts fall and rise again with each retry. */
+/**
+ * The furthest point that a running rollout has reached. It is stored separately, because the rollout's own counts fall and rise
+ * again with each retry.
+ */
 export interface RolloutProgress {
-  /** The `stageOf` the rollout. */
+  /** The rollout's number, status, phase and checkpoint count, joined into one text. */
   readonly stage: string;
   /** The most verified members in that stage, and the fewest outdated ones since then. */
   readonly replaced: number;
@@ -60,7 +63,7 @@ export const nextRolloutProgress = (
   const terminated = new Set(group.orders.flatMap((it) => (it.kind === 'destroy' ? it.instance : [])));
   const left = members.filter((it) => isOutdated(it, group) && !terminated.has(it.id)).length;
   const { replaced = rollout.replaced, outdated = left, at: earlier = rollout.progressedAt } = before ?? {};
-  // A copy or a move that takes too long is a problem of its own.
+  // A data copy or a move of shards counts as progress, because a separate problem reports one that takes too long.
   const at = left < outdated || isMoving || members.some(({ copy }) => copy !== undefined) ? now : earlier;
   const { waitUntil = 0, heldUntil = 0, heldSince, resumedAt, until = 0 } = rollout;
   const patience =

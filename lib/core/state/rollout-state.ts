@@ -43,7 +43,8 @@ export const rolloutStatusFields = (
   if (found === undefined) return { rollout: { status, stuck: false, why: progressText(rollout) } };
   const stuck = status !== 'stopped' && found.name !== 'awaiting approval';
   const back = 'why' in rollbackTarget(group) ? {} : { canRollBack: true as const };
-  // The withdrawn release had replaced every member, so the verified ones are new.
+  // Verified members show that the rollback's target works only if the withdrawn release had replaced every member, since they must
+  // then be new.
   const given = causeOfProblem(found);
   const targetWorks =
     given.kind === 'rollout-failed' &&
@@ -56,8 +57,8 @@ export const rolloutStatusFields = (
 };
 
 /**
- * Adds a note if a withdrawn release still fills empty places. A user who has rolled a release back does not expect new instances
- * of it.
+ * Appends a note if missing members are still launched from a withdrawn release. A user who has rolled a release back does not
+ * expect new instances of it.
  */
 const withFallback = (group: GroupRecord, why: string): string => {
   const number = currentRollback(group) ? undefined : withdrawnRevisionStillLaunched(group);
@@ -79,8 +80,8 @@ const failureDetails = (rollout: Rollout): Culprit & Pick<Problem, 'why'> => {
 };
 
 /**
- * Adds a note if the rollback has not restored the size. The release may have caused the size, as with a wrong scaling target, and
- * nothing lowers it again.
+ * Appends a note if the rollback kept a different size than the restored revision had. The failed release may have caused that
+ * size, as with a wrong scaling target, and nothing lowers it automatically.
  */
 const withUnrestoredSize = (
   { history, declared }: GroupRecord,
@@ -111,7 +112,7 @@ const failedInstanceDetails = (
 const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): Problem | undefined => {
   const { stuckSince: since, obstacle } = progressIfUnchanged(progress, rollout) ?? {};
   if (since === undefined) return undefined;
-  // Without an obstacle, a rollout lacks only the execution that these calls start.
+  // If no obstacle is known, the rollout can only be missing its Step Functions execution, so name the calls that start one.
   const { why, ...facts } = obstacle ?? { why: undefined, calls: 'events:PutEvents states:StartExecution' };
   const waits = rollout.waitsFor || rollout.reason;
   return {
@@ -123,7 +124,8 @@ const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): 
 
 const suspendedRolloutProblem = (rollout: Rollout): Problem => {
   const { status, reason, failures } = rollout;
-  // A rollback and a resume reset the count, so an older cause is not this failure's.
+  // Use the last failure only if failures are counted. A rollback and a resume reset the count, so an older failure is not the
+  // cause of this stop.
   const lastFailure = failures > 0 ? rollout.lastFailure : undefined;
   const progress = progressText(rollout);
   if (waitsForApproval(rollout)) return { name: 'awaiting approval', why: progress };

@@ -11,7 +11,10 @@ interface Facts extends Pick<GroupRecord, 'watch' | 'status'> {
   readonly unobservedSince?: Instant | undefined;
 }
 
-/** The loss of service for a group's clients. It changes no condition and no alarm, because those wait for a loss that lasts. */
+/**
+ * Returns whether the group's clients have lost service right now: no member is healthy, or the quorum is missing. This affects
+ * neither the group's condition nor its alarms, which wait for a loss that lasts.
+ */
 export const serviceLossOf = (facts: Facts): { readonly isDown: boolean; readonly lacksQuorum: boolean } => {
   const { watch, status, counts, declared } = facts;
   const isKnown = watch === 'watched' && (facts.unobservedSince ?? status.unobserved) === undefined;
@@ -23,7 +26,10 @@ export const serviceLossOf = (facts: Facts): { readonly isDown: boolean; readonl
   };
 };
 
-/** Why the quorum is lost. The cluster's own reason is a survivor's, so the members that have failed come first. */
+/**
+ * Describes why the quorum is lost. The failed members are named first, because the cluster's own reason only gives a surviving
+ * member's view.
+ */
 export const quorumLossText = ({ quorumLost, quorumCause: cause }: GroupStatus): string | undefined => {
   if (quorumLost === undefined) return undefined;
   const named = (instances: string) => truncatedListText(instances.split(' '), 5);

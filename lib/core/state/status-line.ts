@@ -6,7 +6,7 @@ export interface StatusLineTag {
   readonly count?: number;
   /** The volumes that keep an action from being taken. */
   readonly volumes?: readonly string[];
-  /** The line is about members that users have set aside. */
+  /** The line is about members that users have protected, put in standby or detached. */
   readonly aside?: true;
 }
 

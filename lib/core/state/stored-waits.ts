@@ -3,23 +3,26 @@ import type { PendingWork, WaitingWork, WaitReason } from '../wait.js';
 
 export const MAX_STORED_WAITS = 10;
 export const MAX_NAMED_IN_WAIT = 3;
-/** A launch names its pets only up to this length. */
+/**
+ * The maximum length of the description of postponed work, such as a launch that names its pets. A longer description is not
+ * stored.
+ */
 const MAX_WAIT_TEXT_LENGTH = 80;
 
-/** The waits of one cause and reason, as the status keeps them. */
+/** A summary of the postponed work with the same cause and reason, as stored in the group's status. */
 export interface StoredWait extends Pick<PendingWork, 'kind' | 'cause' | 'count'> {
   readonly reason: WaitReason;
-  /** The first of the members. */
+  /** The IDs of the first few members that wait. */
   readonly instances?: readonly InstanceId[];
-  /** The work in words, if it names no member. */
+  /** A description of the postponed work; set only if `instances` names no member. */
   readonly what?: string;
   /** The explanation of the first wait. */
   readonly why: string;
-  /** When the first of the waits ends at the latest. */
+  /** The earliest known time at which one of these waits ends. */
   readonly until?: Instant;
   readonly polled?: true;
   readonly blocked?: true;
-  /** The status also has a line for it. */
+  /** The group's status lines mention this wait too. */
   readonly listed?: true;
 }
 

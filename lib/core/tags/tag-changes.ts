@@ -5,17 +5,20 @@ export interface TaggedResource {
   readonly id: string;
   /** The resource's tags in the last read, which may be stale. */
   readonly shown: ResourceTags;
-  /** This pass has created it, so `shown` is not stale. */
+  /** The current reconcile pass created the resource, so its tags in `shown` cannot be stale. */
   readonly isCreated?: boolean;
-  /** The tags that `Instance` and `Flavor` give it. */
+  /** The tags that the config's `Instance` and `Flavor` sections give the resource. */
   readonly base: ResourceTags;
 }
 
 export interface WantedTags {
   readonly declared: ResourceTags;
-  /** The sets that resources may still have. */
+  /** Earlier values of the group's `Tags` that resources may still carry. */
   readonly earlier: readonly { readonly tags: ResourceTags; readonly wasAccepted: boolean }[];
-  /** The declared set is new. Reads may predate the last change, so they justify no omission. */
+  /**
+   * The declared tags have just changed. EC2's reads may then be stale, so tags are written even where a read suggests that this is
+   * not needed.
+   */
   readonly isNew: boolean;
 }
 
@@ -23,7 +26,7 @@ export type TagChange =
   | { readonly kind: 'set'; readonly tags: ResourceTags }
   | { readonly kind: 'remove'; readonly keys: readonly string[] };
 
-/** One change of many resources. */
+/** One tag change, and the resources to apply it to. */
 export interface TagBatch {
   readonly change: TagChange;
   readonly resources: readonly string[];
@@ -37,11 +40,14 @@ export interface PlannedTagChanges {
   readonly batches: readonly TagBatch[];
   /** The resources whose read shows other tags than they should have. */
   readonly differing: ReadonlySet<string>;
-  /** The resources that have too many tags of others. They are in no batch that sets tags, because EC2 would refuse all of it. */
+  /**
+   * The resources that would exceed EC2's tag limit because of tags that others have set. They are left out of calls that set tags,
+   * because EC2 would refuse the whole call.
+   */
   readonly full: readonly string[];
 }
 
-/** The calls that give resources the declared `Tags`, and that undo the keys which have left it. */
+/** Plans the calls that give resources the declared `Tags`, and that remove or restore the keys which are no longer declared. */
 export const planTagChanges = (
   resources: readonly TaggedResource[],
   wanted: WantedTags,
@@ -76,8 +82,8 @@ export const planTagChanges = (
 };
 
 /**
- * Returns the keys that are no longer declared. Except at the change itself, a key counts only with the value that Holdfast wrote:
- * with another, it is somebody else's tag by now.
+ * Returns the tag keys that are no longer declared. Except right after the change, a key counts only if it still has the value that
+ * Holdfast wrote. With another value, someone else has set it since.
  */
 const keysThatLeft = (shown: ResourceTags, { declared, earlier, isNew }: WantedTags): readonly string[] => {
   const keys = earlier.flatMap(({ tags, wasAccepted }) =>

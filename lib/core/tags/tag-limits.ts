@@ -8,7 +8,10 @@ export const EC2_MAX_TAGS = 50;
 
 export const isAwsTagKey = (key: string): boolean => key.toLowerCase().startsWith('aws:');
 
-/** How many tags a document may declare in all. A warm instance and a pet's volume each have one more of Holdfast's own. */
+/**
+ * Returns how many tags a config may declare in total. Warm-pool instances and pets' volumes carry one more tag of Holdfast's,
+ * which lowers the limit by one.
+ */
 export const maxDeclaredTags = (hasWarmOrVolumes: boolean): number =>
   EC2_MAX_TAGS - RESERVED_TAGS.length - Number(hasWarmOrVolumes);
 

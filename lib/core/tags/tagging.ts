@@ -3,13 +3,16 @@ import type { Instant, SpecHash } from '../base/ids.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { ResourceTags } from './tag-limits.js';
 
-/** One value of the key `Tags`. A set can have 17 KB, so the group's item only names a spec that holds it. */
+/**
+ * A reference to one value of a group's `Tags`. The tags can take 17 KB, so the group's item stores only their hash and the spec
+ * that holds them.
+ */
 export interface TagSet {
   /** The hash of the set's tags; see `tagSetId`. */
   readonly id: string;
   /** The revision whose spec holds the tags; absent for the empty set. */
   readonly source?: { readonly revision: number; readonly specHash: SpecHash };
-  /** EC2 has accepted the set in place, or even in a launch. */
+  /** How EC2 has accepted these tags: on existing resources (`in-place`), or also in a launch. */
   readonly accepted?: 'in-place' | 'launch';
   /** No resource still has a key that only this set declares. */
   readonly removed?: true;
@@ -17,18 +20,24 @@ export interface TagSet {
 
 /** The state of a group's `Tags` (docs/internals/protocol/members.md#tags). */
 export interface TaggingState {
-  /** The declared set, then earlier ones that resources may still have or launches may need, newest first. */
+  /** The currently declared tags, followed by earlier versions that resources may still carry or launches may need, newest first. */
   readonly sets: readonly TagSet[];
   /** When the declared set was sent to all resources. */
   readonly sentAt?: Instant;
-  /** EC2 refuses to change tags in place; with `ofAll`, on every resource that was tried. */
+  /**
+   * Set while EC2 refuses to change the tags of existing resources. `ofAll` means that it refused for every resource that was
+   * tried.
+   */
   readonly refusal?: {
     readonly why: string;
     readonly since: Instant;
     readonly retryAt: Instant;
     readonly ofAll?: true;
   };
-  /** Launches with these sets were refused. With `confirmed`, another set was accepted afterwards, so the tags were the reason. */
+  /**
+   * The tag sets with which EC2 refused a launch. `confirmed` means that a launch with other tags then succeeded, so the tags were
+   * the reason.
+   */
   readonly launchRefusal?: {
     readonly sets: readonly string[];
     readonly why: string;
@@ -46,7 +55,7 @@ export const tagSetOf = ({ spec: { tags }, number, specHash }: Revision): TagSet
 
 export const MAX_TAG_SETS = 10;
 
-/** For this long, launches do not try a refused set again. */
+/** How long launches avoid a set of tags after EC2 refused a launch with it. */
 const LAUNCH_REFUSAL_MS = 15 * 60_000;
 
 interface Tagged {
@@ -72,14 +81,18 @@ export const taggingStateFor = (
     const { launchRefusal, ...rest } = tagging;
     return launchRefusal === undefined || now < launchRefusal.until ? tagging : rest;
   }
-  // An acceptance is out of date once another set was accepted: a changed policy may have been the reason for that set.
+  // Keep an earlier acceptance of these tags only if no other set was accepted since, because that change may have been made for a
+  // new tag policy.
   const lastAccepted = tagging?.sets.find(({ accepted }) => accepted !== undefined);
   const accepted = lastAccepted?.id === set.id ? lastAccepted.accepted : undefined;
   const earlier = (tagging?.sets ?? []).filter(({ id }) => id !== set.id);
   return { sets: bounded([{ ...set, ...(accepted && { accepted }) }, ...earlier]) };
 };
 
-/** The declared set, the last accepted one, and the last one that a launch has proved. The list ends with the first proved set. */
+/**
+ * Returns the tag sets that a launch may use, in order: the declared one, the last that EC2 accepted, and the last that worked in a
+ * launch. The list ends at the first set that has worked in a launch.
+ */
 const launchable = ([declared = EMPTY_TAG_SET, ...earlier]: readonly TagSet[]): readonly TagSet[] => {
   if (declared.accepted === 'launch') return [declared];
   const proved = earlier.find(({ accepted }) => accepted === 'launch') ?? EMPTY_TAG_SET;
@@ -87,7 +100,10 @@ const launchable = ([declared = EMPTY_TAG_SET, ...earlier]: readonly TagSet[]): 
   return sets.filter(({ id }, index) => sets.findIndex((other) => other.id === id) === index);
 };
 
-/** Drops the sets that nothing needs, and beyond the limit the oldest that launches do not need. */
+/**
+ * Drops the tag sets that no resource carries and no launch needs. Beyond `MAX_TAG_SETS`, it also drops the oldest that launches do
+ * not need.
+ */
 const bounded = (sets: readonly TagSet[]): readonly TagSet[] => {
   const needed = launchable(sets);
   const others = sets.filter((set) => !needed.includes(set) && !set.removed && set.source !== undefined);
@@ -109,7 +125,10 @@ const withSets = (tagging: TaggingState, change: (set: TagSet, index: number) =>
   sets: bounded(tagging.sets.map(change)),
 });
 
-/** Records that an order is about to use this tag set. Its keys will have to be removed unless it is the declared one. */
+/**
+ * Records that a launch is about to use this tag set. Unless it is the declared set, its keys must later be removed from the new
+ * resources.
+ */
 export const recordTagSetInUse = (tagging: TaggingState, set: TagSet): TaggingState => {
   if (set.source === undefined) return tagging;
   const known = tagging.sets.find(({ id }) => id === set.id);
@@ -136,8 +155,8 @@ export const recordTagSetAccepted = (
 };
 
 /**
- * Records that EC2 has refused a launch with the set `id`, without naming a reason that rules the tags out. The tags are `blamed`
- * while another of the `usable` sets can be tried. When all are refused, the refusal has another cause.
+ * Records that EC2 refused a launch with the tag set `id`, for a reason that may be the tags. The result's `blamed` is true while
+ * another of the `usable` sets can be tried. Once all are refused, the tags are not the cause.
  */
 export const recordTagSetRefused = (
   tagging: TaggingState,
@@ -156,7 +175,7 @@ export const recordTagSetRefused = (
 
 /** The result of changing tags in place. */
 export interface TagUpdateResult {
-  /** Every resource that EC2 showed was tried. */
+  /** The change was attempted on every resource that EC2 listed. */
   readonly isSent: boolean;
   /** EC2 has put the declared set on a resource. */
   readonly isAccepted: boolean;
@@ -168,7 +187,7 @@ export interface TagUpdateResult {
 const FIRST_RETRY_MS = 60_000;
 const MAX_TAG_RETRY_MS = 600_000;
 
-/** The tagging after an update in place; absent when nothing is left to remember. */
+/** Returns the group's tagging state after the tags of existing resources were updated; `undefined` if nothing is left to store. */
 export const recordTagUpdateResult = (
   before: TaggingState,
   update: TagUpdateResult,

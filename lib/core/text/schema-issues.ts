@@ -7,7 +7,7 @@ import { nearestSpelling } from './nearest.js';
 export interface DocumentMistake {
   readonly path: DocumentPath;
   readonly message: string;
-  /** For an unknown key: the known key beside it that was probably meant. */
+  /** For an unknown key: the valid key in the same object that the user probably meant. */
   readonly meant?: string;
 }
 

@@ -1,12 +1,15 @@
 export interface ShorteningRules {
-  /** Keys whose values are for people: a text, or a list that may lose items. Nothing else is changed. */
+  /**
+   * The keys whose values are only for display, and so may be shortened: a text, or a list that may lose items. No other value is
+   * changed.
+   */
   readonly texts: ReadonlySet<string>;
   readonly sizeOf: (value: unknown) => number;
 }
 
-/** Bytes of a text at each step. */
+/** The maximum bytes of a text in each successive round of shortening. */
 const STEPS = [4096, 1024, 512, 256, 128, 64, 24, 12];
-/** A list keeps one item for this many bytes of a text. */
+/** In each round of shortening, a list keeps one item for every this many bytes that a text may keep. */
 const BYTES_PER_ITEM = 32;
 
 /** Cuts the longest texts in a value, step by step, until it fits or the steps run out. A value that fits is returned as it is. */

@@ -9,7 +9,10 @@ interface PetFacts {
   readonly revision: Pick<Revision, 'spec'>;
 }
 
-/** A new pet is judged this long before the end of its grace, so that its full volume is on record when its repair is due. */
+/**
+ * A new pet's full volume is evaluated this long before its grace period ends, so that it is recorded by the time its repair is
+ * due.
+ */
 const BEFORE_REPAIR_MS = 60_000;
 /**
  * A full volume blocks a pet's repair for at most this long after the grace, because the pet may have failed for another reason,
@@ -18,10 +21,10 @@ const BEFORE_REPAIR_MS = 60_000;
 const MAX_FULL_VOLUME_HOLD_MS = 3_600_000;
 
 /**
- * Raises a pet's report of a full volume to `full`, which blocks its repair, once a successor would fail in the same way. Some
- * volumes are always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space. A slow
- * boot has not failed yet. The repair is not blocked if a rollout has launched the pet, or its successor would have another config:
- * the release may be at fault, or may bring the fix.
+ * Returns a pet's disk fault, raised to `full` (which blocks its repair) if a replacement would fail on the same full volume. Some
+ * volumes are always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space; a slow
+ * boot is no failure yet. The repair is not blocked if a rollout launched the pet or its replacement would have another config,
+ * since the release may be the fault or the fix.
  */
 export const petDiskFault = (
   fault: DiskFault | undefined,

@@ -5,7 +5,7 @@ interface Facts {
   readonly records: readonly VolumeRecord[];
   readonly declared: readonly DeclaredVolume[];
   readonly seen: readonly VolumeDescription[];
-  /** Before its group was unwatched, the member was launched for volumes. */
+  /** The member was launched with declared volumes, as recorded when Holdfast last stopped managing its group. */
   readonly isRemembered: boolean;
 }
 
@@ -24,11 +24,13 @@ export const expectedVolumesOf = (
     if (slot !== member.logicalId) return false;
     const isDeclared = declared.some((it) => it.name === name);
     const isHeld = seen.some((it) => it.id === id && it.attachments.some((to) => to.instance === member.id));
-    // The member's config may be foreign, or older than the history. It then keeps the volumes that it is known to use.
+    // If the member's config is unknown, because it comes from elsewhere or has left the history, the member keeps the volumes that
+    // it is known to use.
     const isOwn =
       config?.some((it) => it.name === name) ??
       ((isDeclared && isHeld) || (disks?.volumes?.includes(id) ?? (isDeclared && isLaunchedFor)));
-    // A volume that is no longer declared is listed as unused, so a user may detach it from a member that has booted.
+    // A booted member is not expected to have a volume that is no longer declared. Such a volume is listed as unused, so a user may
+    // detach it.
     return isOwn && (isDeclared || isHeld || !everHealthy);
   });
 };

@@ -19,7 +19,10 @@ import {
 
 export interface RestoreRequest {
   readonly from: readonly string[];
-  /** A snapshot does not bring its set, and volumes without a source stay. */
+  /**
+   * Restore only the named sources: the other snapshots of the same set are not included, and volumes without a source stay as they
+   * are.
+   */
   readonly only?: boolean | undefined;
   readonly zone?: string | undefined;
   readonly pet?: string | undefined;
@@ -46,14 +49,14 @@ type PetVolume = Pick<VolumeRecord, 'id' | 'name' | 'zone'>;
 export interface ChosenRestore {
   readonly slot: LogicalId;
   readonly zone: string;
-  /** Empty if the pet has all the named volumes already. */
+  /** The snapshots or volumes to restore from; empty if the pet already has all the named volumes. */
   readonly sources: readonly RestoreSource[];
-  /** The volumes that leave service: those that keep their data, and those that are deleted or in error. */
+  /** The volumes that the restore replaces, and that keep their data. `lost` has the replaced ones that are deleted or in error. */
   readonly replaced: readonly PetVolume[];
   readonly lost: readonly PetVolume[];
   /** The pet's volumes that keep their data. */
   readonly unchanged: readonly PetVolume[];
-  /** The names for which the pet has neither a volume nor a source. */
+  /** The names of the declared volumes for which the pet has neither a volume nor a source to restore from. */
   readonly lacking: readonly string[];
 }
 
@@ -73,7 +76,8 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
     wish.pet ?? (owner || refuse(`${wish.from[0]} has no tag ${LOGICAL_ID_TAG}: give --pet`)),
   );
   const own = volumesOfPet(slot, facts);
-  // Where the tags cannot choose, the user's naming of a volume puts it on record.
+  // After a partial restore the tags cannot choose the pet's volumes, so a volume that the user names is restored even if its tags
+  // already favour it.
   const isUnfinished = findPartialRestore(
     { volumes: facts.recorded },
     facts.revision,
@@ -84,7 +88,7 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
   const sources = named.filter(({ id }) => !settled.some((it) => it.id === id));
   const isNamed = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
   const leaving = own.filter((it) => isNamed(it) && !sources.some(({ id }) => id === it.id));
-  // A stale read omits a new volume.
+  // A recently recorded volume does not count as lost, because a stale EC2 read may omit it.
   const isLost = ({ id, name }: PetVolume) =>
     !volumesTaggedFor(facts.groupVolumes, slot, name).some((it) => it.id === id) &&
     !facts.recorded.some((it) => it.id === id && facts.now < it.at + MAX_READ_LAG_MS);
@@ -125,7 +129,10 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
   };
 };
 
-/** The volumes that the pet's next instance would get. Without a record, their ranks decide. */
+/**
+ * Returns the volumes that the pet's next instance would get. For a volume without a record, the highest rank in the tag
+ * `holdfast.restored` decides.
+ */
 const volumesOfPet = (
   slot: LogicalId,
   { revision, recorded, groupVolumes }: RestoreFacts,
@@ -136,7 +143,10 @@ const volumesOfPet = (
     return recorded.find((it) => it.slot === slot && it.name === name) ?? adopted;
   });
 
-/** The named volumes and snapshots, and the rest of each snapshot's set where nothing else is named. */
+/**
+ * Returns the volumes and snapshots that the user named. It adds the other snapshots of each named snapshot's set, for volumes that
+ * have no named source.
+ */
 const namedSources = ({ from, only }: RestoreRequest, facts: RestoreFacts): readonly RestoreSource[] => {
   const { revision, groupVolumes, recorded } = facts;
   const group = revision.spec.id;
@@ -219,7 +229,8 @@ const requireUsable = (
 };
 
 /**
- * Refuses a resource that has too many tags to get its rank. A pet is not launched until its restored volumes have their rank.
+ * Refuses a resource that has too many tags for `holdfast.restored` to be added. A pet is not launched until its restored volumes
+ * have that tag.
  * @throws {RefusedError}
  */
 export const requireSpaceForRankTag = (

@@ -11,7 +11,7 @@ type Owner = Pick<GroupRecord, 'seeded' | 'volumeOrders'> & { readonly volumes?:
 export const snapshotsToStartClusterFrom = ({ quorum, volumes = [] }: Declared): readonly string[] =>
   quorum?.leader === undefined ? [] : volumes.flatMap(({ snapshot }) => snapshot ?? []);
 
-/** Whether a volume with this name and source is a seed of the revision's cluster. */
+/** Whether this volume is created from the snapshot that a leader-based cluster starts from. */
 export const isSeedVolume = (
   { quorum, volumes = [] }: Declared,
   name: string,
@@ -39,7 +39,10 @@ export const petThatStartsFromSnapshot = (group: Owner, revision: Declared): Log
   return allocation.logicalIds.find((slot) => at(slot).length === 0);
 };
 
-/** The volume to create for a logical ID: in a cluster with a leader, only the seed gets the snapshot. */
+/**
+ * Returns the declaration of the volume to create for a logical ID. In a leader-based cluster, only the pet that creates the
+ * cluster gets the snapshot; the others start empty.
+ */
 export const volumeToCreateFor = (
   group: Owner,
   revision: Declared,
@@ -63,7 +66,7 @@ export const snapshotForReplacementVolume = (
   return declared && volumeToCreateFor({ ...group, volumes }, revision, slot, declared).snapshot;
 };
 
-/** The volume that holds a member's data folder, if it is a seed. */
+/** Returns the volume that holds a member's data folder, if that volume was created from the snapshot that the cluster starts from. */
 export const restoredVolumeHoldingFolder = (
   folder: string | undefined,
   { volumes = [] }: Declared,

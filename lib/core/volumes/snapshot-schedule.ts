@@ -1,4 +1,7 @@
-/** When a member gets its snapshot sets. The schedule is on its record, so no listing can make a set due or late. */
+/**
+ * Decides when a member's volumes are snapshotted. The schedule is stored in the member's record, so a stale list of snapshots
+ * cannot make one due or late.
+ */
 
 import type { Instant, LogicalId, VolumeId } from '../base/ids.js';
 import {
@@ -11,7 +14,7 @@ import {
 import type { MemberSnapshots, SnapshotSetReason, TakenSnapshotSet } from '../member/member-snapshots.js';
 import { type SnapshotDescription, type SnapshotPolicy, snapshotSetState } from './snapshots.js';
 
-/** A user's request for a manual set of one pet, or of each. */
+/** A user's request for a manual snapshot of one pet's volumes or, without `slot`, of every pet's. */
 export interface SnapshotSetRequest {
   readonly set: string;
   /** The time of the request. It is unique in its group. */
@@ -27,7 +30,7 @@ const RETRY_MS = 5 * MINUTE_MS;
  * pull request 1284).
  */
 const SET_GAP_MS = 16_000;
-/** A completed snapshot set allows a removal for this long. */
+/** A member may be removed for this long after the snapshots taken for its removal have completed. */
 export const SNAPSHOT_FRESH_MS = 15 * MINUTE_MS;
 /** A snapshot request expires if no pass has handled it within this time. */
 export const SNAPSHOT_REQUEST_TTL_MS = HOUR_MS;
@@ -36,7 +39,10 @@ export const SNAPSHOT_REQUEST_TTL_MS = HOUR_MS;
 export const canSnapshot = (member: InstanceRecord): boolean =>
   isLiveMember(member) && member.logicalId !== undefined && !member.untagged;
 
-/** Returns from when a member may have data to snapshot. A failing release launches many instances that never have any. */
+/**
+ * Returns the time from which a member may have data worth a snapshot: at once if it was ever healthy, otherwise an hour after
+ * launch. A failing release launches many instances that never have any data.
+ */
 export const firstSnapshotDueAt = (member: InstanceRecord): Instant =>
   wasEverHealthy(member) ? 0 : member.launchedAt + HOUR_MS;
 
@@ -49,14 +55,14 @@ export const hasDisksUnderOneHourOld = (
   now: Instant,
 ): boolean => adoptedUnder === undefined && now - launchedAt < HOUR_MS;
 
-/** Which of an instance's disks make a set. */
+/** Which of an instance's disks are snapshotted together, as one set. */
 export interface SnapshotSetDisks {
-  /** The instance has volumes of `Volumes`, so its root disk is left out. */
+  /** The instance has declared `Volumes`, so its root disk is not snapshotted. */
   readonly hasVolumes: boolean;
-  /** Attached volumes that belong to somebody else, and outlive the instance. */
+  /** Attached volumes that do not belong to the group, and that outlive the instance. */
   readonly others: readonly VolumeId[];
   readonly losesData: boolean;
-  /** None of its volumes is attached, and it has no other disk for a set. */
+  /** There is nothing to snapshot: none of the declared volumes is attached, and no other disk belongs in the set. */
   readonly isEmpty: boolean;
 }
 
@@ -81,7 +87,7 @@ export const disksToSnapshot = (
   };
 };
 
-/** The next set of a member. */
+/** The reason for a member's next set of snapshots, and when it is due. */
 export interface DueSnapshotSet {
   readonly reason: SnapshotSetReason;
   readonly at: Instant;
@@ -91,7 +97,7 @@ export interface DueSnapshotSet {
 interface SetFacts {
   readonly policy: SnapshotPolicy | undefined;
   readonly requests: readonly SnapshotSetRequest[];
-  /** A removal waits for a set of the member. */
+  /** The member's removal waits for a new set of snapshots. */
   readonly isAwaited: boolean;
 }
 
@@ -118,7 +124,10 @@ export const nextSnapshotSet = (
   return { reason: 'scheduled', at: Math.max(earliest, due, lastAt + RETRY_MS) };
 };
 
-/** The state after one listing. A snapshot that no listing shows in time was deleted. */
+/**
+ * Returns a member's snapshot state, updated from EC2's list of snapshots. A pending snapshot that is still not listed after the
+ * maximum read lag counts as deleted.
+ */
 export const snapshotsAfterListing = (
   before: MemberSnapshots,
   listed: readonly SnapshotDescription[],
@@ -141,7 +150,8 @@ export const snapshotsAfterListing = (
 };
 
 const withCompleted = ({ good }: MemberSnapshots, set: TakenSnapshotSet, now: Instant): MemberSnapshots => {
-  // A disk's first snapshot can take hours, and lacks their writes. The next one holds only changes.
+  // A slow first snapshot does not permit a removal, because it can take hours and lacks the writes of that time. The next one
+  // holds only the changes, and is quick.
   const isOutOfDate = good === undefined && now - set.at > SNAPSHOT_FRESH_MS;
   return {
     failure: undefined,

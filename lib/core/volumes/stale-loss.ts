@@ -4,7 +4,7 @@ import type { VolumeRecord } from './volume.js';
 export const volumesWithPetsText = (volumes: readonly VolumeRecord[]): string =>
   volumes.map(({ id, slot }) => `${id} (${slot})`).join(', ');
 
-/** The data that a recovery loses if it starts a waiting member, as a clause. */
+/** Returns a clause that describes the data that is lost if a cluster is recovered from this member's stale data. */
 export const staleDataLossText = (volumes: readonly VolumeRecord[], slot: LogicalId | undefined): string => {
   const own = volumes.filter((record) => record.slot === slot);
   const since = Math.max(0, ...own.map(({ staleSince = 0 }) => staleSince));

@@ -12,8 +12,8 @@ export interface ClusterMemberAnswer {
   readonly member: FlavorMember;
   readonly address: string;
   /**
-   * How far the member's boot is. `held`: it waits for a member with newer data. `silent`: it gave no readable answer. `abandoned`:
-   * a recovery on another member has left it out.
+   * How far the member's boot has come. `held` means that it waits for a member with newer data, `silent` that it gave no readable
+   * answer, and `abandoned` that a recovery on another member has excluded it.
    */
   readonly stage: (typeof STAGES)[number] | 'silent' | 'abandoned';
   /**
@@ -27,13 +27,16 @@ export interface ClusterMemberAnswer {
   readonly hasOldData: boolean;
   /** Whether the member started although another one had newer data. */
   readonly wasStale: boolean;
-  /** Whether the member has extra time to start, which makes up for the time that it waited. */
+  /** Whether the member's deadline for starting is extended by the time that it waited for other members. */
   readonly hasGrace: boolean;
-  /** The record that a recovery has left on this member: the instances that it left out, and its `recoveryMark`. */
+  /** If a quorum recovery ran on this member: the IDs of the instances that the recovery excluded, and its `quorumRecoveryMarker`. */
   readonly abandons: readonly string[];
   /** The user's commands that are not valid bash, with bash's messages. */
   readonly syntaxErrors?: string;
-  /** The member list that it printed. This field and the following ones are set only when the stage is `started`. */
+  /**
+   * The cluster's member list, as this member printed it. This field and the following ones are set only when the stage is
+   * `started`.
+   */
   readonly list?: ParsedMemberList;
   /** Why the member can never catch up, according to its own log. Only the `Members` command of `postgres` reports this. */
   readonly stuck?: StuckReplicaReason | undefined;
@@ -56,7 +59,8 @@ export function parseMemberAnswers(
       ? member
       : [],
   );
-  // Members that have returned with their volumes can restore a quorum without any member that has been healthy.
+  // Parses a member's list of a cluster that decides by majority. Members that have returned with their volumes can form a quorum,
+  // even if none of these instances has been healthy yet.
   const majorityList = (output: string, address: string): ParsedMemberList => {
     const among = (some: readonly FlavorMember[]) =>
       parseMajorityMemberList(
@@ -112,8 +116,8 @@ export const usableMemberLists = (
   answers.flatMap(({ list }) => (list?.kind === 'usable' ? [list.members] : []));
 
 /**
- * Whether a list entry that says `Copying` can be about this instance, and not about its predecessor. `Init` itself may run the
- * copy.
+ * Whether this instance may be copying data, so that `Copying` at its address in a member list can refer to it and not to the
+ * instance that it replaced. A starting member counts, because its `Init` script may run the copy.
  */
 export const mayBeCopyingData = ({ stage, member, stuck }: ClusterMemberAnswer): boolean =>
   !member.isDown && !stuck && (stage === 'starting' || stage === 'started' || stage === 'silent');

@@ -21,8 +21,8 @@ export const restoredClusterBootScript = compactScript(
 );
 
 /**
- * The seconds after which each command is killed. A pass waits 10 s for a health check, 15 s for a removal, and `DrainTimeout` for
- * a drain.
+ * The seconds after which each of the user's commands is killed on the node. The control plane waits 10 s for a health check, 15 s
+ * for a removal, and `DrainTimeout` for a drain.
  */
 export const COMMAND_TIMEOUT_SECONDS = {
   Members: 7,

@@ -6,9 +6,9 @@ import { type ClusterMemberAnswer, mayBeCopyingData, memberStateText, usableMemb
 import type { ClusterLeadership } from './leader.js';
 
 /**
- * Returns each member's health. A member is healthy if its own list is usable and all usable lists show it as a healthy voter. It
- * is unhealthy if none of them does. With `Quorum: leader`, the lists count only when they confirm a leader, and a replica need not
- * vote.
+ * Returns each member's health, from the member lists that the members print. A member is healthy if its own list is usable and all
+ * usable lists show it as a healthy voter, and unhealthy if none does. With `Quorum: leader`, the lists count only when they
+ * confirm a leader, and a replica need not vote.
  */
 export function judgeClusterMembers(
   answers: readonly ClusterMemberAnswer[],
@@ -20,7 +20,8 @@ export function judgeClusterMembers(
       const entries = lists.map((list) => list.find(({ address }) => address === answer.address));
       const { member, printed, syntaxErrors } = answer;
       const report = reportOf(answer, entries, leadership);
-      // A broken command changes no member's health: a successor would get the same one.
+      // Syntax errors in the user's commands are only added to the reason. They do not make the member unhealthy, because its
+      // replacement would get the same commands.
       const reason = syntaxErrors === undefined ? report.reason : `${syntaxErrors}; ${report.reason}`;
       return [member.id, { ...report, reason, ...(printed ? { output: printed } : {}) }];
     }),
@@ -38,7 +39,7 @@ function reportOf(
 ): HealthReport {
   const { stage, list, hasGrace, member } = answer;
   const state = memberStateText(answer);
-  // A member that has waited past its grace must not count as a failed launch while Init runs.
+  // A member that waits for newer data, or is starting within its extended deadline, must not count as a failed launch.
   if (stage === 'held' || (stage === 'starting' && hasGrace && entries.length === 0))
     return inconclusive(state);
   if (stage === 'waiting') return inconclusive(`${state}${conditionOf(entries)}`);
@@ -47,7 +48,7 @@ function reportOf(
   if (entries.length === 0)
     return stage === 'started' ? inconclusive(state) : { health: 'unknown', reason: state };
   if (stage === 'abandoned' || stage === 'failed') return { health: 'unhealthy', reason: state };
-  // A stuck replica is not replaced, because its successor would get the same data.
+  // A replica that can never catch up is not replaced, because its replacement would get the same data.
   if (answer.stuck) return inconclusive(stuckReplicaText(answer.stuck));
   if (mayBeCopyingData(answer) && entries.some((entry) => entry?.copying))
     return inconclusive('copying data, or catching up');

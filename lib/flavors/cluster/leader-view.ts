@@ -62,8 +62,8 @@ export function leaderClusterView(
 }
 
 /**
- * Whether another replica may join. One member copies data at a time. An empty member cannot outvote the leader, so a silent,
- * failed or stuck one blocks no other.
+ * Whether another replica may join, which it may only while no member copies data. A new member that is silent, failed or stuck
+ * blocks no other, because an empty member cannot outvote the leader.
  */
 const canAdmitReplica: CanAdmitMember = (answers, members) =>
   !answers.some(
@@ -74,7 +74,10 @@ const canAdmitReplica: CanAdmitMember = (answers, members) =>
       !members.some((entry) => entry.address === address && entry.reachable),
   );
 
-/** Returns the first stuck replica. Only one is reported at a time, because each copy loads the leader. */
+/**
+ * Returns the first replica that can never catch up with the leader. Only one is reported at a time, because fixing each needs a
+ * copy that loads the leader.
+ */
 function stuckIn(answers: readonly ClusterMemberAnswer[]) {
   const [first] = answers
     .flatMap(({ member, address, stuck }) => (stuck ? { instance: member.id, address, reason: stuck } : []))
@@ -83,8 +86,8 @@ function stuckIn(answers: readonly ClusterMemberAnswer[]) {
 }
 
 /**
- * Returns the members with current data: those that the leader lists as healthy. An instance that has not shown its data is left
- * out, because the entry may be its predecessor's.
+ * Returns the members that have the newest data: those that the leader lists as healthy. An instance that has not started and was
+ * not known to have that data is left out, because the leader's entry may be about the instance that it replaced.
  */
 function currentAfter(
   answers: readonly ClusterMemberAnswer[],
@@ -104,8 +107,8 @@ function currentAfter(
 }
 
 /**
- * Returns why the cluster has no leader, or `undefined` if that is not certain. A failing `Members` may only be a wrong command, so
- * it counts only when members with data are missing too.
+ * Returns why the cluster has no leader, or `undefined` if that is not certain. A failure of the user's `Members` command may only
+ * be a bug in it, so it counts only when members with data are missing too.
  */
 function whyLost(answers: readonly ClusterMemberAnswer[], declared: readonly string[]): string | undefined {
   if (answers.some(({ list }) => list?.kind === 'unusable' && list.claimsQuorum)) return undefined;

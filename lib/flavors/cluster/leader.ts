@@ -13,11 +13,17 @@ export type ClusterLeadership =
   | { readonly kind: 'unconfirmed'; readonly reason: string; readonly outnumberedBy?: readonly InstanceId[] }
   | { readonly kind: 'several'; readonly reason: string; readonly leaders: readonly InstanceId[] };
 
-/** Returns the marker with which a recovery overrules this version of the stored set of current members, and no later version. */
+/**
+ * Returns the marker that a recovery leaves on its surviving member. It names the stored version of the list of members with the
+ * newest data, so that the recovery overrides that version and no later one.
+ */
 export const quorumRecoveryMarker = (stored: MembersWithCurrentData | undefined): string =>
   `current-${stored?.version ?? 0}`;
 
-/** Returns the survivor of a recovery that the stored set of current members does not reflect yet. */
+/**
+ * Returns the member on which a quorum recovery has run, if the stored list of members with the newest data does not reflect that
+ * recovery yet.
+ */
 export const findRecoverySurvivor = (
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
@@ -27,15 +33,16 @@ export const findRecoverySurvivor = (
   );
 
 /**
- * Returns a predicate for whether a member has current data. A successor counts as current only if it has returned with its
- * predecessor's data.
+ * Returns a predicate for whether a member has the cluster's newest data. A replacement instance counts only if it has returned
+ * with the data of the instance that it replaced.
  */
 export function createNewestDataPredicate(
   answers: readonly ClusterMemberAnswer[],
   stored: MembersWithCurrentData | undefined,
 ): (answer: ClusterMemberAnswer) => boolean {
   const survivor = findRecoverySurvivor(answers, stored);
-  // An address takes part in a founding only once, so a second founder there belongs to a new cluster, which only a user can start.
+  // Whether a user has founded the cluster anew. Each address takes part in a founding only once, so a second founding instance at
+  // one address means a new cluster.
   const isFoundedAgain = answers.some(
     ({ member, address, stage, detail }) =>
       stage === 'started' && detail === 'founding' && (stored?.members[address] ?? member.id) !== member.id,
@@ -73,18 +80,20 @@ export function clusterLeadershipOf(
   }
   const isCurrent = createNewestDataPredicate(answers, stored);
   const namers = answers.filter(({ list }) => list?.kind === 'usable');
-  // A silent successor may have returned with the data.
+  // The members that gave no answer but may have the newest data. That includes a replacement at such a member's address, which may
+  // have returned with its volume.
   const silent = running.filter(
     (answer) => answer.stage === 'silent' && (isCurrent(answer) || stored?.members[answer.address]),
   );
-  // A failed host only breaks a tie: its server may still run, so it does not count as stopped.
+  // A silent member whose host has just failed only breaks a tie. It is not counted as stopped, because its server may still run.
   const hasFailed = silent.some(({ member }) => member.hasJustFailed);
   if (namers.length + Number(hasFailed) <= silent.length) {
     const ids = silent.map(({ member }) => member.id);
     const reason = `${id} leads, but ${ids.join(', ')} did not answer and may follow another leader: restore or stop ${silent.length === 1 ? 'it' : 'them'}`;
     return { kind: 'unconfirmed', reason, outnumberedBy: ids };
   }
-  // A current member that cannot follow the leader may hold the only copy of the newest data.
+  // The leader is not trusted unless a member with the newest data follows it, because a member that cannot follow may hold the
+  // only copy of that data.
   if (!namers.some((answer) => isCurrent(answer) && memberListEntryOf(leader, answer)?.reachable))
     return { kind: 'lost', reason: `${id} leads, but was not among the members with the newest data` };
   return { kind: 'confirmed', leader };

@@ -4,8 +4,9 @@ import { CLUSTER_COMMAND_KEYS } from '../../core/spec/cluster-commands.js';
 type Commands = Partial<Record<(typeof CLUSTER_COMMAND_KEYS)[number], string>>;
 
 /**
- * Returns comments to append to `Members`, one for each other command, whose syntax `look.sh` checks. They are comments because a
- * released document takes no new parameter. A record separator stands for each line end.
+ * Encodes the user's other commands as shell comments to append to `Members`, so that the health check `look.sh` can check their
+ * syntax. They travel as comments because a released SSM document cannot gain a parameter. Each line end is replaced by a record
+ * separator.
  */
 export const syntaxCheckComments = (commands: Commands): string =>
   CLUSTER_COMMAND_KEYS.flatMap((name) => {

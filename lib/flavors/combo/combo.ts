@@ -206,13 +206,16 @@ const notHere = (plugin: string, index: number, known: FlavorRegistry): InputIss
   };
 };
 
-/** The answer for one part. An answer of another kind counts as missing. */
+/**
+ * Returns the health check answer of the combined flavor at this index. If the answer is not a list with one item for each flavor,
+ * the result is empty.
+ */
 const answerTo = (answer: ProbeAnswer, index: number): ProbeAnswer =>
   (answer.kind === 'several' ? answer.answers[index] : undefined) ?? { kind: 'several', answers: [] };
 
 /**
- * Combines the parts' health reports. As in InfraKit, the first report that is not healthy decides. Outside a quorum, an unhealthy
- * report outweighs an unknown one.
+ * Merges the health reports of a combo's flavors. As in InfraKit, the first report that is not healthy decides. If the group has no
+ * quorum to protect, an unhealthy report takes precedence over an unknown one.
  */
 const verdict = (reports: readonly HealthReport[], isQuorum: boolean): HealthReport => {
   const failed = isQuorum ? undefined : reports.find(({ health }) => health === 'unhealthy');

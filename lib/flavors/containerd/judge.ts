@@ -8,7 +8,10 @@ const CONTAINERD_CHECK_OUTPUT =
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 const unhealthy = (reason: string): HealthReport => ({ health: 'unhealthy', reason });
 
-/** Returns why the boot script waits or has ended, as a suffix for a health reason. Its earlier notes about disks are ignored. */
+/**
+ * Returns the boot script's note on why it waits or has ended, as a suffix for a health reason. Earlier notes about disks are
+ * ignored.
+ */
 const bootNoteOf = ({ stderr }: NodeOutput): string => {
   const note = lastHoldfastMessage(stderr);
   return /^(?:$|disk |old-data )/.test(note) ? '' : `; ${note}`;

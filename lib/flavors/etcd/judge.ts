@@ -12,9 +12,9 @@ import {
 } from './witnesses.js';
 
 /**
- * Returns each member's health. A voter is healthy if it has just read through a quorum and another such voter lists it; or if it
- * is the only voter beside the `old` members of a joined cluster, which are not checked. A member is unhealthy only if all other
- * such voters report it as not listed, a learner, or unable to read.
+ * Returns each etcd member's health. A voter is healthy if it has just completed a quorum read and another such voter lists it, or
+ * if its only peers are `old` (the unchecked members of an existing cluster that the group has joined). A member is unhealthy only
+ * if all other such voters report it as not listed, a learner, or unable to read.
  */
 export const judgeEtcdMembers = (
   members: readonly FlavorMember[],

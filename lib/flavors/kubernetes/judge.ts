@@ -83,12 +83,18 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
   exitCode === NOT_IN_CLUSTER_EXIT_CODE && stdout.trim() === 'cluster none';
 
-/** The errors that `kubernetes-look` prints before it calls the API server, when that call fails, and after it has listed the nodes. */
+/**
+ * Error messages of the health check `kubernetes-look`, from three stages: before it calls the API server, when that call fails,
+ * and after it has listed the nodes.
+ */
 const NOT_ASKED = 'the metadata service does not answer';
 const SERVER_DOWN = 'its API server does not answer';
 const HAS_LISTED = 'its etcd does not answer';
 
-/** Whether the cluster may be up: an API server has answered, or one was not called and the servers that are down are no majority. */
+/**
+ * Whether the cluster may be up: an API server has answered, or a check failed before calling its API server and fewer than a
+ * majority are known to be down.
+ */
 const mayServe = (outputs: readonly NodeOutput[]): boolean => {
   const errors = outputs.map(({ stderr }) => lastHoldfastMessage(stderr));
   const down = errors.filter((it) => it === SERVER_DOWN).length;

@@ -2,7 +2,7 @@ import type { NodeOutput } from '../../ports/flavor.js';
 
 export interface KubernetesNode {
   readonly name: string;
-  /** The instance that its label names. */
+  /** The ID of the node's EC2 instance, from the node's label. */
   readonly instance?: string;
   readonly role: 'control-plane' | 'worker';
   /** Its condition `Ready`, as the node controller sees it. */
@@ -15,7 +15,7 @@ export interface EtcdMember {
   readonly id: string;
   readonly address: string;
   readonly votes: boolean;
-  /** The node that it runs on; absent as long as it was never started. */
+  /** The name of the Kubernetes node that the etcd member runs on. Absent if the member was never started. */
   readonly node?: string;
   /** Absent if the member was not checked. */
   readonly state?: 'leader' | 'follower' | 'unreachable';

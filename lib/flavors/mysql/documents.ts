@@ -27,7 +27,7 @@ export const MYSQL_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql
     script: documentScript(import.meta.url, './look.sh'),
   },
   drain,
-  // The parameters of a released document never change, so this case needs a document of its own.
+  // Draining an unhealthy member is a separate SSM document, because a released document's parameters never change.
   'drain-unhealthy': {
     ...drain,
     description: 'Removes an unhealthy Galera member from its cluster, even if it has no free connection',

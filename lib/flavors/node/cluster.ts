@@ -24,7 +24,7 @@ export const clusterCommandBuilder =
 export const petAddressesOf = (allocation: Allocation): readonly string[] =>
   allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
 
-/** Checks that an ensemble has 1 to `most` IPv4 addresses. `must` is the message if it has none. */
+/** Checks that a cluster's logical IDs are 1 to `most` IPv4 addresses. `must` is the error message if there are none. */
 export const memberAddressIssues = (
   allocation: Allocation,
   must: string,

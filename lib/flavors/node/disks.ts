@@ -40,8 +40,8 @@ const asBoothook = (mounts: string, script: string): string =>
   ].join('\n');
 
 /**
- * A boot script that mounts the disks, and runs `script`, in any language, only if that succeeds. Each word of `Disks`
- * has a volume, its letter, its mount point, and `new` if it may be formatted.
+ * Returns a boot script that mounts the volumes, and runs `script`, in any language, only if that succeeds. Its setting `Disks`
+ * lists each volume's ID, device letter and mount point, and `new` if it may be formatted.
  */
 export const prependVolumeMountsToScript = (disks: readonly VolumeMount[], script: string): string => {
   const words = disks.map(({ volume, letter, mount, blank }) =>

@@ -20,8 +20,9 @@ export interface DocumentDefinition extends Omit<NodeDocument, 'script' | 'expir
 }
 
 /**
- * Defines an SSM document. Every `act` document takes a deadline, after which its command does not start. The script is built when
- * it is first read, because sending a command needs only the document's name and parameters.
+ * Defines an SSM document. A document of the kind `act`, which changes a node, gets a parameter for a deadline after which its
+ * command does not start. The script is built on first use, because sending a command needs only the document's name and
+ * parameters.
  */
 export const defineDocument = ({ script, ...rest }: DocumentDefinition): NodeDocument => ({
   ...rest,
@@ -83,7 +84,10 @@ export const ssmDocumentContent = (document: NodeDocument) => ({
   ],
 });
 
-/** The marker that separates two opening braces. It never follows a brace in shell syntax. */
+/**
+ * The text that is put between two opening braces, so that SSM does not read `{{` as a parameter. It never follows a brace in shell
+ * syntax.
+ */
 const MARK = '~~';
 const END = 'END_OF_SCRIPT';
 

@@ -26,7 +26,7 @@ interface OperationDocument extends Pick<DocumentDefinition, 'description' | 'ti
 export const ensembleDocumentName = (flavor: string, operation: EnsembleOperation): string =>
   `${flavor}-${operation}`;
 
-/** The documents of an ensemble's flavor, one for each operation that it has. */
+/** Defines the SSM documents of a flavor such as etcd, ZooKeeper or Galera, one for each operation that the flavor has. */
 export const ensembleDocuments = (
   flavor: string,
   Path: NodeDocument['parameters'][string],

@@ -44,8 +44,8 @@ export function sharedQuorumFlavorMethods(
 }
 
 /**
- * Returns the parameter `Least` of a stop: how many other members must be in service. It is 0 for an ensemble of one or two, which
- * cannot keep its quorum; the planner has then asked for an operator's consent.
+ * Returns how many other members must be in service before one is stopped, as the document parameter `Least`. It is 0 for a cluster
+ * of one or two, which cannot keep its quorum; an operator has then already consented.
  */
 export const minPeersForStop = (allocation: Allocation): string => {
   const declared = petAddressesOf(allocation).length;

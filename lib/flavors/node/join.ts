@@ -39,7 +39,7 @@ export const validateJoinProperty = (properties: Json, allocation: Allocation): 
 
 const ADDRESS = ADDRESS_PATTERN.slice(1, -1);
 
-/** The parameters, beside `Path`, of the documents by which a member leaves a joined cluster. */
+/** The parameters, beside `Path`, of the SSM documents that remove a member from an existing cluster which its group has joined. */
 export const LEAVE_PARAMETERS: NodeDocument['parameters'] = {
   Leaving: { description: 'Address of the member that leaves', pattern: ADDRESS_PATTERN },
   Old: {
@@ -48,7 +48,7 @@ export const LEAVE_PARAMETERS: NodeDocument['parameters'] = {
   },
 };
 
-/** Builds the tasks with which a member leaves a joined cluster. */
+/** Builds the tasks that remove a member from an existing cluster which its group has joined through the property `Join`. */
 export const buildClusterLeaveTasks = (
   command: ReturnType<typeof clusterCommandBuilder>,
   document: string,

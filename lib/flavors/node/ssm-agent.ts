@@ -4,8 +4,8 @@ import { SAVED_BOOT_SCRIPT_PATH, shellLinesThatSaveScript } from './kept-script.
 const installer = compactScript(import.meta.url, './ssm-agent.sh');
 
 /**
- * The path of the script that follows the installer. The installer itself runs from `SAVED_BOOT_SCRIPT_PATH` on a pet with volumes
- * and on a warm instance.
+ * The path at which the SSM agent's installer saves the boot script that follows it. It cannot be `SAVED_BOOT_SCRIPT_PATH`, from
+ * which the installer itself runs on a pet with volumes or a warm instance.
  */
 const NEXT_SCRIPT = `${SAVED_BOOT_SCRIPT_PATH}.next`;
 

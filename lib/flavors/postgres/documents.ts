@@ -7,8 +7,8 @@ import { documentScript } from '../script/document-script.js';
 const LEAVE = compactScript(import.meta.url, './leave.sh')();
 
 /**
- * The properties that `postgres` passes to the flavor `cluster`, apart from the real `Init`. A member's key in etcd expires, so no
- * command has to remove it.
+ * The properties with which `postgres` configures the generic flavor `cluster`, except for the real `Init`. No command removes a
+ * member, because its key in etcd expires by itself.
  */
 export const POSTGRES_CLUSTER_COMMANDS = {
   Quorum: 'leader',

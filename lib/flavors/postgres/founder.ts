@@ -7,8 +7,8 @@ const isFounding = (answers: readonly ClusterMemberAnswer[]): boolean =>
   answers.every(({ member, stage }) => !member.isEstablished && stage !== 'started');
 
 /**
- * Lists a founder that restores an archive as copying, and the other members as queued, so that their grace periods do not end. The
- * copies end when all members have answered and none restores.
+ * While the first member of a new cluster restores an archive, this marks it as copying and the other members as queued, so that
+ * their grace periods do not expire. The marks are cleared when all members have answered and none is restoring.
  */
 export function addArchiveRestoreToClusterView(
   view: ClusterView | undefined,

@@ -21,8 +21,8 @@ const factsSchema = z.object({
 const parameterName = z.string().regex(/^[\w.]{1,127}$/);
 
 /**
- * The report on PostgreSQL's parameters. It is parsed apart from the other facts, so that an odd name cannot hide a pause. Only the
- * primary prints `Unapplied`.
+ * The schema of a member's report on PostgreSQL's parameters. It is parsed separately, so that an unexpected parameter name cannot
+ * hide other facts, such as that Patroni is paused. Only the primary prints `Unapplied`.
  */
 const parametersSchema = z.object({
   Unapplied: z.array(z.object({ Name: z.string(), Value: z.string().nullable() })),
@@ -33,8 +33,8 @@ const factsOf = ({ output = '' }: ClusterMemberAnswer) =>
   factsSchema.safeParse(parseJsonOutput(output)).data ?? {};
 
 /**
- * Adds the reason why Patroni cannot fail over. A pause applies to the whole cluster. A member that alone cannot reach etcd is an
- * ordinary failure, so etcd is named only while no member reads it.
+ * Adds to the cluster's state the reason why Patroni cannot fail over, if any: it is paused, or etcd is unreachable. etcd is blamed
+ * only if no member can read it, because one member that cannot is an ordinary failure.
  */
 export function addWhyPatroniCannotFailOver(
   view: ClusterView | undefined,
@@ -57,7 +57,10 @@ const valueText = (value: Json): string => {
   return JSON.stringify(characters.length > 32 ? `${characters.slice(0, 32).join('')}…` : value);
 };
 
-/** Adds the primary's report on the parameters. A name that awaits a restart is not also reported as ignored. */
+/**
+ * Adds the primary's report on PostgreSQL's parameters to the cluster's state. A parameter that awaits a restart is not also
+ * reported as ignored.
+ */
 export function addPostgresParameterStatus(
   view: ClusterView | undefined,
   answers: readonly ClusterMemberAnswer[],

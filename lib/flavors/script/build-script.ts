@@ -40,9 +40,9 @@ export function loadScriptsWithDependencies(
 }
 
 /**
- * Joins files to one script, without comments and without the functions that it cannot call. A text that lists the names of functions may
- * call all. `declare -f` only copies them into a program, and the text names the one that the program calls.
- * The template's size is limited, so a function also loses its indentation, unless it has a directive for shellcheck.
+ * Joins shell files into one script, without comments and without the functions that it never calls. Code that lists the names of
+ * functions counts as calling all of them, whereas `declare -f`, which only copies them, does not. Functions also lose their
+ * indentation to keep the CloudFormation template small, unless they have a shellcheck directive.
  */
 export function buildScript(files: readonly ScriptFile[]): string {
   const units = files.flatMap(unitsOf);
@@ -53,8 +53,8 @@ export function buildScript(files: readonly ScriptFile[]): string {
 }
 
 /**
- * Joins scripts and their needs as `buildScript` does, but without any indentation, because user data is limited. A line
- * `# include: x.sh` of a here-document becomes that script, built in the same way.
+ * Joins scripts and the files that they depend on, as `buildScript` does, but without any indentation, because the size of user
+ * data is limited. A line `# include: x.sh` in a here-document is replaced by that script, built in the same way.
  */
 export function buildCompactScript(scripts: readonly URL[], read: Read): string {
   return calledUnits(loadScriptsWithDependencies(scripts, read).flatMap(unitsOf))

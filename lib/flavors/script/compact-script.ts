@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { buildCompactScript } from './build-script.js';
 
 /**
- * Returns a function that builds the shortest form of a script, for user data, from files beside a module and from the files that they
- * need. The files run in their order. The build replaces the call, as it does that of `documentScript`.
+ * Returns a function that builds a minified script for user data, from the given files beside a module, in order, and the files
+ * that they depend on. `npm run build` replaces the call with the built text.
  */
 export function compactScript(module: string, ...paths: readonly string[]): () => string {
   let script: string | undefined;

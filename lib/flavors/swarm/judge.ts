@@ -33,8 +33,8 @@ export const judgeSwarmNodes = (
 const rankOf = (node: SwarmNode): number => 2 * Number(isSwarmVoter(node)) + Number(node.state !== 'down');
 
 /**
- * Returns the swarm nodes that are listed for an instance, its own first. The others are left from failed joins, or only claim the
- * instance, if an instance plugin's older document lists those.
+ * Returns the swarm nodes that are listed for an instance, with its real node first. Others are left from failed joins, or falsely
+ * claim the instance's ID, which an instance plugin's older health check does not filter out.
  */
 const nodesOf = (id: string, nodes: readonly SwarmNode[]): readonly SwarmNode[] =>
   nodes.filter(({ instance }) => instance === id).sort((one, other) => rankOf(other) - rankOf(one));

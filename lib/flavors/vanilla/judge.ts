@@ -69,7 +69,8 @@ export const judgeUserHealthCheck = (
     return { health: 'unhealthy', reason: `the health check failed ${times(failures)}${why}` };
   if (verdict === 'waits') return { health: 'unknown', reason: `the health check has not passed yet${why}` };
   if (failures === '0') return { health: 'healthy', reason: 'the health check passes' };
-  // A failure below the threshold keeps an instance healthy, but never makes it healthy.
+  // Fewer failures than the threshold leave a healthy instance healthy. An instance that was not healthy before is reported as
+  // unknown.
   return {
     health: wasNotHealthy ? 'unknown' : 'healthy',
     reason: `the health check failed ${times(failures)}${why}`,

@@ -13,7 +13,7 @@ const commandSchema = z
     error: `must have at most ${MAX_VANILLA_COMMAND_BYTES} bytes: write a longer script to a file by Init, and call that`,
     abort: true,
   })
-  // Stored groups may have one NUL character.
+  // The pattern allows one NUL character, because groups that are already stored may have one.
   .regex(/^(?=\s*\S)[^\0]*(?:\0[^\0]*)?$/, 'must be a command for bash');
 
 /** A duration of whole seconds, from `least` to `most`. */

@@ -48,7 +48,7 @@ export class HoldfastStateMachine extends Construct {
       stateMachineType: StateMachineType.STANDARD,
       definitionBody: DefinitionBody.fromString(readFileSync(stateMachineDefinitionPath(name), 'utf8')),
       definitionSubstitutions: { ...integrationArns(name, Aws.PARTITION), ...props.substitutions },
-      // CDK would add statements of its own.
+      // The role is passed without policy updates, because the CDK would otherwise add statements of its own.
       role: role.withoutPolicyUpdates(),
       logs: { destination: logs, level: LogLevel.ERROR, includeExecutionData: false },
       tracingEnabled: false,

@@ -5,7 +5,7 @@ export const userDataHasCommands = (script: string): boolean => !EMPTY_SCRIPT.te
 
 const marked = new WeakSet<object>();
 
-/** Marks the props of a group whose `userData` runs beside its flavor. */
+/** Marks a group's props so that its `userData` runs after its flavor's boot script, in addition to it. */
 export function markUserDataToRunAfterFlavor<Props extends object>(props: Props): Props {
   marked.add(props);
   return props;
@@ -14,8 +14,8 @@ export function markUserDataToRunAfterFlavor<Props extends object>(props: Props)
 export const runsUserDataAfterFlavor = (props: object): boolean => marked.has(props);
 
 /**
- * The flavor and the user's commands as a combo. The commands come last, so that a failed download cannot keep a member's server
- * from starting. Without commands the flavor stays as it is, and so does the config hash.
+ * Combines the flavor and the user's commands into a `combo` flavor. The commands come last, so that a failed download cannot keep
+ * a member's server from starting. Without commands the flavor is returned unchanged, so that no instance is replaced.
  */
 export const flavorWithUserData = (flavor: unknown, script: string): unknown =>
   userDataHasCommands(script)

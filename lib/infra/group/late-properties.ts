@@ -7,7 +7,10 @@ import type { BootPrerequisites } from './order-group.js';
 interface GroupWriter {
   /** The construct that receives the group's warnings. */
   readonly owner: Construct;
-  /** A role that cannot read a cluster's parameters. */
+  /**
+   * A default node role, which cannot read a cluster's parameters: the one that the construct has created, or else the control
+   * plane's.
+   */
   readonly plainRole: NodeRole;
   properties(): unknown;
   prerequisites(): BootPrerequisites;

@@ -2,7 +2,7 @@ import { ENVIRONMENT_VARIABLES, launchCheckEnvironment } from '../../core/deploy
 import type { SharedResources } from '../foundation.js';
 
 /**
- * Returns the environment variables that make a function share the rate limit on EC2 calls with all passes.
+ * Returns the environment variables that make a function use the control plane's shared rate limit on EC2 calls.
  * @throws when a rate is out of range.
  */
 export const ec2RateLimitEnvironment = ({

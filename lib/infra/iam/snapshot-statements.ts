@@ -20,7 +20,7 @@ export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
         Null: { [`aws:ResourceTag/${GROUP_TAG}`]: 'false' },
       },
     }),
-    // The disks of an adopted instance have no tags.
+    // Volumes are allowed without a tag condition, because the disks of an adopted instance have no tags.
     new PolicyStatement({ sid: 'SnapshotDisks', actions, resources: [ec2Arn('volume')] }),
     new PolicyStatement({
       sid: 'SnapshotTagged',

@@ -14,7 +14,7 @@ export const tableStatement = ({ table }: SharedResources, ...actions: string[])
     resources: [table.table.tableArn],
   });
 
-/** Allows these actions only on the item that records failures. */
+/** Allows these DynamoDB actions only on the item that records failed AWS calls. */
 export const allowAccessToFailedCallsItem = ({ table }: SharedResources, ...actions: string[]) =>
   new PolicyStatement({
     sid: 'Failures',
@@ -58,7 +58,10 @@ export const queueLengthStatements = (arns: readonly string[]): PolicyStatement[
         }),
       ];
 
-/** Allows invoking the hooks' functions. A commit only makes a dry run. */
+/**
+ * Allows invoking the Lambda functions of lifecycle hooks. The functions that commit use it only for a dry run that checks the
+ * permission.
+ */
 export const allowInvokingHookFunctions = ({
   hookFunctions,
 }: Pick<SharedResources, 'hookFunctions'>): PolicyStatement[] =>

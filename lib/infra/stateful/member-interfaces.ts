@@ -16,8 +16,8 @@ export class MemberInterfaces extends Construct {
   constructor(scope: Construct, id: string, { groupId, members, securityGroupIds }: MemberInterfacesProps) {
     super(scope, id);
     this.members = members.map((member) => {
-      // The construct's ID is the address, because CloudFormation creates before it deletes, so a new ID would find its address in
-      // use.
+      // The construct's ID is derived from the address and not from the member's name. CloudFormation creates a new resource before
+      // it deletes the old one, so a changed ID would find the address in use.
       const resource = new CfnNetworkInterface(this, member.address.replaceAll('.', 'x'), {
         subnetId: member.subnet.subnetId,
         privateIpAddress: member.address,

@@ -34,8 +34,8 @@ export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<str
       };
 
 /**
- * Returns an info message, keyed by its ID, for a database that nothing backs up. A restore without a bucket is taken for a drill,
- * and gets none.
+ * Returns an info message, keyed by its ID, for a database that has no backups. A restored database without a backup bucket is
+ * assumed to be a test of the restore, and gets no message.
  */
 export const missingBackupInfos = (
   props: StatefulGroupProps,

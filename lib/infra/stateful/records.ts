@@ -38,7 +38,7 @@ export class Records extends Construct {
     });
     for (const { name, address } of members)
       new ARecord(this, name, { zone, recordName: `${name}.${recordName}`, ...to(address) });
-    // Members' names are in lower case, so none has this ID.
+    // The construct ID `Service` cannot collide with a member's record, because members' names are in lower case.
     new ARecord(this, 'Service', {
       zone,
       recordName,

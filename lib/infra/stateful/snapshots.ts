@@ -74,7 +74,8 @@ export class Snapshots extends Construct {
     // The alarm notifies only when it is raised. A policy in the state ERROR may attempt nothing, so an alarm that clears does not
     // mean success.
     alarm.addAlarmAction(new SnsAction(controlPlane.topic));
-    // That state is reported only by this event (EBS User Guide, "Monitor Data Lifecycle Manager policies using EventBridge").
+    // A policy in the state ERROR is reported only by this event, so a rule forwards it to the topic (EBS User Guide, "Monitor Data
+    // Lifecycle Manager policies using EventBridge").
     const message = `Holdfast ${controlPlane.stackTag}: the snapshot policy of group ${groupId} is in the state ERROR. ${runbookSentence('SnapshotsFailed')}`;
     new Rule(this, 'PolicyFailed', {
       eventPattern: {

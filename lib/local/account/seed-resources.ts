@@ -33,7 +33,7 @@ export async function seedMissingResources(
     images.push(image);
   }
   const before = cloud.ec2.world();
-  // A new image gets the root device that the document expects, since only the real account knows better.
+  // A generated image gets the root device name that the document uses, because only the real account knows the true one.
   const root = JSON.stringify(document).includes('"DeviceName":"/dev/sda1"')
     ? { rootDevice: '/dev/sda1' }
     : {};

@@ -66,14 +66,16 @@ export const parseTemplateForLocalCloud = (
         if (NETWORK_ID.test(String(value))) producers.set(stack, producer);
         return value;
       } catch {
-        // The local cloud cannot know every value, and most of them only end up in a script.
+        // An output that cannot be resolved is ignored. The local cloud cannot know every value, and most of them only end up in a
+        // script.
       }
     }
     return undefined;
   }
   const { facts, groups } = groupsOfTemplate(template, place);
   const imported: ResourceToAdd[] = [];
-  // A producer's network can refer to a further stack, which this loop then reaches too.
+  // Adds the networks of the stacks whose outputs are used. Resolving one can add a further stack to `producers`, which the loop
+  // then visits too.
   for (const it of producers.values()) imported.push(...networkOf(it, valuesOf(it, place)));
   return { facts: [...imported, ...facts], groups };
 };

@@ -46,7 +46,7 @@ export interface AutoScalingDependencies {
   readonly ec2: LocalEc2;
   readonly elb: LocalElb;
   readonly cloudwatch: Pick<LocalCloudWatch, 'alarms'>;
-  /** Called after every change, before it is answered. */
+  /** Called after every change of state, before the call that caused it returns. */
   readonly changed?: () => void;
   readonly pageSize?: number | undefined;
 }
@@ -176,7 +176,8 @@ export function localAutoScaling(world: AutoScalingDependencies): LocalAutoScali
       );
     await targets(group, 'DeregisterTargets', ids);
     for (const id of ids) ec2.others.untag(id, [ASG_NAME_TAG]);
-    // "If connection draining (deregistration delay) is enabled …, Amazon EC2 Auto Scaling waits for in-flight requests to complete."
+    // A detached instance stays listed for the deregistration delay. AWS: "If connection draining (deregistration delay) is enabled
+    // …, Amazon EC2 Auto Scaling waits for in-flight requests to complete."
     const delays = elb
       .targetGroups()
       .flatMap(({ arn, attached, deregistrationDelaySeconds }) =>

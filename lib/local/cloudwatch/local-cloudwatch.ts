@@ -61,7 +61,10 @@ export interface LocalCloudWatch extends PersistableState, MetricSink {
   alarms(): readonly LocalAlarm[];
   /** Registers a sampler, such as for a queue's length. It runs once in each minute in which metrics are read. */
   beforeEvaluation(measure: () => void): void;
-  /** Measures each minute from now on, as AWS does. Otherwise that happens only while there is an alarm, or on a read. */
+  /**
+   * Runs the samplers every minute from now on, as AWS does. By default they run only while an alarm exists, or when metrics are
+   * read.
+   */
   measureEachMinute(): void;
   /** Publishes this value every minute from now on. `undefined` stops that. */
   setMetric(names: MetricIdentity, value: number | undefined): void;

@@ -48,7 +48,7 @@ export function constantMetrics(store: MetricStore, now: () => Instant): Constan
     all: () => [...known.values()],
     restore: (metrics) => {
       for (const one of metrics) {
-        // Data points are persisted more often than `from`, so publishing resumes after the newest point.
+        // Publishing resumes after the metric's newest stored data point, because the saved `from` may be older than that.
         const newest = Math.max(0, ...store.buckets(one.namespace, one.metric, one.dimensions).keys());
         known.set(keyOf(one), { ...one, from: Math.max(one.from, newest + MINUTE_MS) });
       }

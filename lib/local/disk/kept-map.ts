@@ -1,6 +1,9 @@
 import type { ChangeLog, ReplayableState } from './change-log.js';
 
-/** A map of plain JSON values that survives a kill. A value is stored when it is set, and not when it is changed in place. */
+/**
+ * A map of plain JSON values that is persisted, so that it survives when the process is killed. A value is written by `set`;
+ * changing it in place is not persisted.
+ */
 export interface PersistentMap<Value> {
   readonly entries: ReadonlyMap<string, Value>;
   set(key: string, value: Value): void;

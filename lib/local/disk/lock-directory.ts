@@ -1,7 +1,10 @@
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-/** The folders that this process has locked. A lock file with our process ID may come from an earlier process. */
+/**
+ * The folders that this process has locked. The lock files cannot tell, because one with our process ID may come from an earlier
+ * process.
+ */
 const lockedFolders = new Set<string>();
 
 /**

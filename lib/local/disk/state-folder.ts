@@ -7,10 +7,10 @@ const OWN = 'local-cloud';
 /** This file marks a folder as Holdfast's. */
 const MARKER = 'holdfast-state.json';
 
-/** The file of the tables, to which dynalite's tables are converted. */
+/** The file that holds the DynamoDB tables. Tables in the format of dynalite, the emulator of earlier releases, are converted to it. */
 const TABLES = 'dynamodb.jsonl';
 
-/** The files of the flat layout, in which the state lies directly in the user's folder. */
+/** The state files of earlier releases, which wrote them directly into the user's folder (the flat layout). */
 const EARLIER_FILES = [
   ...['ec2', 's3', 'ssm', 'sqs', 'cloudwatch', 'states', 'elb', 'models', 'clock'].map((it) => `${it}.json`),
   TABLES,
@@ -78,8 +78,8 @@ const removeAllIn = (own: string): void => {
 };
 
 /**
- * Whether a folder has Holdfast's state in the flat layout. It does if `ec2.json` is our snapshot, and is in doubt if only the
- * other files look like ours.
+ * Whether a folder directly holds the state files of an earlier release. The answer is `ours` if `ec2.json` is a saved state of the
+ * local cloud, and `in doubt` if only the other files look like Holdfast's.
  */
 function earlierState(directory: string): 'ours' | 'none' | 'in doubt' {
   const file = join(directory, 'ec2.json');

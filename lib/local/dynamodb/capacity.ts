@@ -55,7 +55,7 @@ export function addConsumedCapacityToRequest(operation: string, input: Fields): 
   return measured;
 }
 
-/** Removes the response fields that only `withCapacityRequested` requested. */
+/** Removes the response fields that only `addConsumedCapacityToRequest` requested. */
 export function withoutCapacityFields(operation: string, input: Fields, output: Fields): Fields {
   const { ConsumedCapacity: _capacity, Attributes: _attributes, ...rest } = output;
   const asked = input.ReturnValues !== undefined && input.ReturnValues !== 'NONE';

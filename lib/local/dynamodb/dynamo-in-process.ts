@@ -91,7 +91,7 @@ export function dynamoInProcess(tables: LocalTables = persistentTables()): Dynam
       const table = tableOf(request.TableName);
       const index = indexOf(request);
       const { matches } = meant(request);
-      // A key condition names its partition.
+      // Every placeholder value is tried as a partition key, because a key condition must name its partition with one of them.
       const partitions = [...new Set(Object.values(request.ExpressionAttributeValues ?? {}))];
       return page(request, partitions.flatMap((value) => table.partition(index, value)).filter(matches));
     },

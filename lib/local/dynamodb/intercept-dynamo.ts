@@ -55,7 +55,7 @@ export function interceptDynamo(
       return { response: {}, output: (await next()) as Fields };
     };
   const stack: { add(middleware: unknown, options: object): void } = client.middlewareStack;
-  // The logger middleware walks every output, even without a logger.
+  // The SDK's logger middleware is removed for speed, because it walks every output even without a logger.
   client.middlewareStack.remove('loggerMiddleware');
   stack.add(middleware, { step: 'initialize', priority: 'low', name: 'interceptedLocally' });
   return Object.assign(client, { send: cachedSend(client) });
@@ -70,8 +70,9 @@ interface Command extends Called {
 }
 
 /**
- * The equivalent of `cacheMiddleware`. The document client refuses that option because of its marshalling, which is
- * never reached here. Resolving the middleware takes longer than the table's response.
+ * Returns a `send` that resolves the client's middleware only once, because resolving it takes longer than the emulated table's
+ * response. The SDK's option `cacheMiddleware` does the same, but the document client refuses it because of its marshalling, which
+ * is never reached here.
  */
 function cachedSend({ middlewareStack, config }: DynamoDBDocumentClient) {
   const handlers = new Map<unknown, Handler>();

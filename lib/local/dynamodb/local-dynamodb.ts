@@ -45,7 +45,7 @@ export function localDynamoDb(
     now: () => clock.now(),
     ...(isEarlier && { earlier: dynaliteTables(before) }),
   });
-  // The items are in the new file now.
+  // The old dynalite folder is removed, because its items are now in the new file.
   if (isEarlier) rmSync(before, { recursive: true });
   const { answer } = dynamoInProcess(tables);
   tables.create(LOCAL_TABLE_NAME);

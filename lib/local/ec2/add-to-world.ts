@@ -122,7 +122,10 @@ export const addNetworkInterfaceToAccount = (
   return { ...world, interfaces: put(interfaces, place) };
 };
 
-/** Returns a subnet's last free address. Instances get their addresses from the start of the range. */
+/**
+ * Returns a subnet's last free address. It is unlikely to collide with instances, which get their addresses from the start of the
+ * range.
+ */
 const lastFree = ({ subnets, interfaces = [] }: Ec2AccountResources, subnet: string): string => {
   const range = parseCidr(subnets.find(({ id }) => id === subnet)?.cidr ?? '10.0.0.0/24');
   const taken = new Set(interfaces.map(({ address }) => address));

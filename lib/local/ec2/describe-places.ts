@@ -155,7 +155,8 @@ export const describeImages =
         }) => ({
           ImageId: id,
           Name: name,
-          // A seeded image boots on any type, but EC2 always names an architecture.
+          // An image that the local cloud has generated has no architecture and boots on any type, but EC2's response always names
+          // one.
           Architecture: architecture ?? 'x86_64',
           ...(platform && { Platform: 'Windows' as const }),
           ...(bootMode && { BootMode: bootMode }),

@@ -15,7 +15,8 @@ import { takeSnapshot } from './volumes/snapshots.js';
 import { currentVolumeVersion } from './volumes/volume-item.js';
 
 /**
- * Changes by other users of the account, or by EC2 itself. They apply at once, and bypass lag, faults and protection.
+ * Simulates changes that other users of the account, or EC2 itself, make. They apply at once, regardless of injected lag, faults
+ * and termination protection.
  */
 export interface ExternalEc2Changes {
   /** Terminates an instance, as a user or another tool would. */

@@ -74,8 +74,8 @@ const union = (lists: readonly (readonly StoredInstance[])[]): readonly StoredIn
 const INSTANCE_ID = /^i-([0-9a-f]{8}|[0-9a-f]{17})$/;
 
 /**
- * The instances of these ids, in that order; one unknown id fails the whole call. EC2 API Reference, Error codes.
- * Under lag a new instance is unknown at first. EC2 Developer Guide, "Eventual consistency".
+ * Returns the instances with these IDs, in that order. One unknown ID fails the whole call (EC2 API Reference, "Error codes"). With
+ * injected read lag, a new instance is unknown at first (EC2 Developer Guide, "Eventual consistency").
  */
 export function instancesByIds(
   { state }: Ec2Context,

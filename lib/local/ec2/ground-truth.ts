@@ -30,7 +30,7 @@ export interface InstanceHistory {
   readonly terminatedAt?: Instant;
 }
 
-/** The ground truth for tests' invariants, free of lag and faults. */
+/** The true history of all instances, unaffected by injected lag and faults. Tests check their invariants against it. */
 export interface InstanceGroundTruth {
   /** Every instance that has ever existed, in launch order. */
   all(): readonly InstanceHistory[];

@@ -41,7 +41,7 @@ export interface InstanceLaunchFacts {
   readonly shutdownBehavior?: 'stop' | 'terminate';
   readonly ebsOptimized: boolean;
   readonly monitoring: boolean;
-  /** The final result of the status checks, which faults and the image decide at launch. */
+  /** The status that the instance's status checks reach after initializing. The image and injected faults decide it at launch. */
   readonly checksEndAs: 'ok' | 'impaired' | 'initializing' | 'insufficient-data';
 }
 
@@ -62,7 +62,10 @@ export interface InstanceVersion {
   readonly impairedSince?: Instant;
   /** Set if the machine has crashed: the status check that fails or will fail. */
   readonly crashed?: 'instance' | 'system';
-  /** Set if a fault delays the termination. `Force` ends a `stuck` one, and nothing ends a `slow` one. */
+  /**
+   * Set if an injected fault delays the termination. Terminating with `Force` completes a `stuck` shutdown, but does not speed up a
+   * `slow` one.
+   */
   readonly shutdown?: 'slow' | 'stuck';
   readonly protected: boolean | 'stop';
   readonly scheduled?: readonly {
@@ -92,7 +95,7 @@ export interface StoredInstance {
   versions: InstanceVersion[];
   /** Whether the instance still holds its private address. */
   holdsAddress: boolean;
-  /** Every state change raises the epoch, which cancels the tasks scheduled under earlier ones. */
+  /** A counter that every state change increments. Tasks that were scheduled under an earlier value are cancelled. */
   epoch: number;
 }
 

@@ -153,7 +153,7 @@ interface Network {
 function networkOf(world: Ec2AccountResources, input: RunInstancesRequest, most: number): Network {
   const interfaces = input.NetworkInterfaces ?? [];
   if (interfaces.length === 0) {
-    // This error's wording comes from many users' reports.
+    // EC2 refuses security group names together with a subnet. The error's wording is taken from many users' reports.
     if (input.SubnetId !== undefined && input.SecurityGroups?.length)
       throw invalidCombinationError('The parameter groupName cannot be used with the parameter subnet');
     return { subnet: input.SubnetId, address: input.PrivateIpAddress, groups: input.SecurityGroupIds };

@@ -40,7 +40,10 @@ export type ScheduledEc2Task =
       readonly at: Instant;
       readonly step: Step;
       readonly instance: string;
-      /** The task is cancelled if the instance's epoch has changed. Without an epoch, it always runs. */
+      /**
+       * The instance's count of state changes when the task was scheduled. The task is cancelled if that count has changed; without
+       * one, it always runs.
+       */
       readonly epoch?: number;
       readonly reason?: Reason;
     }
@@ -221,8 +224,9 @@ export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecyc
   };
 
   /**
-   * `Force` still waits for the operating system (EC2 User Guide, "Methods for terminating an instance"). That a second call shortens
-   * a shutdown is an assumption. The earliest timer terminates the instance, and cancels the others.
+   * Shortens a termination in progress according to `Force` and `SkipOsShutdown`; `Force` alone still waits for the operating
+   * system (EC2 User Guide, "Methods for terminating an instance"). It is an assumption that a second call shortens a shutdown. The
+   * earliest timer terminates the instance, and cancels the others.
    */
   const hasten: InstanceLifecycle['hasten'] = (item, { force, skipsOs }) => {
     const { state: now, shutdown } = currentInstanceVersion(item);

@@ -156,7 +156,7 @@ function* placedTags(items: Iterable<StoredInstance>, time: Instant): Iterable<P
   }
 }
 
-/** The paging positions reserved for the tags of one instance, its interface and its volumes. */
+/** The range of page token positions that each instance gets for its tags and those of its interface and volumes. */
 const TAG_POSITIONS_PER_INSTANCE = 10_000;
 
 type Resource = readonly [id: string, type: 'instance' | 'network-interface' | 'volume', tags: Ec2TagMap];

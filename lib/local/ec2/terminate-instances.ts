@@ -25,7 +25,7 @@ export const terminateInstances =
     const time = context.clock.now() - context.faults.readAge('TerminateInstances');
     const items = instancesByIds(context, ids, time).map(({ item }) => item);
     const parameters = { force: input.Force === true, skipsOs: input.SkipOsShutdown === true };
-    // github.com/kubernetes/kops, pull request 17675, quotes this refusal.
+    // EC2 refuses `SkipOsShutdown` for Xen instance types. The error is quoted in github.com/kubernetes/kops, pull request 17675.
     if (parameters.skipsOs && items.some(({ facts }) => isXenInstanceType(facts.instanceType)))
       throw refusal('OperationNotPermitted', 'SkipOsShutdown is not supported on Xen instance types.');
     const guarded = items.filter((item) => isProtected(item));

@@ -42,9 +42,9 @@ export interface ElbDependencies {
   readonly instance: (id: string) => TrueInstanceState | undefined;
   /** The VPC of target groups that name none. */
   readonly defaultVpc: () => string;
-  /** Called after every change, before it is answered. */
+  /** Called after every change of state, before the call that caused it returns. */
   readonly changed?: () => void;
-  /** The ARNs and names that the fault `deleted` hides. */
+  /** Returns the ARNs and names of the resources that the injected fault `deleted` currently hides. */
   readonly deleted?: () => readonly string[];
   readonly pageSize?: number | undefined;
 }
@@ -207,7 +207,7 @@ export function localElb(world: ElbDependencies): LocalElb {
       changed();
     },
     targets: (arn) => {
-      // The fault `deleted` hides a target group only from the API.
+      // The map is read directly, because the injected fault `deleted` hides a target group only from the API.
       const group = groups.get(arn) ?? find(arn);
       return present(group).map((target) => ({
         id: target.id,

@@ -49,8 +49,8 @@ export interface EventBridgeDependencies extends EventDeliveryDependencies {
   /** The delay until an event reaches its targets. EventBridge guarantees none. */
   readonly latencyMs?: number | undefined;
   /**
-   * The delay of each delivered copy of an event. `own` marks a custom event. By default there is one copy, without
-   * extra delay.
+   * Returns the extra delay of each copy in which an event is delivered, so that faults can drop or duplicate it. `own` is set for
+   * a custom event. By default there is one copy, without extra delay.
    */
   readonly deliveries?: (detailType: string, own?: boolean) => readonly number[];
 }

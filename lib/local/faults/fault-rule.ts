@@ -37,13 +37,19 @@ export interface CallPattern {
 export type FaultRule = Limits &
   (
     | {
-        /** Reads show the state of `ms` ago. If `operation` names a write, that write does not find newer instances. */
+        /**
+         * Reads return the state of `ms` ago. If `operation` names a write, that write does not find instances that were launched
+         * since then.
+         */
         readonly kind: 'read-lag';
         readonly ms: number;
         readonly operation?: string;
       }
     | {
-        /** Single reads, by `chance` (0 to 1, default 1), are answered from the state of `ms` ago, so reads go backwards. */
+        /**
+         * Each read returns the state of `ms` ago with the probability `chance` (0 to 1, default 1), so a later read can show an
+         * older state.
+         */
         readonly kind: 'stale-read';
         readonly ms: number;
         readonly operation?: string;

@@ -26,13 +26,13 @@ export type AttemptFault = 'denied' | 'hangs' | 'throttled';
 export interface CallFaults {
   readonly before?: 'throttle' | 'outage' | 'crash';
   readonly after?: 'answer-lost' | 'crash';
-  /** If present, the call's effect is postponed, and this function schedules it. */
+  /** Present if an injected fault delays the call's effect. Pass it the effect, and it runs that later. */
   readonly postpone?: (effect: () => Promise<unknown>) => void;
 }
 
 /**
- * The faults that emulators query as they work. Each query that matches a rule counts as one use of it. `FaultRule`
- * describes the faults.
+ * The source of injected faults, which the emulators query as they work. Each query that matches a rule counts as one use of that
+ * rule. `FaultRule` describes the faults.
  */
 export interface FaultInjector {
   /** Returns the faults for one call. It is queried once for every call of every service. */
@@ -150,7 +150,7 @@ interface Entry {
 export const LAUNCH_TOKEN_BUCKET: TokenBucketSize = { holds: 1_000, refillsPerSecond: 2 };
 
 const READ = /^(Describe|Get|List)/;
-/** The default `ms` of `twice` and `shuffled`. */
+/** The default delay of an event fault in the modes `twice` and `shuffled`. */
 const EVENT_SPREAD_MS = 1_000;
 const EVENT_LATE_MS = 60_000;
 
@@ -346,7 +346,7 @@ export function createRuleBasedFaultInjector(
   };
 }
 
-/** Wraps an effect whose caller is gone, and drops its errors. */
+/** Wraps a delayed call whose caller no longer waits for it, and ignores its errors. */
 const unheard = (effect: () => Promise<unknown>) => async (): Promise<void> => {
   await effect().catch(() => undefined);
 };

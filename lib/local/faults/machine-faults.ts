@@ -9,6 +9,9 @@ export interface MachineFaults {
   cutOffNow(): readonly string[];
   /** Sets the use of the disk that holds the machine's data, and returns its mount point. Absent for real nodes. */
   fill?(id: string, percent: number): string;
-  /** The host's process id of a real node's init; `undefined` while the node is off. Absent for models. */
+  /**
+   * Returns the host's process ID of a real node's init process, or `undefined` while the node is off. Absent for simulated
+   * machines.
+   */
   pidOf?(id: string): number | undefined;
 }

@@ -35,8 +35,8 @@ export interface SdkRetryDependencies {
 }
 
 /**
- * Applies the faults `deny`, `hang` and `rate` to each attempt, and retries as the SDK does. Retries draw on a quota that only
- * successes refill. Each client of each execution environment has its own.
+ * Applies the injected faults `deny`, `hang` and `rate` to each attempt of a call, and retries as the SDK does. Retries use up a
+ * quota that only successes refill. Each client in each Lambda execution environment has its own quota.
  */
 export const sdkRetryInterceptor = (
   principal: string,

@@ -17,7 +17,7 @@ type Item = Partial<Pick<GroupRecord, 'watch' | 'status' | 'orders'> & Omit<Inst
  */
 export const recordedPluginInstances = (state: string, table: string): readonly string[] => {
   const file = join(state, 'dynamodb.jsonl');
-  // A damaged table without plugins must not stand in the way of a fresh start.
+  // The file is not parsed unless it mentions a plugin, so that a damaged table cannot block `up --fresh`.
   if (!existsSync(file) || !/"(?:provider|instancePlugin|failsAt)"/.test(readFileSync(file, 'utf8')))
     return [];
   const unlock = lockDirectory(state);

@@ -6,7 +6,7 @@ const HEADER = 7;
 const FULL = 1;
 const FIRST = 2;
 const LAST = 4;
-/** This reader's own marker for a gap, which discards the unfinished record. */
+/** A record type that this reader uses to mark a damaged part of the log. The unfinished record before it is discarded. */
 const DAMAGED = 0;
 
 /**

@@ -15,14 +15,14 @@ export function readLevelDbManifest(file: Buffer): LevelDbManifest {
   let firstLog = 0;
   let previousLog = 0;
   const fields: Readonly<Record<number, (reader: ByteReader) => void>> = {
-    // The comparator's name, the next file's number, the last sequence number.
+    // Skips the fields that are not needed: the comparator's name, the next file's number and the last sequence number.
     1: (reader) => void reader.counted(),
     2: (reader) => {
       firstLog = reader.varint();
     },
     3: (reader) => void reader.varint(),
     4: (reader) => void reader.varint(),
-    // Where the next compaction of a level begins.
+    // Skips the field that says where the next compaction of a level begins.
     5: (reader) => {
       reader.varint();
       reader.counted();
@@ -34,7 +34,7 @@ export function readLevelDbManifest(file: Buffer): LevelDbManifest {
     7: (reader) => {
       reader.varint();
       tables.add(reader.varint());
-      // Its size, its smallest and its largest key.
+      // Skips the table file's size, and its smallest and largest key.
       reader.varint();
       reader.counted();
       reader.counted();

@@ -2,14 +2,14 @@ import { ByteReader } from './byte-reader.js';
 import { maskedChecksum } from './checksum.js';
 import { decompressSnappy } from './snappy.js';
 
-/** The format is in google/leveldb `doc/table_format.md`. */
+/** The size in bytes of a sorted table's footer (google/leveldb `doc/table_format.md`). */
 const FOOTER = 48;
 const MAGIC = 0xdb4775248b80fb57n;
 /** Each block is followed by its compression type and checksum. */
 const TRAILER = 5;
 
 export interface SortedTableEntry {
-  /** The user's key and eight bytes of LevelDB's. */
+  /** The stored key: the user's key, followed by eight bytes with LevelDB's sequence number and type. */
   readonly key: Buffer;
   readonly value: Buffer;
 }
@@ -24,7 +24,7 @@ export function* readSortedTableEntries(file: Buffer): Generator<SortedTableEntr
     throw new RangeError('the end of the table is missing');
   }
   const handles = new ByteReader(footer);
-  // The first handle, an offset and a size, is that of the filters, which only searches need.
+  // Skips the footer's first block handle (an offset and a size), which points to the filters that only searches need.
   handles.varint();
   handles.varint();
   for (const { value } of blockEntries(blockAt(file, handles))) {

@@ -9,7 +9,7 @@ const WARNED_MS = 14 * 86_400_000;
 
 const timeText = (at: Instant): string => new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 
-/** Returns when a certificate expires. A simulated one is a text with its expiry time, and a user may also supply a real one. */
+/** Returns when a certificate expires. A simulated certificate is just a text with that time, but a user may also supply a real one. */
 const endOf = (certificate: string): Instant => {
   const [, made] = /^made up, ends (\S+)$/.exec(certificate) ?? [];
   return Date.parse(made ?? new X509Certificate(certificate).validTo);

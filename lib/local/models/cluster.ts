@@ -42,11 +42,11 @@ interface NodeState {
   readonly volume: string | undefined;
   readonly dataDir?: string;
   stage: 'booting' | 'held' | 'waiting' | 'starting' | 'failed' | 'started';
-  /** The note of an `Init` that runs or has failed: a stage and a phrase. */
+  /** The progress that the member's `Init` script has reported while it runs or after it has failed: a stage and a phrase. */
   note?: string;
-  /** Whether its group had `Quorum: leader` at its launch. */
+  /** Whether the member's group had `Quorum: leader` when the member was launched. */
   readonly hasLeader?: boolean;
-  /** Whether another member's volume had newer data at its launch. */
+  /** Whether another member's volume had newer data when this member was launched. */
   readonly isStale?: boolean;
   release?: string | undefined;
   isAdmitted?: true;
@@ -102,9 +102,9 @@ export const clusterModel = (
   const led = replicaSetModel(site);
   const world = ensembleRegistry(site, 'cluster', ELECTION);
   let nodes: Record<string, NodeState> = {};
-  /** The file `.holdfast`, by volume or snapshot. */
+  /** The content of the marker file `.holdfast` in the data folder, by volume or snapshot ID. */
   let marks: Record<string, string> = {};
-  /** The volumes whose file `.holdfast-restored` names them. */
+  /** The IDs of the volumes on which the file `.holdfast-restored` contains that volume's own ID. */
   let restored: string[] = [];
   /** The folders `.holdfast-old-*`, by volume. */
   let oldData: Record<string, string[]> = {};
@@ -117,7 +117,7 @@ export const clusterModel = (
   const hasOldData = ({ volume = '', stage }: NodeState): boolean =>
     isWaiting(stage) && /^left$|:/.test(marks[volume] ?? '');
 
-  /** Moves a member's old data aside. It models `clear_data` of the boot script. */
+  /** Simulates moving a member's old data into a `.holdfast-old-*` folder, as `clear_data` of the boot script does. */
   const setAside = ({ volume = '', dataDir = '/data' }: NodeState) => {
     if (marks[volume] === undefined) return;
     const time = new Date(site.clock.now()).toISOString().replace(/[-:]|\.\d{3}/g, '');
@@ -329,7 +329,8 @@ export const clusterModel = (
     if (stage !== 'started') return successResult(head);
     const { isServing } = nodes[id]?.hasLeader ? led : world;
     const Members = nodes[id]?.hasLeader ? led.list(id) : listOf(id);
-    // With `Quorum: shards`, the simulated store has two copies of a shard on each pair of members.
+    // Whether every shard still has a healthy copy, for `Quorum: shards`. Each pair of simulated members holds the two copies of a
+    // shard, so two unhealthy voters lose one.
     const Complete = nodes[id]?.hasLeader
       ? undefined
       : Members && Members.filter((it) => it.Votes && !it.Healthy).length < 2;

@@ -22,7 +22,7 @@ export interface SimulatedEnsemble {
 /** The ensemble state on a machine's disk, which may disagree with the member list. */
 export interface EnsembleDiskState extends CertificateState {
   readonly ensemble: string;
-  /** The path of its group's parameters, if that differs from the ensemble's. */
+  /** The Parameter Store path of the machine's group, if that differs from the cluster's path. */
   readonly path?: string;
   /** The machine's member name. */
   readonly name: string;
@@ -32,7 +32,7 @@ export interface EnsembleDiskState extends CertificateState {
   readonly stopped?: true;
 }
 
-/** All ensembles of one software. */
+/** All simulated clusters of one software, such as etcd. */
 export interface EnsembleRegistry {
   readonly site: SimulationEnvironment;
   /** Records which members joined and left. */
@@ -43,11 +43,11 @@ export interface EnsembleRegistry {
   at(addresses: readonly string[]): SimulatedEnsemble | undefined;
   diskOf(instance: string): EnsembleDiskState | undefined;
   setUp(instance: string, disk: EnsembleDiskState): void;
-  /** Moves an instance's data aside. */
+  /** Discards an instance's cluster data, as the boot script does by moving it to another folder. */
   clear(instance: string): void;
   /** Gives an instance a volume with its predecessor's data, which makes it the same member. */
   inherit(instance: string, volume: string): void;
-  /** The data on the volume is moved aside, so the next machine inherits nothing. */
+  /** Discards the cluster data on a volume, so that the next machine with that volume starts empty. */
   setAside(volume: string): void;
   /** Stops an instance's server permanently. A leader hands over first. */
   stop(instance: string): void;
@@ -109,7 +109,8 @@ export const ensembleRegistry = (
   };
   const byId = (id: string | undefined) => {
     const found = all.find((ensemble) => ensemble.id === id);
-    // Every health check runs this code, so it updates only one ensemble if it can, and not those of a whole fleet.
+    // Only this cluster is updated if it is found, because every health check runs this code, and updating a whole fleet would be
+    // slow.
     if (found === undefined) settle();
     else settleOne(found);
     return found;

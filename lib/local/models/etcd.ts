@@ -221,7 +221,7 @@ export const etcdModel = (site: SimulationEnvironment): SoftwareModel => {
     return { ...EMPTY_SUCCESS_RESULT, stdout: `stored 20512 ${url}\n` };
   };
 
-  /** A model holds no data, so every cluster counts as empty. */
+  /** Simulates restoring a backup. The simulation holds no data, so every cluster counts as empty. */
   const renew: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
     const parameters = site.parameters(machine);
     if ((await parameters.get(`${Path}/cluster`)) === undefined)

@@ -222,7 +222,7 @@ export const galeraModel = (site: SimulationEnvironment): SoftwareModel => {
     };
   };
 
-  /** A model holds no data, so every cluster counts as empty. */
+  /** Simulates loading a backup. The simulation holds no data, so every cluster counts as empty. */
   const load: SimulatedSsmDocumentHandler = async (machine) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !hasPrimaryComponent(site, galera))

@@ -55,20 +55,20 @@ export interface CloudForSimulatedMachines extends Pick<LocalCloud, 'clock' | 'r
     onBoot(listener: (instance: ModelledInstance) => void): void;
     onHalt(listener: (instance: ModelledInstance) => void): void;
     onEnd(listener: (instance: ModelledInstance) => void): void;
-    /** Absent where a machine cannot turn itself off. */
+    /** Lets a machine shut its own instance down. Absent in a cloud that does not support that. */
     readonly others?: Partial<Pick<LocalCloud['ec2']['others'], 'shutDown'>>;
     /** Volumes that outlive instances; absent where there are none. */
     volumes?(): readonly Pick<TrueVolumeState, 'id' | 'attachment' | 'sizeGib'>[];
   };
-  /** Absent where there are no target groups. */
+  /** Lets simulated software fail its target group's health checks. Absent in a cloud without target groups. */
   readonly elb?: Pick<LocalCloud['elb'], 'failWhile'>;
   /** Returns SDK clients that call as this principal. */
   clients(principal: string): Pick<LocalSdkClients, 'ssm'>;
 }
 
-/** Machines that run models of what their boot scripts install. */
+/** Simulated machines, each of which runs a simulation of the software that its boot script would install. */
 export interface SimulatedMachines extends SsmNodeBackend, MachineFaults {
-  /** Whether its boot script has finished, and its software would answer. */
+  /** Whether the machine's boot script has finished, and its software would answer requests. */
   serves(id: string): boolean;
   /** Reboots the machine. It is down for this long, while EC2 shows it as running. */
   reboot(id: string, downMs: number): void;
@@ -243,7 +243,8 @@ export const models = (
     kubernetesModel(site),
     containerdModel(site),
     vanillaModel(site),
-    // The order matters: `postgres` records the last time with a primary, before the cluster's model drops a primary that is lost.
+    // `postgres` must come before the generic cluster simulation, so that it records the last time with a primary before that one
+    // drops a lost primary.
     postgres,
     anyCluster,
   ];
@@ -280,7 +281,7 @@ export const models = (
     isUnderWay: () => boolean,
   ) => {
     const flavors = parseBootScriptSettings(reading.userData).map(({ flavor }) => flavor);
-    // The flavor `cluster` installs in its `Init`.
+    // The flavor `cluster` is skipped, because it installs its software later, in the user's `Init` script.
     if (flavors.includes('cluster')) return;
     if (flavors.every((flavor) => flavor === 'vanilla' || flavor === 'disks')) {
       kept.hasEnded = true;
@@ -392,7 +393,10 @@ export const models = (
     if (disk !== undefined) badDisks[kept.volume ?? kept.id] = disk;
     settle();
   };
-  /** A node grows its file systems each minute. Here that happens with each command, and each check of a target. */
+  /**
+   * Grows a machine's file system to its volume's size. A real node does that each minute; here it happens with each command and
+   * each target health check.
+   */
   const growDisk = (id: string) => {
     const [kept, disk] = [machines.get(id), badDiskOf(id)];
     if (kept === undefined || disk?.sizeGib === undefined) return;
@@ -430,7 +434,7 @@ export const models = (
       if (ended && pingStatus !== 'Online') halted.delete(instanceId);
       return [{ instanceId, pingStatus, lastPing, ended }];
     });
-  /** In virtual time, a process that never ends must wait, or the clock would stall. */
+  /** Never resolves. It waits through the clock, because virtual time would stall for a process that neither ends nor waits. */
   const forever = () => clock.wait(new Promise<never>(() => {}));
 
   return {
@@ -536,7 +540,7 @@ export const models = (
   };
 };
 
-/** A script that writes secrets sets `SecretsKey`. */
+/** Returns the machine with the KMS key from a script's setting `SecretsKey`, which only scripts that write secrets have. */
 const withKey = (machine: SimulatedMachine, SecretsKey: string | undefined): SimulatedMachine =>
   SecretsKey === undefined ? machine : { ...machine, secretsKey: SecretsKey };
 

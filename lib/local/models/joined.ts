@@ -13,13 +13,19 @@ import {
 
 const LIMIT_MS = 24 * 3_600_000;
 
-/** An existing cluster, with the entries that `ids` needs before a new member joins. */
+/**
+ * An existing cluster that a group joins: its ID, and the members to register under `ids/` in Parameter Store before a new one
+ * joins.
+ */
 interface Running {
   readonly id: string;
   readonly ids?: readonly { readonly name: string; readonly address: string }[];
 }
 
-/** Adopts the cluster at `Join` as soon as it is healthy. Does nothing for a group that founds its own. */
+/**
+ * Simulates how a boot script registers the existing cluster at the addresses in `Join`, as soon as that cluster is healthy. Does
+ * nothing for a group that founds its own cluster.
+ */
 export const registerExistingClusterOnBoot = async (
   site: SimulationEnvironment,
   run: BootScriptRun,
@@ -42,8 +48,8 @@ export const registerExistingClusterOnBoot = async (
 };
 
 /**
- * Models the document by which an original member leaves a joined cluster, or a new one whose group is destroyed while original
- * ones remain.
+ * Simulates the SSM document that removes a member from an existing cluster which a group has joined. The member is an original
+ * one, or a new one whose group is destroyed while original ones remain.
  */
 export const simulateClusterLeaveCommand =
   (world: EnsembleRegistry): SimulatedSsmDocumentHandler =>

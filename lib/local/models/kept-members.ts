@@ -16,7 +16,7 @@ interface Return {
   readonly folder: string;
   readonly startMs: number;
   readonly limitMs: number;
-  /** Rewrites the ensemble's other parameters before its ID, because destroying a group deletes them. */
+  /** Writes the cluster's other SSM parameters again before its ID is written, because destroying a group deletes them. */
   tellAgain?(ensemble: SimulatedEnsemble): Promise<void>;
 }
 

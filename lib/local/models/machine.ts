@@ -13,7 +13,7 @@ export interface SimulatedMachine {
   readonly zone: string;
   /** The key with which the running script encrypts secrets. Absent: the AWS managed key. */
   readonly secretsKey?: string;
-  /** The mounted volumes that follow the machine's slot. */
+  /** The mounted persistent volumes, which belong to the machine's logical ID and outlive its instance. */
   readonly disks?: readonly BootDisk[];
 }
 
@@ -101,7 +101,10 @@ export const failureResult = (exitCode: number, why: string): NodeCommandResult 
   stderr: `holdfast: ${why}\n`,
 });
 
-/** Adds the note by which a member without a quorum describes its data. Models hold no data, so all voters have the same position. */
+/**
+ * Adds the line in which a member without a quorum reports how recent its data is. The simulation holds no data, so all voters
+ * report the same position.
+ */
 export const appendDataPositionToOutput = (result: NodeCommandResult, note: string): NodeCommandResult => ({
   ...result,
   stderr: `holdfast: data ${note}\n${result.stderr}`,

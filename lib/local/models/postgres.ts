@@ -15,7 +15,7 @@ const TIMES = { baseBackupMs: 5_000, proofMs: 1_000, restoreMs: 10_000, pollMs: 
 const BASE_BYTES = 4_600_000;
 const DISK = { Mount: '/data', UsedBytes: 80_000_000, FreeBytes: 19_920_000_000 };
 
-/** The archive of one founding. Plain JSON. */
+/** The simulated backup archive of one PostgreSQL cluster, from its founding on. Plain JSON. */
 interface Archive {
   /** The ID of its replica set. */
   readonly set: string;

@@ -14,7 +14,7 @@ export interface ReplicaSet {
   electsAt?: Instant | undefined;
   /** How often a leader was promoted that lacked acknowledged writes. */
   losses: number;
-  /** The set and the newest write of the data that it was founded from. */
+  /** If the cluster was founded from restored data: the ID of the replica set that the data came from, and its newest write. */
   readonly restoredFrom?: Pick<ReplicaData, 'set' | 'position'>;
 }
 
@@ -22,7 +22,7 @@ export interface ReplicaSet {
 export interface ReplicaData {
   readonly set: string;
   readonly address: string;
-  /** Its newest write; 0 until its first copy has ended. */
+  /** The sequence number of the server's newest write; 0 until its first copy of the data has ended. */
   position: number;
   copiesUntil?: Instant | undefined;
   isStopped?: boolean;
@@ -50,7 +50,7 @@ interface State {
   replicas: Record<string, ReplicaData>;
   /** The instance that had each volume last. */
   holders: Record<string, string>;
-  /** The data of each snapshot, and of each volume from one that no instance has had yet. */
+  /** The data of each snapshot, and of each volume that was created from a snapshot and has not been mounted yet. */
   copies?: Record<string, ReplicaData>;
   isAsynchronous: boolean;
   votesNeeded?: number;

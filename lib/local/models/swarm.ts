@@ -186,9 +186,9 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
     documents: {
       'swarm-look': look,
       'swarm-drain': drain,
-      // The model has no services to wait for.
+      // A planned drain is the same as any other here, because the simulation has no services to wait for.
       'swarm-drain-planned': drain,
-      // A node of the model always names its own instance.
+      // Binding a node to its instance does nothing, because a simulated node always reports its true instance.
       'swarm-bind': asManager(() => EMPTY_SUCCESS_RESULT),
       'swarm-tidy': tidy,
       'swarm-rotate': rotate,

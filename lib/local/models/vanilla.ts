@@ -10,7 +10,7 @@ import {
 interface Failing {
   readonly failures: number;
   readonly at: number;
-  /** The parameters of the check. Another check starts without a history. */
+  /** The parameters of the health check. If they change, the count of failures starts again. */
   readonly check?: string;
   /** The last boot of the machine in which the check has passed. */
   readonly passedIn?: number | undefined;

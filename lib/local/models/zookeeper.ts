@@ -231,7 +231,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
       return failureResult(EXIT_STATE_UNKNOWN, 'not set up as a member of this ensemble');
     if (!server.serves) {
       await site.clock.sleep(TIMES.startMs);
-      // A server that was still joining is not listed.
+      // A server that was still joining is not in the member list yet, so it is added first.
       const { members } = server.ensemble;
       if (!members.some(({ instance }) => instance === machine.id))
         members.push({ name: server.disk.name, instance: machine.id, address: machine.address, votes: true });
@@ -251,7 +251,7 @@ export const zookeeperModel = (site: SimulationEnvironment): SoftwareModel => {
     };
   };
 
-  /** A model holds no data, so every ensemble counts as empty. */
+  /** Simulates restoring a backup. The simulation holds no data, so every ensemble counts as empty. */
   const renew: SimulatedSsmDocumentHandler = async (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (!server?.serves) return failureResult(EXIT_QUORUM_REFUSED, 'is not serving requests');

@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 
-/** The script that runs a program with a real node's environment. Only a node has it, so a reused process id opens nothing on the host. */
+/**
+ * The path of the script that runs a program with a real node's environment. The script exists only inside a node, so if the node's
+ * process ID has been reused, no shell is opened on the host.
+ */
 export const NODE_ENTRY_SCRIPT_PATH = '/run/holdfast/with-environment';
 
 /** A program that connects its input and output to a port. It connects to localhost, as the SSM agent does. */

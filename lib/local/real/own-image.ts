@@ -2,7 +2,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DebianRelease, GuestImage, ImageLayer, ImageOverlayFolders } from './guest-image.js';
 
-/** Disables the services that the layers below have enabled. The base's last step writes `/etc/machine-id`. */
+/**
+ * An image layer that disables the systemd services which the layers below have enabled. It relies on `/etc/machine-id`, which the
+ * base image's last step writes.
+ */
 export const DISABLE_SERVICES_LAYER: ImageLayer = {
   name: 'without-services',
   script: "find /etc/systemd/system -path '*.wants/*' -type l -newer /etc/machine-id -delete",

@@ -42,7 +42,7 @@ export interface RealInstanceSettings {
 /** An instance that executes its user data. */
 export interface RealInstance {
   readonly id: string;
-  /** Its process 1 as this machine shows it; `undefined` while it is off or between two boots. */
+  /** The host's process ID of the instance's init process; `undefined` while the instance is off or between two boots. */
   readonly pid: number | undefined;
   /** Whether the instance is on: from a boot until it is off, also during a reboot. */
   readonly isOn: boolean;
@@ -87,7 +87,7 @@ export function realInstance(parts: RealInstanceSettings): RealInstance {
   let disks: readonly AttachedDisk[] = [];
   let ended: Promise<unknown> = Promise.resolve();
   let queue: Promise<unknown> = Promise.resolve();
-  /** Set while process 1 ends at our request. */
+  /** Whether the init process is ending because this code has asked it to. */
   let isHalting = false;
   let connected = true;
   let commands = 0;

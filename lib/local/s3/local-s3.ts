@@ -38,7 +38,7 @@ export interface S3Dependencies {
   readonly random: RandomSource;
   readonly emit: (event: EmittedEvent) => void;
   readonly blobs?: ObjectContentStore;
-  /** Called after every change, before it is answered. */
+  /** Called after every change of state, before the call that caused it returns. */
   readonly changed?: () => void;
   /** The most keys in one page. The default is tiny, to expose callers that do not paginate. */
   readonly pageSize?: number;

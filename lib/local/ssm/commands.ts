@@ -94,7 +94,10 @@ const DEFAULT_TIMEOUT_SECONDS = 3_600;
  * longer one.
  */
 const COMMAND_RETENTION_MS = 3_600_000;
-/** After a restart, older commands stay this long, since their senders could not read them. */
+/**
+ * How long older commands stay listed after the local cloud restarts, because their senders could not read the results while it was
+ * down.
+ */
 const RESTORED_MS = 300_000;
 const failed = { $metadata: { httpStatusCode: 400 } };
 

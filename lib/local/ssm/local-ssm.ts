@@ -26,7 +26,7 @@ export interface SsmDependencies {
   readonly clock: LocalClock;
   readonly random: RandomSource;
   readonly publicParameter?: (name: string) => string | undefined;
-  /** Called after every change of a parameter, before it is answered. */
+  /** Called after every change of a parameter, before the call that caused it returns. */
   readonly changed?: () => void;
   readonly pageSize?: number;
 }

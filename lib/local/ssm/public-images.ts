@@ -10,8 +10,9 @@ const ALIASES: readonly RegExp[] = [
 const UBUNTU_SUFFIX = 'ubuntu';
 
 /**
- * The last listed image with the alias's architecture, or `undefined` for an unknown alias. Ubuntu has another root device
- * than Amazon Linux and Debian, so its aliases name a copy of that image, which the account may not have yet.
+ * Returns the image for a public SSM alias: the last listed one with the alias's architecture, or `undefined` for an unknown alias.
+ * Ubuntu's root device differs from that of Amazon Linux and Debian, so its aliases get a copy of that image, which the account may
+ * not have yet.
  */
 export function resolvePublicImageAlias(name: string, images: readonly LocalImage[]): LocalImage | undefined {
   const architecture = ALIASES.map((alias) => alias.exec(name)?.[1]).find((found) => found !== undefined);

@@ -44,7 +44,7 @@ export interface StepFunctionsDependencies {
   readonly emit: (event: EmittedEvent) => void;
   /** The clients that a role's calls are made with. */
   readonly clients: (role: string) => Pick<LocalSdkClients, 'lambda' | 'sfn'>;
-  /** Called after every change of an execution, before it is answered. */
+  /** Called after every change of an execution, before the call that caused it returns. */
   readonly changed?: () => void;
   /** The most items in one page. The default is tiny, to expose callers that do not paginate. */
   readonly pageSize?: number | undefined;

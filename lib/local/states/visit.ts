@@ -14,11 +14,11 @@ export interface ExecutionContext {
   readonly context: Readonly<Record<'Execution' | 'StateMachine', object>>;
   /** Aborts when the execution ends other than through its last state. */
   readonly signal: AbortSignal;
-  /** Starts a process that belongs to no caller. */
+  /** Starts background work as its own process on the clock, outside any Lambda invocation. */
   readonly spawn: <T>(work: () => Promise<T>, name: string) => Promise<T>;
 }
 
-/** One visit of one state. */
+/** One entry of an execution into a state, with the input and variables that it has then. */
 export interface StateVisit {
   readonly world: ExecutionContext;
   readonly input: unknown;

@@ -53,7 +53,7 @@ export interface RealClock extends LocalClock {
 }
 
 interface Process {
-  /** The running processes of this process's clock. */
+  /** The set of running processes of the clock that this process belongs to. */
   readonly running: ReadonlySet<Process>;
   readonly name: string;
   /** The number of its pending `sleep` and `wait` calls. */

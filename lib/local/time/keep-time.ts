@@ -12,7 +12,7 @@ export interface ClockPersister {
   close(): void;
 }
 
-/** How much real time is reserved ahead, and how often the reservation is renewed. */
+/** How far ahead of the current time the persisted clock value is set, in real time, and how often it is written again. */
 const AHEAD_MS = 10_000;
 const EVERY_MS = 4_000;
 
@@ -48,8 +48,8 @@ export async function catchUpWithSystemTime(clock: AdjustableSpeedClock): Promis
 }
 
 /**
- * Persists an upper bound of the clock in advance, so that a restart after a kill continues beyond it. It writes
- * nothing unless the clock is ahead of the system's.
+ * Keeps writing a time slightly ahead of the local cloud's clock to disk, so that the clock never goes backwards after a kill and
+ * restart. It writes nothing unless the clock is ahead of the system's.
  */
 export function persistClock(clock: AdjustableSpeedClock, directory: string): ClockPersister {
   const write = (until: Instant) => {

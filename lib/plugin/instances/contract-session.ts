@@ -78,7 +78,10 @@ export function pluginClient(handler: InstancesHandler, context: object = {}) {
 
 export type Session = Awaited<ReturnType<typeof openSession>>;
 
-/** One check's use of a plugin. Its instances have a group of their own, and `close` destroys them. */
+/**
+ * Opens the session in which one contract test uses a plugin. The session's instances get a unique group tag, and `close` destroys
+ * them.
+ */
 export async function openSession(handler: InstancesHandler, one: InstanceCase, waitSeconds?: number) {
   const client = pluginClient(handler);
   const promised = await client.capabilities();
@@ -164,7 +167,8 @@ export async function openSession(handler: InstancesHandler, one: InstanceCase, 
     await Promise.allSettled([...withFile].map((id) => succeeds(id, `rm -f ${file}`)));
     const known = await client.list(tags).catch(() => []);
     const ids = new Set([...created, ...known.map(({ ID }) => ID)]);
-    // Some providers refuse to destroy what is gone. Another check reports that.
+    // Errors are ignored, because some providers refuse to destroy an instance that is already gone. A separate test reports that
+    // fault.
     await Promise.allSettled([...ids].map(destroy));
     for (const id of ids) await unlisted(id);
   };

@@ -53,7 +53,7 @@ export function instanceContract(handler: InstancesHandler, cases: InstanceCases
       try {
         await check(session);
       } catch (error) {
-        // The first failure is the one to report.
+        // An error during cleanup is ignored, so that the test reports its original failure.
         await session.close().catch(() => {});
         throw error;
       }
@@ -120,7 +120,8 @@ const refuses =
 async function launches(session: Session) {
   const { promised, order, provision, running, until, succeeds, file, removeFileLater } = session;
   const node = promised.Node ? '. /etc/holdfast/node.sh && metadata instance-id' : 'echo';
-  // Without commands, a file could be neither checked nor removed.
+  // The boot script writes a file only if the plugin can run commands, because the test needs commands to check and remove the
+  // file.
   const params = order(`#!/bin/bash\n{ ${node}; } >${promised.Run === undefined ? '/dev/null' : file}\n`);
   const id = await provision(params);
   const { Address } = await running(id);
@@ -136,7 +137,10 @@ async function launches(session: Session) {
   );
 }
 
-/** A caller may hang up at any moment of `Provision`, so every listing during the call counts. */
+/**
+ * Tests that every listing during `Provision` shows the instance with all its tags, because a caller may disconnect at any moment
+ * of the call.
+ */
 async function tagsAtOnce({ client, order, provision, until }: Session) {
   const params = order();
   const seen: PluginDescription[] = [];
@@ -175,7 +179,7 @@ async function filters({ client, tags, order, provision, listed }: Session) {
 
 async function createsOnce({ client, tags, order, provision, running }: Session) {
   const params = order();
-  // One of two concurrent calls may fail. It must not claim that nothing exists.
+  // One of the two concurrent calls may fail, but its error must not claim that no instance was created.
   const errors = await Promise.all([0, 1].map(() => client.errorOf('Instance.Provision', params)));
   const id = await provision(params);
   await running(id);

@@ -40,7 +40,7 @@ export interface ProvisionRequest<Properties> {
   readonly logicalId?: string;
 }
 
-/** One of Holdfast's own scripts, for one instance. */
+/** A request to run one of Holdfast's built-in scripts on one instance. */
 export interface RunRequest {
   /** The instance's ID, as `provision` returned it. */
   readonly id: string;
@@ -62,7 +62,7 @@ export type RunResult =
   /** The script did not run to its end. `undelivered` promises that it never started. */
   | { readonly state: 'failed'; readonly reason: string; readonly undelivered?: boolean };
 
-/** The promises of a provider that the kit cannot derive from its functions. */
+/** The provider's guarantees that the plugin kit cannot infer from the functions that the plugin defines. */
 export interface ProviderPromises {
   /** `provision` never creates a second instance under one `name`, and returns the ID of the first. Holdfast then repeats a lost call. */
   readonly uniqueNames?: boolean;
@@ -72,7 +72,10 @@ export interface ProviderPromises {
   readonly nodeFile?: boolean;
   /** A short command ends within 10 seconds, so health checks can use commands. */
   readonly fastCommands?: boolean;
-  /** An instance is listed and has left `pending` within this time, or never will. @default 900 */
+  /**
+   * The longest time that a new instance takes to be listed and to leave `pending`. An instance that takes longer never will.
+   * @default 900
+   */
   readonly provisionSeconds?: number;
   /**
    * The maximum size of a boot script.
@@ -92,7 +95,10 @@ export interface InstancesDefinition<Properties> {
   provision(request: ProvisionRequest<Properties>): Awaitable<string>;
   /** Starts to remove an instance and all that belongs to it. It must succeed for an instance that is gone. */
   destroy(request: { readonly id: string; readonly reason: 'terminate' | 'rolling_update' }): unknown;
-  /** Lists every instance that has these tags, in any state. The kit drops those that lack one, so it may list more. */
+  /**
+   * Lists every instance that has these tags, in any state. The result may include other instances, because the plugin kit filters
+   * by tags again.
+   */
   describe(request: { readonly tags: Tags }): Awaitable<readonly ProviderInstance[]>;
   /** Looks one instance up directly. Returns `undefined` only when the provider says that it does not exist. Needs `scope`. */
   find?(request: { readonly id: string }): Awaitable<ProviderInstance | undefined>;

@@ -57,7 +57,7 @@ function requireFunctions<Properties>(definition: InstancesDefinition<Properties
     throw new Error('instances() needs both "run" and "readRun", or neither');
 }
 
-/** For a request without `TimeoutSeconds`. */
+/** The time allowed for delivering a command, if the request has no `TimeoutSeconds`. */
 const DELIVERY_SECONDS = 60;
 
 const isReadOnly = (context: object | undefined): boolean =>
@@ -72,7 +72,8 @@ async function answer<Properties>(
   readOnly: boolean,
 ): Promise<object> {
   const requireActs = (what: string) => {
-    // No `Kind`: an earlier call with the same token may have created the instance.
+    // The error has no `Kind`, which would promise that no instance exists: an earlier call with the same token may have created
+    // one.
     if (readOnly) throw new Error(`${what} is not allowed through the "reads" alias`);
   };
   switch (method) {
@@ -152,7 +153,10 @@ async function provision<Properties>(
   return { ID: id };
 }
 
-/** Providers put the name into paths and host names, so it always has one form. InfraKit itself sends neither key. */
+/**
+ * Returns the instance's name: `i-x` and 16 hexadecimal digits, a fixed form because providers put it into paths and host names.
+ * The name is `Member`, or a hash of `Token`, or random, because InfraKit itself sends neither key.
+ */
 function nameOf({ Member, Token }: JsonObject): string {
   if (Member === undefined) {
     const token = Token === undefined ? randomUUID() : text('Token', Token);

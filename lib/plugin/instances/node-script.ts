@@ -7,7 +7,10 @@ export interface NodeScript {
   readonly timeoutSeconds: number;
 }
 
-/** Longer than any value that Holdfast sends; checked before a pattern runs. */
+/**
+ * The maximum length of a parameter's value, which exceeds any value that Holdfast sends. The length is checked before the value is
+ * matched against its pattern.
+ */
 const MAX_VALUE_LENGTH = 32_768;
 
 /**

@@ -3,7 +3,10 @@ import { type DockerEngine, dockerFiltersQuery } from './engine.js';
 
 /** Marks the containers and networks of one local cloud. */
 export const OWNER_LABEL = 'holdfast.cloud';
-/** The label that holds a `ContainerLaunch`. A label is written with the container, so no crash separates the two. */
+/**
+ * The container label that holds the launch's details (`ContainerLaunch`). It is written as the container is created, so no crash
+ * can leave a container without them.
+ */
 export const LAUNCH_LABEL = 'holdfast.launch';
 
 const launchSchema = z.object({
@@ -23,7 +26,7 @@ export interface DockerContainer {
   /** The exit code, which has a meaning only for the status `exited`. */
   readonly exitCode: number;
   readonly launch: ContainerLaunch;
-  /** The networks that it is connected to by now. */
+  /** The networks to which the container is connected so far. */
   readonly connected: readonly string[];
   readonly address: string | undefined;
 }

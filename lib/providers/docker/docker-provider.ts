@@ -24,7 +24,10 @@ import { createContainer, providerErrorFromEngine, startContainer } from './laun
 import { dockerAddressMistakes, removeUnusedNetworks } from './networks.js';
 import { dockerSchema } from './properties.js';
 
-/** How long a listing waits for a new agent, so that a restart of `holdfast up` does not show running containers as offline. */
+/**
+ * How long listing the containers waits for a connection to each one's agent, so that running containers do not show as offline
+ * just after `holdfast up` restarts.
+ */
 const CONNECT_MS = 2_000;
 /** The time from SIGTERM to SIGKILL. It must fit into the 20 seconds of a `Destroy` call. */
 const STOP_SECONDS = 10;
@@ -42,7 +45,7 @@ export function dockerProvider(parts: LocalProviderDependencies): LocalProvider 
   const agents = new Map<string, GuestAgent>();
   /** Each start is tried once. Its result is the engine's refusal, if any. */
   const starts = new Map<string, Promise<DockerEngineError | undefined>>();
-  /** A network must not be removed between its creation and that of its first container. */
+  /** Serializes launches and the removal of unused networks, so that a network is not removed before its first container is created. */
   const exclusively = serialTaskRunner();
   let isClosed = false;
 

@@ -106,10 +106,10 @@ function dial(env: NodeJS.ProcessEnv): Duplex {
   const child = spawn('docker', ['system', 'dial-stdio'], { env });
   const connection = new Duplex({
     read: () => {},
-    // A failed write ends the command, and its end reports the reason.
+    // A write error is ignored here: it ends the `docker` command, whose exit reports the reason.
     write: (chunk, _encoding, done) => void child.stdin.write(chunk, () => done()),
     destroy: (error, done) => {
-      // Recent versions of the command survive SIGTERM.
+      // The command's input is closed, because recent versions of `docker system dial-stdio` survive SIGTERM.
       child.stdin.destroy();
       child.kill('SIGKILL');
       done(error);
@@ -134,7 +134,7 @@ function dial(env: NodeJS.ProcessEnv): Duplex {
     if (code === 0) connection.push(null);
     else connection.destroy(new Error(`cannot reach Docker's engine: ${errors.trim() || 'no answer'}`));
   });
-  // The methods of a socket that Node's pool calls.
+  // Node's connection pool calls these socket methods, so the connection provides them as no-ops.
   const same = () => connection;
   return Object.assign(connection, { setKeepAlive: same, setTimeout: same, ref: same, unref: same });
 }

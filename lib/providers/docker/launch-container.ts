@@ -20,7 +20,7 @@ export async function createContainer(
     await createMissingNetworks(engine, owner, attachments, address);
     await engine.call('POST', `/containers/create?name=${name}`, {
       Hostname: name,
-      // The command of most base images is a shell, which lives as long as its input is open.
+      // Standard input stays open, because the default command of most base images is a shell, which would otherwise exit.
       OpenStdin: true,
       ...Config,
       Labels: { ...Config.Labels, ...tags, [OWNER_LABEL]: owner, [LAUNCH_LABEL]: JSON.stringify(launch) },

@@ -11,8 +11,8 @@ const MAX_CACHED_RESULTS = 500;
 type Command = Pick<RunRequest, 'id' | 'command'>;
 
 /**
- * `run` and `readRun` for guests. The guest keeps each command's claim and result, so a command runs once, outlives this process, and
- * can be read by the next one.
+ * Implements a provider's `run` and `readRun` for containers and VMs. The guest itself records each command's start and result, so
+ * a command runs only once, outlives this process, and can be read by the next one.
  * @param execOf rejects for a guest that cannot be reached.
  */
 export function guestCommandRunner(execOf: (id: string) => Promise<GuestExec>) {

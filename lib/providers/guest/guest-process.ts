@@ -6,7 +6,7 @@ export type GuestExec = (argv: readonly string[]) => ChildProcessWithoutNullStre
 
 export interface GuestExit {
   readonly exitCode: number | undefined;
-  /** The end of its error output, on one line. */
+  /** The end of the process's standard error, on one line. */
   readonly message: string;
 }
 

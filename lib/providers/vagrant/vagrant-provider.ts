@@ -73,7 +73,7 @@ export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMIN
     const parsed = vagrantSchema.safeParse(properties);
     if (!parsed.success) throw new ProviderError('refused', zodErrorMessages(parsed.error).join('; '));
     const { Box, BoxVersion, CPUs, Memory } = parsed.data;
-    // Vagrant would download a box that is missing.
+    // Checks that the box is installed, because Vagrant would otherwise download it.
     const providers = providersWithBoxInstalled(parsed.data, env);
     if (providers.length === 0) throw new ProviderError('refused', missingBoxMessage(parsed.data));
     const [address] = ipv4LogicalIds(logicalId === undefined ? [] : [logicalId]);
@@ -87,7 +87,7 @@ export function vagrantProvider(parts: LocalProviderDependencies, timing = TIMIN
   };
 
   const handler = instances<unknown>({
-    // VMs start one at a time, so this time includes the last one's wait for the others.
+    // The launch timeout is an hour, because VMs start one at a time, and the last one waits for all others.
     promises: { ...LOCAL_PROVIDER_GUARANTEES, provisionSeconds: 3_600 },
     validate: ({ properties, allocation }) => {
       const parsed = vagrantSchema.safeParse(properties);

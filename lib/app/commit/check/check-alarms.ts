@@ -5,9 +5,9 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitFindings } from '../findings.js';
 
 /**
- * Reads a rollout's alarms before it begins. An alarm in ALARM refuses the commit, because the rollout would fail for a fault
- * that it did not cause. An alarm that is not known to be OK would only delay the rollout, so it gives a warning.
- * `rollback` is the refusal's advice.
+ * Checks the CloudWatch alarms that a rollout will watch. An alarm in ALARM refuses the commit, because the rollout would fail for
+ * a fault that it did not cause; `rollback` is advice to append to that error. An alarm that is missing or has no data only delays
+ * the rollout, so it gives a warning.
  */
 export const checkRolloutAlarms = async (
   { alarmReader }: Pick<Runtime, 'alarmReader'>,

@@ -7,7 +7,10 @@ import { buildFlavorContext } from '../../health/ask-flavor.js';
 import { clusterLocationOfRevision } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
 
-/** Refuses a flavor that needs more than the group's instance plugin has promised. */
+/**
+ * Returns an error if the flavor needs a capability that the group's instance plugin lacks, or a longer boot script than the plugin
+ * accepts.
+ */
 export const pluginCapabilityIssues = (runtime: Runtime, revision: Revision): readonly InputIssue[] => {
   const { spec, pins } = revision;
   const flavor = runtime.flavors.find(spec.flavor.plugin);

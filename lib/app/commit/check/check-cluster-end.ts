@@ -10,11 +10,12 @@ import type { CommitFindings } from '../findings.js';
 import { undoesStackUpdate } from '../origin.js';
 import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 
-/** Whether the group has members that have been healthy, or the volumes on which they return. */
+/** Whether the group has cluster data: members that have been healthy or are being adopted, or the volumes of earlier members. */
 export const hasClusterData = ({ record, current, records, members, volumes }: CommitEffects): boolean => {
   if (record === undefined || record.watch === 'destroyed') return false;
   if (members.adopts || records.some((it) => isLiveMember(it) && it.everHealthy)) return true;
-  // An unwatched group's volumes stay on record after they are tagged for another group.
+  // The stored list of volumes is ignored for an unmanaged (unwatched) group, because it still names volumes that have since been
+  // tagged for another group.
   const recorded = record.watch === 'watched' ? (record.volumes ?? []) : [];
   const places = [...recorded, ...(volumes?.petVolumes ?? []).map(ownerOfVolume)];
   return hasEverBooted(record) && places.some(({ name }) => current?.volumes?.some((it) => it.name === name));
@@ -35,8 +36,9 @@ export const isSameCluster = (runtime: Runtime, one: Revision, other: Revision):
 };
 
 /**
- * Refuses a commit that ends a cluster: only `group destroy` may, with its confirmation, `Protect` and a team's limits. No entry of
- * `Abandon` allows it. `group rollback` has no document to correct, so it asks for confirmation, unless the group is protected.
+ * Refuses a commit that would discard the group's cluster, even with `Abandon`. Only `group destroy` may do that, because it
+ * enforces a confirmation, `Protect` and a team's limits. `group rollback` of an unprotected group asks for confirmation instead,
+ * because it has no document that the user could correct.
  */
 export const checkCommitEndsCluster = (commit: CommitEffects, runtime: Runtime): CommitFindings => {
   const { current, origin } = commit;
@@ -75,8 +77,8 @@ const otherCluster = (
 };
 
 /**
- * Reports a change of the data folder on a volume that keeps its name. A member returns with that volume, and expects its data at
- * the same place on it.
+ * Reports a change of the data folder on a volume that keeps its name. A replacement member gets the same volume, and would not
+ * find its data in the new folder.
  */
 const otherFolder = (
   runtime: Runtime,

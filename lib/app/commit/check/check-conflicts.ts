@@ -30,7 +30,10 @@ const LAST_DOCUMENT_UNKNOWN_TEXT =
 
 const CREATED_AGAIN = 'The group was destroyed, and this document creates it again';
 
-/** Reports the operators' work that a `--changed` document undoes, and the return of any document to a config that was rolled back. */
+/**
+ * Reports the operators' changes that a document committed with `--changed` would undo. For any document, it also reports a return
+ * to a config that was rolled back.
+ */
 export const checkOperatorConflicts = async (
   commit: CommitEffects,
   runtime: Runtime,
@@ -39,7 +42,7 @@ export const checkOperatorConflicts = async (
   const record = commit.record?.watch === 'destroyed' ? undefined : commit.record;
   const returns =
     record === undefined || origin.again || origin.reverts ? [] : undoneRollback(record, commit);
-  // A resumed commit was compared when it was accepted.
+  // A commit that resumes an interrupted one is not checked for conflicts again, because it was checked when it was accepted.
   if (origin.mark === undefined || origin.resumed !== undefined) return { warnings: returns.map(returnText) };
   const values = record === undefined ? [] : await overwrittenValues(runtime, record, commit);
   const acts =
@@ -71,13 +74,16 @@ export const checkOperatorConflicts = async (
   };
 };
 
-/** The keys at which a document overwrites one change. */
+/** An earlier change to the group that the new document overwrites, with the paths of the affected keys. */
 interface OverwrittenChange {
   readonly change: string;
   readonly paths: readonly KeyPath[];
 }
 
-/** A return to the config of a revision that this change has rolled back. */
+/**
+ * A case in which the new document returns to a config that was rolled back. `change` describes that rollback, and `revision` is
+ * the number of the withdrawn revision.
+ */
 interface ReturnToRolledBack {
   readonly change: string;
   readonly revision: number;
@@ -96,7 +102,8 @@ const overwrittenValues = async (
   commit: CommitEffects,
 ): Promise<readonly OverwrittenChange[] | undefined> => {
   const { current, parsed } = commit;
-  // The last file was lost with the table, so any value of the restored spec may be an operator's.
+  // The group was restored after the table was lost, so its last committed file is unknown. Every differing setting counts as a
+  // conflict, because an operator may have made it.
   if (record.restored && record.applied === undefined && current !== undefined) {
     const paths = changedPaths(current.properties, parsed.properties).filter(isSettingPath);
     return paths.length === 0 ? [] : [{ change: 'the restored spec', paths }];
@@ -130,7 +137,8 @@ const findConflicts = async (
   const found = overwrittenLiveValues({ last, live, written: written.properties, next: parsed.properties });
   const oldest = record.history.at(-1);
   if (found.length === 0 || oldest === undefined) return conflictsAmong(found, []);
-  // A preserved allocation can be older than the last document, so the whole history is read unless it lacks that document.
+  // The whole history is searched, because a size that commits have carried over can be older than the last document. If the
+  // history no longer has that document, the search starts from the document's stored spec.
   const { revision: number, specHash } = applied;
   const isPruned = specHash !== undefined && !record.history.some((it) => it.number === number);
   const since = isPruned ? { number, specHash, configHash: configHashOf(properties) } : oldest;

@@ -30,7 +30,8 @@ export const clusterCreationSettingIssues = (
   if (before === undefined || was === undefined || was.obstacle !== undefined || !hasMembers) return [];
   if (clusterPathIfGroupCanFound(runtime, before) !== clusterPathIfGroupCanFound(runtime, revision))
     return [];
-  // The user's own commands can take over from `postgres`, as the rollback of a stack asks.
+  // A change from the flavor `postgres` to a cluster of the user's own commands is allowed, because a stack's rollback may request
+  // it.
   if (becomes.needsNewGroup && Object.keys(becomes.fixed).length === 0) return [];
   return Object.entries(was.fixed)
     .filter(([key, value]) => becomes.fixed[key] !== value)

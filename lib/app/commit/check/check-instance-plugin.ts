@@ -30,8 +30,9 @@ interface InstancePluginContext {
 }
 
 /**
- * Has a group's instance plugin validate its properties, and pins the plugin's capabilities. A commit that launches the same instances as
- * before keeps the pinned ones, so a group can be scaled and rolled back while its plugin is down.
+ * Has a group's instance plugin validate its properties, and returns the plugin's capabilities to store with the revision. A commit
+ * that launches the same instances as before reuses the stored capabilities, so a group can be scaled and rolled back while its
+ * plugin is down.
  * @throws {InvalidInputError} when the plugin changes, is unknown, refuses, or does not answer.
  */
 export const checkInstancePlugin = async (

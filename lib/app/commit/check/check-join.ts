@@ -4,7 +4,10 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitFindings } from '../findings.js';
 import type { CommitOrigin } from '../origin.js';
 
-/** Explains or refuses adding and removing `Join`. Two clusters cannot be merged. */
+/**
+ * Checks a commit that adds or removes the flavor property `Join`, which makes a group join an existing cluster. Adding it to an
+ * existing group is refused, because two clusters cannot be merged.
+ */
 export const checkJoinChange = (
   runtime: Pick<Runtime, 'flavors'>,
   before: GroupSpec | undefined,

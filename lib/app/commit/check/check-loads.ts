@@ -65,7 +65,7 @@ const probeLoadSource = async (
   { queues, targetGroups, metricReader, clock }: LoadReaderRuntime,
   source: LoadSource,
 ): Promise<string | undefined> => {
-  // Permission to read metrics covers all of them, and there may be no member in service yet.
+  // A CPU source needs no test read: the permission to read metrics covers all metrics, and no member may be in service yet.
   if ('cpu' in source) return undefined;
   if ('queue' in source) {
     await queues.messages(source.queue);

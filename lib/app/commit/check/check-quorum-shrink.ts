@@ -34,7 +34,10 @@ export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime)
   };
 };
 
-/** The declared members of the other groups that have joined the cluster, and stay in it. */
+/**
+ * Returns the number of voters that the cluster's other groups declare, counting only groups that have joined it and are not being
+ * destroyed.
+ */
 const votersOfOthers = async (runtime: Runtime, revision: Revision): Promise<number> =>
   (await otherVoterGroups(runtime, revision))
     .filter(

@@ -16,7 +16,7 @@ import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 export const HOW_TO_RESTORE_TEXT =
   'To restore, commit it under another group ID, or destroy the group and give the volume a new name';
 
-/** Announces the founding of a cluster from snapshots, and refuses a new `SnapshotId` that would restore nothing. */
+/** Adds a plan line if the commit creates a cluster from EBS snapshots, and refuses a new `SnapshotId` that would restore nothing. */
 export const checkSnapshotRestore = (
   commit: CommitEffects,
   ownVolumes: readonly VolumeDescription[],
@@ -80,8 +80,9 @@ const restoresNothing = (name: string, snapshot: string | undefined, why: string
 });
 
 /**
- * Refuses a new `SnapshotId` under the name of an earlier volume, which the pet would get back instead. Without a stored revision nothing
- * shows that it is new. A volume that is still declared cannot change its snapshot at all.
+ * Refuses a new `SnapshotId` for a volume name that an earlier volume still has, because the member would get that volume instead
+ * of the snapshot's data. Without a stored revision the check is skipped, since the `SnapshotId` may not be new. Volumes that are
+ * still declared are skipped too, because another check forbids changing their snapshot.
  */
 const takenNameIssues = (
   commit: CommitEffects,

@@ -5,7 +5,10 @@ import type { Runtime } from '../../runtime.js';
 import type { CommitFindings } from '../findings.js';
 import { undefinedIfEc2Unavailable } from '../unoffered-zones.js';
 
-/** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
+/**
+ * Warns of a block device mapping that uses a common root device name which is not the root device of the group's image. An image
+ * that cannot be read now causes no warning.
+ */
 export const checkRootDevice = async (
   runtime: Pick<Runtime, 'pins'>,
   { spec, pins }: Revision,

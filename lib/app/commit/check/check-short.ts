@@ -12,7 +12,10 @@ import type { CommitFindings } from '../findings.js';
 const forecastOf = (revision: Revision | undefined): string =>
   JSON.stringify([revision?.spec.scaling?.short?.share, revision?.spec.scaling?.track]);
 
-/** Shows what a new or changed `Scaling.Short` forecasts, and warns if it has too little history. Only a pass looks for a pattern. */
+/**
+ * Adds the load forecast for a new or changed `Scaling.Short` to the plan, and warns if the load has too little history. Recurring
+ * load patterns are not included, because only a reconcile pass searches for them.
+ */
 export const checkScalingForecast = async (
   runtime: Runtime,
   record: GroupRecord | undefined,

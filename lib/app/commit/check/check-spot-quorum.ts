@@ -5,15 +5,18 @@ import type { CommitFindings } from '../findings.js';
 import { isGroupOrStackRollback } from '../origin.js';
 import { returnsToLastConvergedConfig } from '../returns-to-steady.js';
 
-/** Returns the key that launches every member on Spot, if the cluster has no volumes on which it would return. */
+/**
+ * Returns the `RunInstancesInput` key that puts every member on Spot, if the group is a cluster without persistent volumes;
+ * otherwise `undefined`.
+ */
 const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, pins }: Revision) =>
   quorum !== undefined && volumes === undefined
     ? resolver.spotSource(spec.instance.properties, pins)
     : undefined;
 
 /**
- * Refuses a commit that newly puts all copies of a cluster's data on Spot instances. Stored specs, adoptions and rollbacks pass, because
- * their instances run already, and the cure replaces them.
+ * Refuses a commit that newly puts all copies of a cluster's data on Spot instances. Stored specs, adoptions and rollbacks are
+ * accepted, because their instances already run on Spot, and fixing the spec would replace them.
  */
 export const checkSpotQuorum = async (commit: CommitEffects, runtime: Runtime): Promise<CommitFindings> => {
   const { current, revision, origin, adoption, isPinned } = commit;

@@ -5,8 +5,8 @@ import type { CommitFindings } from '../findings.js';
 import type { CommitOrigin } from '../origin.js';
 
 /**
- * Refuses a target group that is missing or takes no instances, and warns of an unreadable one. Only new ones are checked, so a commit
- * can fix a group that lost one.
+ * Refuses a target group that does not exist or whose target type is not `instance`, and warns of an unreadable one. Only newly
+ * added target groups are checked, so a group whose target group was deleted can still be fixed by a commit.
  */
 export const checkTargetGroups = async (
   runtime: Pick<Runtime, 'targetGroups'>,
@@ -36,7 +36,7 @@ export const checkTargetGroups = async (
     });
     if (!type || type === 'instance') continue;
     const message = `target group "${arn}" has the target type "${type}"; name one with the type "instance"`;
-    // A rollback repeats a stored revision, which may not pass today's rules.
+    // A rollback gets only a warning, because it repeats a stored revision, which may predate this check.
     if (origin.pins !== undefined) warnings.push(message);
     else
       issues.push({ path: `Properties.Instance.Properties.TargetGroupARNs[${named.indexOf(arn)}]`, message });

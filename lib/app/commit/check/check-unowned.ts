@@ -11,8 +11,8 @@ import type { CommitFindings } from '../findings.js';
 const MAX_NAMED = 10;
 
 /**
- * Finds a plugin's instances that have a new group's tag and no owner, such as those that InfraKit launched. Holdfast cannot adopt them,
- * so the commit would double the group.
+ * Warns, and asks for confirmation, if an instance plugin already has instances with a new group's tag and no owner, such as those
+ * that InfraKit launched. Holdfast cannot adopt them, so it would launch a second set beside them.
  */
 export const checkUnownedInstances = async (
   { record, revision: { spec }, adoption, origin }: CommitEffects,
@@ -35,7 +35,7 @@ export const checkUnownedInstances = async (
     .map(({ ID }) => ID);
   if (ids.length === 0) return {};
   const found = `${plugin} already has ${plural(ids.length, 'instance')} with ${tag} (${truncatedListText(ids, MAX_NAMED)}); Holdfast neither adopts nor destroys such instances, and launches its own in addition`;
-  // The group has members already, and is being restored after the loss of its record.
+  // No confirmation is needed if the commit adopts instances: the group is then being restored after the loss of its record.
   if (adoption.ids.length > 0) return { warnings: [found] };
   if (origin.upload === undefined) return { warnings: [found], questions: [found] };
   const message = `${found}. An upload cannot confirm that: delete them, or make the first commit with "holdfast group commit"`;

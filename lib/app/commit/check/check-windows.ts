@@ -14,8 +14,8 @@ const WHY_LINUX_ONLY = {
 type LinuxKey = keyof typeof WHY_LINUX_ONLY;
 
 /**
- * Refuses keys that need Linux in a group whose image is Windows. Only the commit that introduces the problem is refused: never one
- * that takes the pins of an earlier revision, such as a rollback. An image that cannot be read now is accepted.
+ * Refuses settings that need Linux in a group whose image is Windows. Only the commit that introduces the problem is refused, and
+ * never one that reuses an earlier revision's images, such as a rollback. An image that cannot be read now is accepted.
  */
 export const windowsImageIssues = async (
   runtime: Pick<Runtime, 'pins' | 'flavors'>,

@@ -23,8 +23,8 @@ export interface ConflictLine {
 }
 
 /**
- * Reports a conflict if the document would watch a group that an operator has unwatched. A stack's Delete unwatches too, so a
- * group's first file may take it over.
+ * Reports a conflict if the document would resume managing a group that an operator has unwatched. A group's first file has no
+ * conflict, because deleting a CloudFormation resource also unwatches a group, which a file may then take over.
  */
 export const unwatchConflicts = (record: GroupRecord): readonly ConflictLine[] =>
   record.watch === 'free' && (lastAppliedFile(record) !== undefined || record.restored)

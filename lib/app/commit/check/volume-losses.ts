@@ -32,7 +32,7 @@ export const refillFromPeersText = ({ quorum }: Revision): string =>
 interface VolumeLoss extends DataLoss {
   /** The volumes that may have the only copy of the data. */
   readonly onlyCopies: readonly VolumeId[];
-  /** A pet with restored data leaves, and one with older data or none takes its place. */
+  /** The commit removes the logical ID whose data was restored, and adds one with older data or none. */
   readonly undoesRestore?: boolean;
 }
 
@@ -40,7 +40,7 @@ interface PetVolume {
   readonly id: VolumeId;
   readonly slot: string;
   readonly name: string;
-  /** A later restore has a higher rank. Absent for a volume that is only on record. */
+  /** The volume's restore rank, which is higher for a later restore. Absent for a volume that is known only from the group's record. */
   readonly rank?: number;
 }
 
@@ -55,16 +55,17 @@ export const volumeDataLosses = (
   { record, revision: to, records, volumes }: CommitEffects,
   from: Revision,
 ): readonly VolumeLoss[] => {
-  // The pets of an unwatched group keep running, and lose their data when they are next replaced.
+  // Only a destroyed group has nothing to lose. The members of an unwatched group keep running, and would lose their data when they
+  // are next replaced.
   if (record?.watch === 'destroyed') return [];
   const tagged = (volumes?.petVolumes ?? []).map((it) => ({
     ...ownerOfVolume(it),
     id: it.id,
     rank: restoreRankOf(it),
   }));
-  // The read by tags may lag, or omit a volume that has lost a tag.
+  // The volumes in the group's record are added, because EC2's listing by tags may lag, or omit a volume that has lost a tag.
   const edit = { from, to, known: [...tagged, ...(record?.volumes ?? [])] };
-  // These pets lose nothing, because they never got the edit that this commit takes back.
+  // Members that already run the committed config lose nothing, because the edit that this commit reverts never reached them.
   const untouched = records.filter((it) => isLiveMember(it) && it.configHash === to.spec.configHash);
   // If the group changes to cattle, all its former pets are affected.
   const changed = petsOf(to.spec.allocation.kind === 'size' ? from : to).filter(
@@ -79,7 +80,10 @@ export const volumeDataLosses = (
   ];
 };
 
-/** Returns the volumes of adopted pets that the document lacks. Without a stored revision, only attachments show which are in service. */
+/**
+ * Returns a data loss for each volume name that adopted instances use and the document does not declare. There is no stored
+ * revision to compare with, so the volumes in use are found by their attachments.
+ */
 export const dataLossesOfAdoption = ({ revision, adoption, volumes }: CommitEffects): readonly DataLoss[] => {
   const inUse = (volumes?.petVolumes ?? []).filter(({ attachments }) =>
     attachments.some(({ instance }) => adoption.ids.includes(instance)),
@@ -138,8 +142,9 @@ const unmountedVolumeLosses = (
 };
 
 /**
- * Returns the losses when a logical ID with a volume is removed and another is added. That needs no `Abandon` entry if the new pet
- * has a volume of its own, unless the removed one was restored later. A plain shrink leaves no pet without its data.
+ * Returns the data losses of a commit that removes a logical ID with a volume and adds another. The user need not accept them in
+ * `Abandon` if the new logical ID has its own volume, unless the removed one's volume was restored later. A commit that only
+ * removes logical IDs has no such loss.
  */
 const exchangedPetLosses = (old: DeclaredVolume, { from, to, known }: VolumeEdit): readonly VolumeLoss[] => {
   const [were, pets] = [petsOf(from), petsOf(to)];

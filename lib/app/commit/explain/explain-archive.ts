@@ -14,8 +14,8 @@ import {
 } from '../restored-from.js';
 
 /**
- * Says whether a commit's `Restore` founds the cluster, and refuses one that would bring a destroyed group back with other data.
- * `taggedVolumes` has the volumes with the group's tags.
+ * Reports whether the commit's `Restore` setting creates a cluster from a log archive, or has no effect. It refuses the commit if a
+ * destroyed group would instead return with other data on its old volumes. `taggedVolumes` has the volumes with the group's tags.
  */
 export async function explainArchiveRestore(
   runtime: Runtime,
@@ -35,7 +35,8 @@ export async function explainArchiveRestore(
   const recordOf = ({ id }: VolumeDescription) => record?.volumes?.find((it) => it.id === id);
   const data = own.map(recordOf).find((it) => it !== undefined && dataRecencyOf(it) > 0);
   if (data !== undefined && !isLive && !isGroupOrStackRollback(origin)) {
-    // A restore drill has no backups of its own. Without a time, it requests the end of the archive, which has moved since.
+    // A restore drill (a group without `Backup`) that names no time cannot be repeated on its old data: it asks for the end of the
+    // archive, which has moved since.
     const isRepeatable = restore.time !== undefined || revision.spec.backup !== undefined;
     if (
       !isRepeatable ||

@@ -3,7 +3,10 @@ import { userHealthCheckOf } from '../../health/own-check.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 
-/** Returns the plan's line for a commit that changes the `HealthCheck` while members are outdated. The new check is waived for them. */
+/**
+ * Returns the plan's line for a commit that changes the `HealthCheck` while members still run an older config. Failing the new
+ * check does not make those members unhealthy.
+ */
 export const explainWaivedCheck = (
   { before, revision, members }: CommitEffects,
   runtime: Runtime,

@@ -6,8 +6,8 @@ import {
 import type { Revision } from '../../../core/spec/group-spec.js';
 
 /**
- * Says which command runs before a member that keeps its volumes is terminated. It must stay in the member list, so `Leave` does not
- * run, even without a `Stop`.
+ * Returns a note that a rollout does not run the user's `Leave` command for members that keep their volumes, because they must stay
+ * in the cluster's member list. It runs `Stop` instead, if that is set.
  */
 const commandOfRollout = (revision: Revision): string | undefined => {
   const commands = documentValues(revision).map(clusterCommandNameOf);

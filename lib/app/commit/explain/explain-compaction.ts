@@ -5,7 +5,10 @@ import type { CommitEffects } from '../commit-effects.js';
 const NO_COMPACTION_NOTE =
   'Note: etcd keeps every version of its keys until it is full, and then refuses writes. Unless its clients compact, set Compaction in its Flavor.Properties, such as {"KeepFor": "1h"}';
 
-/** A note for a new etcd group without `Compaction`. It is no warning, because some clients compact by themselves. */
+/**
+ * Returns a plan note for a new etcd group without `Compaction`, which would eventually fill up. It is not a warning, because some
+ * etcd clients compact the history themselves.
+ */
 export const explainCompaction = (
   { record, revision }: CommitEffects,
   { flavors }: Pick<Runtime, 'flavors'>,

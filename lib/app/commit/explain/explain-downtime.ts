@@ -5,8 +5,8 @@ export const explainDowntime = (commit: CommitEffects): readonly string[] =>
   commit.beginsRollout ? [drainLine(commit)].filter((line) => line !== undefined) : [];
 
 /**
- * Returns the line about the outage of an only pet behind a load balancer. Its successor is launched after its drain, and a
- * draining target gets no new request (ELB User Guide, "Deregistration delay").
+ * Returns the plan's line about the outage of a group whose single pet is behind a load balancer. The replacement is launched only
+ * after the drain, and a draining target gets no new requests (ELB User Guide, "Deregistration delay").
  */
 const drainLine = ({ before, revision: { spec } }: CommitEffects): string | undefined => {
   const { allocation } = spec;

@@ -19,8 +19,8 @@ import type { CommitEffects } from '../commit-effects.js';
 import { isRollbackOrigin } from '../origin.js';
 
 /**
- * Returns the plan's lines for a commit to a cluster without a quorum. The commit is accepted, and its work begins without a
- * further command.
+ * Returns the plan's lines for a commit to a cluster that has lost its quorum. The commit is accepted, and takes effect without a
+ * further command once the quorum is back.
  */
 export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
   const { record, changed, rollsAnew } = commit;
@@ -44,8 +44,8 @@ export const explainLostQuorum = (commit: CommitEffects): readonly string[] => {
 };
 
 /**
- * Whether the revision starts on all volumes at once, because no member has an instance. No rollout begins without an outdated
- * member, because a canary could not become healthy alone.
+ * Whether the new revision starts on all of a cluster's volumes at once, because no member has an instance. There is no outdated
+ * member to roll, and a single canary could not become healthy without its peers.
  */
 export const commitSkipsCanary = ({ record, revision, records, rollsAnew, origin }: CommitEffects): boolean =>
   record !== undefined &&

@@ -8,7 +8,10 @@ import { plural } from '../../../core/text/plural.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import type { CommitEffects } from '../commit-effects.js';
 
-/** Says what a change of `Tags` or a new target group does, and how a commit that outdates instances could keep them. */
+/**
+ * Returns the plan's lines about changed `Tags` and new target groups, which apply to running instances. If the commit needlessly
+ * replaces instances, it adds a hint on how to keep them.
+ */
 export const explainInPlaceChanges = (commit: CommitEffects): readonly string[] =>
   [explainTags(commit), explainTargetGroups(commit), hintToAvoidRollout(commit)].filter(
     (line) => line !== undefined,
@@ -25,8 +28,8 @@ const explainTags = ({ current, revision, record, records, adoption }: CommitEff
 };
 
 /**
- * Warns that the health check of a new target group can replace members. That does not apply with a leader, where the check passes
- * only on the leader and judges no member.
+ * Warns that members which fail the health check of a newly added target group are replaced. A cluster with a leader gets no
+ * warning: only the leader passes that check, so Holdfast does not use it as member health.
  */
 const explainTargetGroups = ({ before, revision }: CommitEffects): string | undefined => {
   const added = (revision.targetGroups ?? []).filter((arn) => !before?.targetGroups?.includes(arn));
@@ -63,7 +66,10 @@ const hintToAvoidRollout = ({
 const hashWithout = (keys: readonly string[], { properties }: Revision): string =>
   configHashOf(keys.reduce((rest, key) => withoutJsonPath(rest, key.split('.')), properties));
 
-/** Returns the value without the key at this path. Objects on the path are created, so that an absent one equals an emptied one. */
+/**
+ * Returns the JSON value without the key at this path. Missing parent objects are created, so that a value without the parent
+ * equals one whose parent has just been emptied.
+ */
 const withoutJsonPath = (value: Json | undefined, [key = '', ...path]: readonly string[]): Json => {
   if (Array.isArray(value)) return value;
   const { [key]: inner, ...rest } = isJsonObject(value) ? value : {};

@@ -15,8 +15,8 @@ export const isOfAnotherControlPlane = ({ tags }: TaggedAwsResource, stack: stri
   (tags[STACK_TAG] ?? stack) !== stack;
 
 /**
- * Names the instances or volumes that other control planes have under a new group's ID. After the rename of a stack, they are the
- * user's running group.
+ * Returns plan lines that list the instances or volumes which other control planes have under a new group's ID. If the user has
+ * renamed the control plane's stack, these belong to their running group.
  */
 export const explainSameIdElsewhere = (
   record: GroupRecord | undefined,

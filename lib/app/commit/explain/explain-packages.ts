@@ -1,7 +1,10 @@
 import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
-/** Warns of packages that new members of `postgres` will lack. No health check runs a query that needs them. */
+/**
+ * Warns when a commit removes items from the `Packages` of a `postgres` group. The rollout would not notice the damage, because no
+ * health check runs a query that needs them.
+ */
 export const removedPackageWarnings = (
   before: Revision | undefined,
   revision: Revision,

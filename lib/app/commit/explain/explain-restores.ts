@@ -3,7 +3,10 @@ import { MAX_LISTED_PER_LINE } from '../check/volume-losses.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 
-/** Names the open restores, those that the commit ends, and the pets that the remains of a restore keep from launching. */
+/**
+ * Lists the volume restores that are in progress, and warns of those that the commit cancels. It also warns of members that cannot
+ * launch because of volumes left by an unfinished restore.
+ */
 export const explainVolumeRestores = ({ record, revision, volumes }: CommitEffects): CommitFindings => {
   const { allocation } = revision.spec;
   const pets = allocation.kind === 'size' ? [] : allocation.logicalIds;

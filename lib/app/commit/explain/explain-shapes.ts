@@ -16,8 +16,8 @@ interface VolumeShapeChange {
 }
 
 /**
- * Returns the plan's lines for in-place changes of volumes that raise the cost for good or lower the performance. `own` has no
- * tagged copies, which never change.
+ * Returns the plan's lines for in-place volume modifications that permanently raise the cost, or lower the throughput. `own` has
+ * the group's volumes, without copies that merely carry the same tags, which are never modified.
  */
 export const explainVolumeModifications = (
   { record, before, revision }: CommitEffects,
@@ -33,7 +33,8 @@ export const explainVolumeModifications = (
     );
     const changes = own.flatMap((from): readonly VolumeShapeChange[] => {
       const place = ownerOfVolume(from);
-      // An earlier commit has explained a change that EC2 has yet to make.
+      // A volume whose declaration is unchanged is skipped even if EC2 has not modified it yet, because an earlier commit's plan
+      // has reported that change.
       if (
         place.name !== name ||
         !declaresVolume(revision, place) ||

@@ -14,7 +14,10 @@ const intervalText = (seconds: number): string => {
   return `${seconds / size}${letter}`;
 };
 
-/** States the schedule of snapshots and its price when it begins or changes, because its default is in no document. */
+/**
+ * Returns a plan line with the snapshot schedule and its price when the schedule begins or changes, because a default schedule
+ * appears nowhere in the user's document.
+ */
 export const explainSnapshots = ({ before, revision }: CommitEffects): readonly string[] => {
   const [was, policy] = [before?.spec.snapshots, revision.spec.snapshots];
   if (policy === undefined)

@@ -2,8 +2,8 @@ import { isJsonObject } from '../../../core/base/json.js';
 import type { Revision, ValuesResolvedAtCommit } from '../../../core/spec/group-spec.js';
 
 /**
- * Lists the types that `InstanceRequirements` resolve to, when they are pinned anew. Otherwise it names the types that the latest
- * lookup, `resolved`, has beyond the pinned ones. For `InstanceTypes`, it names those that are not used.
+ * Returns the plan's line about instance types. For `InstanceRequirements`, it lists the selected types if they are new, or else
+ * the further types that the latest lookup (`resolved`) has found. For `InstanceTypes`, it lists those that cannot boot the image.
  */
 export const explainInstanceTypes = (
   before: Revision | undefined,

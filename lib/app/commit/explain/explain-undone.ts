@@ -17,7 +17,7 @@ import { readChangesSinceRevision } from '../read-steps.js';
 
 type CommitOfKnownGroup = CommitEffects & { readonly record: GroupRecord };
 
-/** Names the work of others that a document or a rollback undoes, and another file that declared the group. */
+/** Warns of other people's changes that this document or rollback undoes, and of a different file that declared the group before. */
 export const explainUndoneChanges = async (
   effects: CommitEffects,
   runtime: Runtime,
@@ -28,7 +28,7 @@ export const explainUndoneChanges = async (
   if (origin.restores !== undefined && origin.reverts === undefined)
     return { warnings: await undoneByRollback(runtime, commit, origin.restores) };
   if (origin.again) return {};
-  // The author of an edit has seen the current spec.
+  // An edit of the stored spec gets no such warnings, because its author has seen the current spec.
   const undone = changed && !origin.edited ? await undoneByDocument(runtime, commit) : [];
   return { warnings: [...otherFile(commit), ...undone] };
 };
@@ -48,8 +48,8 @@ const undoneByRollback = async (
 };
 
 /**
- * Whether the new list of target groups still has everything that the step added, and nothing that it removed. A merged list can
- * differ from the current one and still do so.
+ * Whether the new `TargetGroupARNs` still has every ARN that an earlier revision (the step) added, and none that it removed. That
+ * revision is then not undone, even if the list differs from the current one.
  */
 const keepsItems = (
   { parsed }: CommitOfKnownGroup,
@@ -65,8 +65,8 @@ const itemsAt = (properties: Json, path: KeyPath): readonly Json[] =>
   [getAtPath(properties, path) ?? []].flat();
 
 /**
- * Names the changes that a document undoes. Its author knows the group as of the last document from the same source; a preserved
- * size can be older than that.
+ * Returns a warning for each change that a document undoes. It considers the changes since the last document from the same source,
+ * which the author may not know, and older manual resizes whose size the group has kept.
  */
 const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): Promise<readonly string[]> => {
   const { record, origin, applied, parsed, current } = commit;
@@ -83,12 +83,13 @@ const undoneByDocument = async (runtime: Runtime, commit: CommitOfKnownGroup): P
   const steps = await readChangesSinceRevision(runtime, record, since);
   return undoneLines(commit, steps, (step, path) => {
     const { entry, before } = step;
-    // An editor starts from the stored spec, so only the return of an earlier value undoes something.
+    // A spec from an editor is based on the stored spec, so it undoes a change only if it sets a key back to an earlier value.
     if (origin.fromEditor && !steps.some((it) => areEqualAtPath(it.before, parsed.properties, path)))
       return false;
-    // With `--changed`, `checkOperatorConflicts` reports everything but a new size.
+    // In a commit with `--changed`, only size changes are reported here, because `checkOperatorConflicts` reports all others.
     if (origin.mark !== undefined && !isSizePath(path)) return false;
-    // A fix after a rollback undoes nothing, and `checkOperatorConflicts` reports a return to the same config.
+    // A document that fixes a release after its rollback does not undo that rollback. A return to the same config does, but
+    // `checkOperatorConflicts` reports it.
     if (revisionOriginOf(entry) === 'rollback')
       return entry.number > known && !step.isRelease && areEqualAtPath(before, parsed.properties, path);
     if (path[0] !== 'Allocation') return entry.number > known;
@@ -111,7 +112,10 @@ const reversesResize = ({ before, after }: RevisionStep, next: Json, path: KeyPa
   );
 };
 
-/** Attributes each changed key to the newest step that set it. */
+/**
+ * Returns one warning for each earlier revision that the commit undoes, with the affected keys. Each key is attributed to the
+ * newest revision that changed it.
+ */
 const undoneLines = (
   { current, parsed }: CommitOfKnownGroup,
   steps: readonly RevisionStep[],
@@ -140,7 +144,8 @@ const otherFile = ({
   const isUploaded = revisionOriginOf(last) === 'upload' && (last?.number ?? 0) > (applied?.revision ?? 0);
   const theirs = isUploaded ? upload?.key : (applied?.file?.replace(/^s3:/, '') ?? upload?.key);
   if (theirs === undefined || origin.edited) return [];
-  // A commit without `--changed` does not name its file. The same file has a longer name from another working directory.
+  // A commit without `--changed` has no file name, so it counts as another file only if it changes an uploaded group. Names are
+  // compared by suffix, because the same file has a longer path from another working directory.
   const isOther =
     ours === undefined
       ? isUploaded && changed

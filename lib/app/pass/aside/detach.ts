@@ -14,8 +14,8 @@ import {
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
- * Releases the members to be detached, once their connections have drained: removes our tag, publishes the event, then drops the
- * record. A crash in between leaves a member, and the next pass continues.
+ * Detaches the members that a user asked to detach, once their connections have drained: removes Holdfast's tag, publishes the
+ * event, then deletes the record. After a crash in between, the instance is still a member, and the next reconcile pass continues.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const detachMembers = async (state: PassState): Promise<void> => {
@@ -50,7 +50,10 @@ export const detachMembers = async (state: PassState): Promise<void> => {
   await reportOverdueDetached(state, now);
 };
 
-/** Returns the members that were released. If EC2 refuses, they stay in standby and the refusal is published once. */
+/**
+ * Removes this control plane's tag from the members to detach, and returns those for which that worked. If EC2 refuses, they stay
+ * in standby, and the refusal is published once.
+ */
 const releaseDetachedInstances = async (
   { runtime, group }: PassState,
   leaving: readonly SetAsideEntry[],
@@ -133,8 +136,8 @@ const reportOverdueDetached = async (state: PassState, now: number): Promise<voi
 };
 
 /**
- * Returns a detached instance's entry after an observation, or none once it is terminated. A forgotten instance can be adopted
- * again, so its termination needs the same proof as a member's: one missed read is not enough.
+ * Returns the updated tracking entry of a detached instance after EC2 was asked for it, or none once it is terminated. One lookup
+ * that misses the instance is not enough to drop the entry, because an untracked instance could be adopted again.
  */
 const detachedAfterObservation = (
   { unseen, ...entry }: SetAsideEntry,

@@ -5,12 +5,14 @@ import { publishEvents } from '../../publish-events.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
- * Removes expired set-aside entries, after publishing an event for each, and the entries of members that are gone.
+ * Ends the protections and standbys that have expired, and publishes an event for each. It also drops those of members that are
+ * gone.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const endExpiredProtectionAndStandby = async (state: PassState): Promise<void> => {
   const { id, aside = [], watch, adopting } = state.group;
-  // An unwatched group has no records, and keeps only the entries of its retained instances.
+  // An unmanaged (unwatched) group is skipped: it has no member records, and its list has only retained instances, which must stay
+  // listed.
   if (aside.length === 0 || watch === 'free') return;
   const now = state.runtime.clock.now();
   const present = new Set([...state.records.filter(isLiveMember).map((record) => record.id), ...adopting]);

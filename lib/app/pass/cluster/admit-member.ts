@@ -13,8 +13,9 @@ import { applyMemberEvents, hasTimeBeforeDeadline, type PassState, publishPassEv
 const MAX_ADMISSION_WAIT_MS = 10_000;
 
 /**
- * Lets the waiting member start that the health check of this pass has named. Nothing is stored: a member that did not get the command
- * still waits at the next check. No member joins while a dead one is listed or another is leaving.
+ * Tells the new member that this pass's health check has selected to start and join the cluster. Nothing is stored, because a
+ * member that missed the command is still waiting at the next check. No member joins while a terminated one is in the member list,
+ * or another is leaving.
  */
 export const admitWaitingMember = async (state: PassState): Promise<void> => {
   const { runtime, group } = state;
@@ -29,7 +30,10 @@ export const admitWaitingMember = async (state: PassState): Promise<void> => {
   });
 };
 
-/** Lets the members that wait with stale data start, if they may. That changes no member list, so a freeze does not delay it. */
+/**
+ * Tells the members that wait with stale data to start, if the cluster's state allows it. A freeze does not delay this, because it
+ * changes no member list.
+ */
 export const startMembersWithStaleData = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster, quorum } = state;
   const waiting = membersHeldForStaleData(state.probed?.notes);
@@ -44,7 +48,8 @@ export const startMembersWithStaleData = async (state: PassState): Promise<void>
   const ending = terminatingInstances(group.orders);
   for (const instance of waiting) {
     if (ending.has(instance) || !(await sendAdmitCommand(state, instance, release.as))) continue;
-    // No event is published while the member list is readable: with a leader, this is a part of every replacement.
+    // No event is published while the member list is readable, because in a cluster with a leader this step is a normal part of
+    // every replacement.
     if (cluster?.kind === 'read') continue;
     await publishPassEvent(state, 'cluster.admitted', `it starts with stale data: ${release.why}`, {
       instance,

@@ -3,7 +3,10 @@ import { buildFlavorContext } from '../../health/ask-flavor.js';
 import { hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
 import { MAX_CLUSTER_TASK_WAIT_MS, runClusterTaskReturningError } from './tidy-cluster.js';
 
-/** Has the cluster record the instances of its new members. After a failure, the next sweep wakes the group for another attempt. */
+/**
+ * Runs the flavor's task that records each new member's instance ID in the cluster. After a failure, the next periodic sweep
+ * triggers another attempt.
+ */
 export const recordInstanceIdsInCluster = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster } = state;
   if (cluster?.kind !== 'read' || !cluster.hasUnbound || group.watch !== 'watched') return;

@@ -10,8 +10,8 @@ import type { PassState } from '../pass-state.js';
 import { retryLaterIfCallFails } from '../unless-call-fails.js';
 
 /**
- * Compares the parameter `cluster` with the ID on record. Unless they agree, the member list may be that of a second, empty cluster,
- * and counts as unreadable.
+ * Compares the cluster ID in Parameter Store with the one in the group's status. If they differ, the member list may belong to a
+ * second, empty cluster, so it is treated as unreadable.
  */
 export const checkClusterIdentity = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, records, cluster: view } = state;
@@ -23,7 +23,8 @@ export const checkClusterIdentity = async (state: PassState): Promise<void> => {
   if (path === undefined || (known === undefined && membersWithData(records).length === 0)) return;
   const compare = async () => {
     const { id: named } = await runtime.clusters.claim(path);
-    // A recovery takes no lease, and may have begun during this pass.
+    // If the ID has changed, the group's record is read again, because a recovery takes no lease, and may have begun during this
+    // pass.
     const { refounding } = (known && named !== known.id && (await runtime.store.read(group.id))) || group;
     const { configHash } = revision.spec;
     const now = runtime.clock.now();
@@ -44,7 +45,8 @@ export const checkClusterIdentity = async (state: PassState): Promise<void> => {
     ? identityConflictText(identity)
     : `the parameter ${path}/cluster cannot be read`;
   state.identityDoubt = reason;
-  // A node that finds another ID in the parameter answers as if its server were down.
+  // With conflicting IDs, the servers may still be serving clients: a node that finds another ID in Parameter Store answers as if
+  // its server were down.
   const mayServe = view?.kind !== 'unreadable' || view.mayServe || identity?.conflict !== undefined;
   if (view?.kind !== 'lost')
     state.cluster = { kind: 'unreadable', reason, hasMembers: true, ...(mayServe && { mayServe }) };

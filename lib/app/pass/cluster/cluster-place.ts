@@ -13,9 +13,9 @@ const isTerminated = ({ goneAt, state }: InstanceRecord): boolean =>
   goneAt !== undefined || state === 'terminated';
 
 /**
- * Handles a cluster that is not founded yet. An unreadable member list then counts as no list: there is no data to lose, so
- * members that never came up may be replaced. The claim of a founder that was terminated is released to another member. Nodes
- * found a cluster only by writing its id first, so even a claim released twice cannot create a second cluster.
+ * Handles a cluster that has not been created yet. An unreadable member list is then ignored, because there is no data to lose, so
+ * members that never came up may be replaced. If the instance that claimed the cluster's creation is terminated, its claim is
+ * released; that cannot create a second cluster, because a node must first write the cluster's ID.
  */
 export const handleNotYetCreatedCluster = async (state: PassState): Promise<void> => {
   if (state.group.watch !== 'watched' || state.cluster?.kind === 'read') return;

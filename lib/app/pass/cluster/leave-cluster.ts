@@ -12,8 +12,9 @@ import { isVoterGroupAbandoned, otherVoterGroups } from '../../other-groups.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * Removes a destroyed group from its cluster's parameters, and deletes them unless another group needs them. The destroy may repeat
- * this while it waits, so parameters written after `endedAt` stay: they belong to the next cluster of that name.
+ * Removes a destroyed group's nodes from its cluster's Parameter Store path, and deletes the parameters unless another group needs
+ * them. The destroy may call this repeatedly, so parameters written after `endedAt` are kept: they belong to a new cluster with the
+ * same name.
  */
 export const cleanUpClusterParameters = async (state: PassState, endedAt: Instant): Promise<void> => {
   const { runtime, group, revision, records } = state;
@@ -28,8 +29,8 @@ export const cleanUpClusterParameters = async (state: PassState, endedAt: Instan
   if (await isAnyInstanceAlive(runtime, speakers)) return;
   const waiting = others.flatMap((it) => it.records);
   if (!waiting.some(isLiveMember)) return clusters.remove(path, endedAt);
-  // The waiting members have certificates of this cluster's CA, so the parameters stay. They found a new cluster if the old one has
-  // ended with this group.
+  // The parameters are kept, because another group's waiting members have certificates from this cluster's CA. If the cluster has
+  // ended with this group, those members are allowed to create a new one.
   const { id, founder } = await clusters.claim(path);
   const wasOurs =
     hasGroupJoinedCluster({ group, revision, records }) || records.some((it) => it.id === founder);
@@ -43,7 +44,7 @@ export const cleanUpClusterParameters = async (state: PassState, endedAt: Instan
 const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<boolean> => {
   const { group, revision, records } = other;
   if (group.watch === 'destroying') return records.some(isLiveMember);
-  // If EC2 does not answer, this throws and the destroy tries again.
+  // An unmanaged group is looked up in EC2. If EC2 does not answer, the error propagates, and the destroy tries again later.
   if (group.watch !== 'watched') return !(await isVoterGroupAbandoned(runtime, other));
   return (
     hasGroupJoinedCluster(other) ||
@@ -52,8 +53,8 @@ const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<b
 };
 
 /**
- * Whether a destroy may update its cluster's parameters. A control plane that only observes deletes none, so the destroy of a
- * cluster waits until it may act.
+ * Whether a destroy may update its cluster's Parameter Store path now. In observe-only mode it may not, so the destroy of a cluster
+ * waits until that mode ends.
  */
 export const mayCleanUpClusterParameters = ({ runtime, revision }: PassState): boolean =>
   !runtime.observes || clusterPathIfGroupCanFound(runtime, revision) === undefined;

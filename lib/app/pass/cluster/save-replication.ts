@@ -13,13 +13,14 @@ import {
 import { applyMemberEvents, type PassState, publishPassEvent, saveGroupRecord } from '../pass-state.js';
 
 /**
- * Stores which members and volumes are current and which members are copying, by the member list that this pass has just read. The set is written before
- * the pass admits or terminates a member, so that a crash cannot leave a lost copy on record as current.
+ * Stores which members and volumes have the current data, and which members are still copying it, according to the member list just
+ * read. This is written before any member is admitted or terminated, so that a crash cannot leave a lost copy recorded as current.
  */
 export const saveReplicationState = async (state: PassState): Promise<void> => {
   const { cluster, group } = state;
   if (cluster?.kind === 'lost' && cluster.allEnded && group.status.current !== undefined) {
-    // A recovery founds a new cluster, to which the set does not apply.
+    // With all original members gone, the stored set of members with current data is cleared, because a recovery will create a new
+    // cluster.
     const { current: _, ...status } = group.status;
     await saveGroupRecord(state, { status }, false);
   }

@@ -5,9 +5,9 @@ import type { Allocation } from '../../../core/spec/group-spec.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
 /**
- * Finds cluster members that were terminated while the group was unwatched, and so have no record. EC2 shows a terminated instance
- * for about an hour. One that EC2 does not show counts as terminated after it has been unreachable and absent for longer than a
- * read can lag. Where a cluster lists no instance ID, the address is looked up.
+ * Finds the cluster's listed members that were terminated while Holdfast did not manage the group, and so have no record. EC2 shows
+ * a terminated instance for about an hour; an unreachable one that EC2 omits for longer than a read can lag also counts as
+ * terminated. A member listed without an instance ID is looked up by its address.
  * @returns instance IDs and addresses.
  */
 export const findUnrecordedTerminatedMembers = async (state: PassState): Promise<ReadonlySet<string>> => {
@@ -15,7 +15,7 @@ export const findUnrecordedTerminatedMembers = async (state: PassState): Promise
   const before = group.strangers ?? [];
   const hasMemberList =
     revision.quorum !== undefined && group.watch === 'watched' && state.cluster?.kind === 'read';
-  // A plugin that omits a member may omit any instance.
+  // While an instance plugin omits a known member, its listing is not trusted to show that any other instance is gone.
   const isBlind = state.records.some((it) => it.provider && isLiveMember(it) && it.absentSince !== undefined);
   if (!hasMemberList || isBlind) return new Set();
   const silent = unreachableUnmanagedVoters(state.cluster, state.records);

@@ -23,19 +23,23 @@ import { findUnrecordedTerminatedMembers } from './terminated-unmanaged.js';
 
 /** The longest wait for a command that changes the member list. Removing a dead member takes a cluster a second or two. */
 export const MAX_CLUSTER_TASK_WAIT_MS = 15_000;
-/** The delay before the member list is read again after the first successful removal. A reported problem ends with that list. */
+/**
+ * The delay before the member list is read again after a successful removal. Only that new list clears the reported problem about a
+ * dead member.
+ */
 const CONFIRM_MS = 10_000;
 
 /**
- * Removes members whose instance is terminated from the cluster's member list, before planning, so that replacements join a clean
- * list. It spares a member that returns with its data or still answers, and does nothing in doubt or under a freeze. Members that
- * were not removed stay in `terminatedMembers`.
+ * Removes members whose instance is terminated from the cluster's member list, so that their replacements join a clean list. It
+ * skips a member that still answers or whose replacement inherits its data, and does nothing under a freeze or without a readable
+ * list. The members that were not removed stay in `state.terminatedMembers`.
  */
 export const removeTerminatedFromMemberList = async (state: PassState): Promise<void> => {
   const { runtime, revision, group } = state;
   const { plugin, properties } = revision.spec.flavor;
   const places = petsReturningWithData(group, revision, state.volumes);
-  // A successor that waits has not found the member's data on its volumes.
+  // A replacement that waits to join has not found its predecessor's data on its volumes, so that predecessor must be removed from
+  // the list after all.
   const waiting = state.records.filter((record) => isWaitingToJoin(state.cluster, record));
   state.terminatedMembers = terminatedListedMembers(
     state.cluster,
@@ -64,7 +68,7 @@ export const removeTerminatedFromMemberList = async (state: PassState): Promise<
     return;
   const context = buildFlavorContext(runtime, revision);
   const task = runtime.flavors.find(plugin)?.tidy?.(properties, context, silent);
-  // Some software drops dead members by itself.
+  // A flavor without a removal task runs software that drops dead members by itself.
   if (task === undefined) return dropFromView(state, silent);
   const names = silent.map(({ name, instance, address }) => `${name} (${instance ?? address})`).join(', ');
   const publish = async (event: EventName, reason: string): Promise<void> => {
@@ -76,7 +80,7 @@ export const removeTerminatedFromMemberList = async (state: PassState): Promise<
     state.beforeTidy = list && { ...list, isTidied: true };
     dropFromView(state, silent);
     const known = formerMemberListedProblem(group.status);
-    // A removal without effect is repeated, and is not published again.
+    // If an earlier removal of the same members had no effect, this repetition publishes no second event.
     if (formerMemberCause(known)?.wasRemoved && silent.every((member) => problemNamesMember(known, member)))
       return;
     if (known && !group.status.pending?.includes(known)) state.retryAt ??= runtime.clock.now() + CONFIRM_MS;

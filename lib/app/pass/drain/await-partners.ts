@@ -1,6 +1,6 @@
 /**
- * Keeps the drain order of a group's only voter open until the cluster's other groups are healthy. That voter gives no member list
- * once its hook has stopped the software, and without a list the planner orders no new drain
+ * Keeps the drain of a group's only voter pending until the cluster's other groups are healthy. The drain could not be started
+ * again later: once its hook has stopped the software, that voter returns no member list, which the planner needs
  * (docs/internals/protocol/clusters.md#clusters-of-one).
  */
 
@@ -12,13 +12,17 @@ import { areOtherClusterGroupsHealthy } from '../cluster/partner-voters.js';
 import type { PassState } from '../pass-state.js';
 import { wasPeerLostSinceDrainBegan } from './last-copy.js';
 
-/** Whether the order of a member that may be the last copy waits instead of being withdrawn. */
+/**
+ * Whether the drain of a member that may have the last copy of the data waits for the cluster's other groups, instead of being
+ * cancelled.
+ */
 export const mayDrainWaitForOtherGroups = (state: PassState, order: DrainOrder): boolean => {
   const [only, ...more] = membersWithData(state.records);
   return (
     order.hook !== undefined &&
     state.group.watch === 'watched' &&
-    // A lost cluster ID is a problem of its own: it neither begins nor ends this wait.
+    // A conflict over the cluster's ID keeps this wait from beginning, but does not end one that has begun. It is reported as a
+    // separate problem.
     (state.identity?.conflict === undefined || order.awaitsPartnersSince !== undefined) &&
     only?.state === 'running' &&
     more.length === 0 &&
@@ -27,7 +31,10 @@ export const mayDrainWaitForOtherGroups = (state: PassState, order: DrainOrder):
   );
 };
 
-/** The next step of a waiting order. If the member answers again or is stopped, the planner decides anew. */
+/**
+ * Decides the next step of a drain that waits for the cluster's other groups to be healthy. The drain is cancelled if the member
+ * answers again or is stopped, so that the planner decides anew.
+ */
 export const nextStepOfWaitForOtherGroups = async (
   state: PassState,
   order: DrainOrder,
@@ -42,7 +49,7 @@ export const nextStepOfWaitForOtherGroups = async (
   return needsNoCopy || (await areOtherClusterGroupsHealthy(state)) ? 'proceed' : 'wait';
 };
 
-/** The event for an order that begins to wait. */
+/** Returns the event to publish when a drain begins to wait for the cluster's other groups. */
 export const eventsOnWaitForOtherGroups = (
   { runtime, group }: PassState,
   before: DrainOrder,

@@ -7,10 +7,13 @@ import { failedDrainCallOf } from './refused-drain.js';
 
 /** The time after which a plugin that does not answer has failed its drain, so that its outage blocks no termination. */
 const MAX_PLUGIN_SILENCE_MS = 60_000;
-/** The time for one call, plus what the pass needs after it. */
+/** The time that a reconcile pass must have left to call the plugin's drain: the call itself, and the work that follows it. */
 const CALL_MS = 20_000;
 
-/** Calls a flavor plugin's drain once. @returns the order while the drain continues, else how it ended. */
+/**
+ * Calls a flavor plugin's drain once.
+ * @returns the updated drain request while the drain continues, or else how it ended.
+ */
 export const drainByPlugin = async (
   state: PassState,
   order: DrainOrder,

@@ -3,7 +3,10 @@ import { interruptionAt } from '../../../core/member/hooks.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** The longest normal gap between two parts of a drain. A longer gap was a freeze or an outage. */
+/**
+ * The longest normal delay between two phases of a drain. A longer one is taken as a freeze or an outage, and extends the drain's
+ * deadline.
+ */
 const MAX_DRAIN_GAP_MS = 10_000;
 
 /** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol/rollouts.md#deadlines). */
@@ -16,7 +19,7 @@ export const extendDeadlineIfDrainIsLate = (state: PassState, order: DrainOrder)
   return hasBegun || now - order.at <= MAX_DRAIN_GAP_MS ? order : restartDrainTimer(state, order);
 };
 
-/** Gives the drain its full time from now on. */
+/** Restarts a drain's clock, so that it has its full time from now on. */
 export const restartDrainTimer = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   return {
@@ -25,7 +28,10 @@ export const restartDrainTimer = (state: PassState, order: DrainOrder): DrainOrd
   };
 };
 
-/** Gives the flavor's drain `DrainTimeout` from its first attempt. A later step gets that only if no time is left for it. */
+/**
+ * Marks a drain step as attempted, and extends the deadline so that the first step has the full `DrainTimeout` from now. A later
+ * step gets the extension only if the deadline has already passed.
+ */
 export const markDrainStepAttempted = (state: PassState, order: DrainOrder): DrainOrder => {
   if (order.attempted) return order;
   const now = state.runtime.clock.now();
@@ -34,7 +40,10 @@ export const markDrainStepAttempted = (state: PassState, order: DrainOrder): Dra
   return { ...(isShort ? withExtendedDeadline(state, order, full) : order), attempted: true };
 };
 
-/** Gives a step `DrainTimeout` again, for the command that replaces a late one. */
+/**
+ * Extends a drain's deadline to a full `DrainTimeout` from now, for a command that is sent again because the first arrived too
+ * late.
+ */
 export const renewDrainTimeout = (state: PassState, order: DrainOrder): DrainOrder =>
   withExtendedDeadline(
     state,
@@ -42,7 +51,7 @@ export const renewDrainTimeout = (state: PassState, order: DrainOrder): DrainOrd
     state.runtime.clock.now() + state.revision.spec.updating.drainTimeoutSeconds * 1000,
   );
 
-/** Extends the order's deadline, but not beyond a Spot interruption, which waits for no drain. */
+/** Extends a drain's deadline, but not beyond the time at which EC2 interrupts a Spot instance. */
 const withExtendedDeadline = ({ records }: PassState, order: DrainOrder, deadline: Instant): DrainOrder => {
   const taken = interruptionAt(records.find(({ id }) => id === order.instance)) ?? deadline;
   return { ...order, deadline: Math.max(order.deadline, Math.min(deadline, taken)) };

@@ -2,7 +2,10 @@ import { memberRunsOnInstance } from '../../../core/cluster/cluster.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** Whether the order drains the leader of a cluster with `Quorum: leader`. Without a member list, the last health check decides. */
+/**
+ * Whether the member being drained is the leader of a cluster with `Quorum: leader`. Without a member list, the member's last
+ * health check decides.
+ */
 export const isDrainOfLeader = (
   { revision, cluster, records }: PassState,
   { instance }: DrainOrder,

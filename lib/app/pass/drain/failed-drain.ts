@@ -16,16 +16,16 @@ interface FailedDrain {
 }
 
 interface FailedDrainVerdict {
-  /** The changed rollout. */
+  /** The rollout with these failed drains recorded; absent if they do not affect it. */
   readonly rollout?: Rollout;
   /** The members that are not terminated. */
   readonly staying: readonly InstanceId[];
 }
 
 /**
- * Counts failed drains against the rollout, and decides which members stay. As in InfraKit, a member stays when its failed drain
- * ends the rolling update. It also stays if the rollout has spared it before, is no longer running, or did not order this drain and
- * has yet to make its own attempt.
+ * Counts failed drains against the rollout, and decides which members are not terminated. As in InfraKit, a member is kept if its
+ * failed drain ends the rolling update. It is also kept if the rollout has kept it before, is no longer running, or began after
+ * this drain and has yet to try its own.
  */
 export const applyFailedDrainsToRollout = (
   state: PassState,

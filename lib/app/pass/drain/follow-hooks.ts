@@ -19,8 +19,9 @@ import { currentDrainStep } from './drain-task.js';
 import { markForRetentionAfterFailedHook } from './retain.js';
 
 /**
- * Returns the order with its hook begun, finished or unchanged. The start is stored before the hook is invoked, so a pass that
- * takes over does not restart the timeout. A failed or unanswered hook is recorded, and the drain continues.
+ * Starts or finishes the `BeforeEnd` hook of a drain, and returns the updated drain request. The start time is stored before the
+ * hook is invoked, so a later reconcile pass does not restart the timeout. A failed or unanswered hook is recorded, and the drain
+ * continues.
  */
 export const advanceBeforeEndHook = (state: PassState, order: DrainOrder): DrainOrder => {
   const { hook } = order;
@@ -69,7 +70,10 @@ const outcomeOf = (
     : undefined;
 };
 
-/** The event for a finished wait, which tells a handler that is still working that its answer is no longer awaited. */
+/**
+ * Returns the event for a `BeforeEnd` wait that has just ended. It tells a hook handler that is still working that its answer is no
+ * longer needed.
+ */
 export const beforeEndHookEndedEvents = (
   state: PassState,
   before: DrainOrder,

@@ -28,7 +28,8 @@ export const mayHoldLastDataCopy = async (state: PassState, order: DrainOrder): 
   )
     return false;
   const needsCopy = !(named && revision.spec.updating.allowQuorumLoss);
-  // After a drain command, the member may have left its cluster, and then gives no list.
+  // The member list is consulted only before any drain command, because afterwards the member may have left its cluster, and
+  // returns no list.
   const isAlone =
     wasPeerLostSinceDrainBegan(state, order) ||
     (needsCopy && commandId === undefined && !step && (await lacksListedPeer(state, member)));
@@ -36,21 +37,22 @@ export const mayHoldLastDataCopy = async (state: PassState, order: DrainOrder): 
   return identity?.conflict !== undefined || !members.some((it) => it.state === 'running');
 };
 
-/** Whether a member of this group was terminated without a drain since the order was given. */
+/** Whether a once healthy member of this group was lost, without Holdfast terminating it, since this drain was requested. */
 export const wasPeerLostSinceDrainBegan = ({ records }: PassState, { at }: DrainOrder): boolean =>
   records.some(
     (it) => wasEverHealthy(it) && !isLiveMember(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at,
   );
 
 /**
- * Whether the member list shows no other reachable voter. The copies of other groups have no record in this one, so only the list
- * shows their loss. A member that a user has named needs no copy.
+ * Whether the member list shows no reachable voter besides this member. Only the list shows the loss of a voter in another group,
+ * which has no record in this one. Returns false for a member that a user has asked to terminate.
  */
 const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promise<boolean> => {
   const { group, cluster, identity } = state;
   if (cluster === undefined || !identity?.members.includes(member.id)) return false;
   if (group.destroying.some(({ instance }) => instance === member.id)) return false;
-  // The member's hook may have stopped its software, and the group has no other member to give a list.
+  // Without a readable list, the cluster's other groups are checked instead. The member's hook may have stopped its software, and
+  // its group has no other member to ask.
   if (cluster.kind === 'unreadable') return !(await areOtherClusterGroupsHealthy(state));
   return (
     cluster.kind !== 'read' ||

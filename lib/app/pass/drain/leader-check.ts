@@ -13,13 +13,19 @@ import type { PassState } from '../pass-state.js';
 import { replacementInheritsData } from './drain-task.js';
 import { isDrainOfLeader } from './drained-leader.js';
 
-/** Why a member of a cluster with a leader is not terminated. `mayPass`: a handover may still be under way. */
+/**
+ * The reason why a member of a cluster with a leader is not terminated. `mayPass` means that it may be temporary, because a leader
+ * handover may still be under way.
+ */
 export interface TerminationRefusal {
   readonly why: string;
   readonly mayPass?: true;
 }
 
-/** The drained member, unless its termination needs no leader (docs/internals/protocol/clusters.md#clusters-with-a-leader). */
+/**
+ * Returns the member being drained, or `undefined` if it may be terminated without a confirmed leader
+ * (docs/internals/protocol/clusters.md#clusters-with-a-leader).
+ */
 const guardedMember = (state: PassState, order: DrainOrder): InstanceRecord | undefined => {
   const { group, revision, records } = state;
   const member = records.find(({ id }) => id === order.instance);
@@ -42,14 +48,15 @@ const withoutLeader = (state: PassState, member: InstanceRecord): TerminationRef
     return undefined;
   if (cluster?.failedAlone === member.id) return undefined;
   if (cluster?.withdrawn === member.id && replacementInheritsData(state, member)) return undefined;
-  // There is no view before the founding, when no member has data.
+  // A cluster that has not been created yet has no member list and no data, so a member that was never healthy may be terminated.
   if (cluster === undefined && !member.everHealthy) return undefined;
   return { why: `no leader is confirmed: ${cluster?.reason ?? 'no member answered'}`, mayPass: true };
 };
 
 /**
- * Returns why a member of a cluster with a leader must not be stopped now: the leader was lost, or the member is the only one and
- * has become the leader. Connection draining and hooks can take minutes, so either may have happened since the order.
+ * Returns why a member of a cluster with a leader must not be stopped now: no leader is confirmed, or the member is the only one
+ * and has become the leader. Either may have happened since the drain was planned, because connection draining and hooks can take
+ * minutes.
  */
 export const whyLeaderStateBlocksStop = (state: PassState, order: DrainOrder): string | undefined => {
   const member = order.step === undefined ? guardedMember(state, order) : undefined;

@@ -18,7 +18,10 @@ import { publishEvents } from '../../publish-events.js';
 import { applyMemberEvents, type PassState, saveGroupRecord } from '../pass-state.js';
 
 const DEREGISTRATION_PROBLEM = 'deregistration refused';
-/** The pause before the next attempt. A member that was registered again passes its target groups' checks meanwhile. */
+/**
+ * The pause before a refused deregistration or drain is tried again. A member that was registered again passes its target groups'
+ * health checks meanwhile.
+ */
 export const REFUSED_DRAIN_RETRY_MS = 120_000;
 /** A refusal is reported once it has lasted this long, since throttling is usually brief. */
 export const REFUSED_DRAIN_REPORT_DELAY_MS = 60_000;
@@ -42,7 +45,7 @@ export const membersWhoseTerminationCanWait = (
   );
 };
 
-/** The reported refusal, unless its target group is no longer declared. */
+/** Returns the problem in the group's status about a refused deregistration, unless that target group is no longer declared. */
 const knownRefusal = ({ group, revision }: PassState): Problem | undefined => {
   const problem = findingByName(group.status, DEREGISTRATION_PROBLEM);
   return revision.targetGroups?.includes(causeResource(problem?.cause) ?? '') ? problem : undefined;
@@ -53,7 +56,10 @@ const deregistrationPause = (state: PassState): Problem | undefined => {
   return state.runtime.clock.now() < (problem?.cause?.retryAt ?? 0) ? problem : undefined;
 };
 
-/** Returns the target groups with the one that refused last in front, so that a retry takes the member out of no other. */
+/**
+ * Returns the target groups with the one that last refused a deregistration first, so that a retry which is refused again leaves
+ * the member in all the others.
+ */
 export const sortRefusingTargetGroupFirst = (
   state: PassState,
   arns: readonly string[],
@@ -63,8 +69,8 @@ export const sortRefusingTargetGroupFirst = (
 };
 
 /**
- * Returns the members that are not terminated until the next attempt to deregister, with the reason. A refusal concerns all of
- * them.
+ * Returns the members that may not be terminated until a refused deregistration is retried, with the reason. One refusal blocks
+ * every member whose termination can wait.
  */
 export const membersBlockedByDeregistration = (state: PassState): ReadonlyMap<InstanceId, string> => {
   const why = deregistrationPause(state)?.why;
@@ -91,7 +97,10 @@ const statusWith = (state: PassState, refusal: DeregistrationRefusal): GroupStat
   return { ...status, problems: sortProblemsWorstFirst([problem, ...(status.problems ?? [])]) };
 };
 
-/** Reports the refusal for a member in standby, which has no order that could hold it. */
+/**
+ * Stores a refused deregistration of a member in standby as a problem in the group's status. Such a member has no drain request in
+ * which to record it.
+ */
 export const reportStandbyRefusal = async (
   state: PassState,
   refusal: DeregistrationRefusal,
@@ -101,7 +110,8 @@ export const reportStandbyRefusal = async (
 };
 
 /**
- * Closes these orders, and returns their members to the target groups that had accepted. The pause is stored in the same write.
+ * Cancels the drains whose deregistration was refused, and registers their members again with the target groups that they had left.
+ * The same write stores the time of the next attempt.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const cancelDrainsRefusedByTargets = async (
@@ -124,7 +134,10 @@ interface StayingMember extends Pick<DrainOrder, 'id' | 'instance'> {
   readonly mayBeDrained?: boolean;
 }
 
-/** Closes the orders of members that stay, stores `status` with that, and registers the members where they had left. */
+/**
+ * Cancels the drains of members that stay in service, stores `status` in the same write, and registers the members again with the
+ * target groups that they had left.
+ */
 export const cancelDrainsAndReregister = async (
   state: PassState,
   staying: readonly StayingMember[],
@@ -142,7 +155,8 @@ export const cancelDrainsAndReregister = async (
   const ids = new Set(staying.map(({ instance }) => instance));
   const members = state.records.filter(({ id }) => ids.has(id));
   const readings = await readTargetGroups(runtime.targetGroups, revision.targetGroups ?? []);
-  // The budget must not count a member that a target group has yet to check.
+  // A member that has left a target group gets unknown health, so that the disruption budget does not count it until that target
+  // group has checked it again.
   const isOut = (id: InstanceId) =>
     [...readings.values()].some(
       (it) => it.kind === 'read' && (it.health.get(id)?.state ?? 'draining') === 'draining',
@@ -160,7 +174,10 @@ export const cancelDrainsAndReregister = async (
   await registerMissingTargets(runtime, revision, members, readings, now, 'freeing');
 };
 
-/** The problem for the next status. It lasts while an attempt is being refused, or something waits for the next one. */
+/**
+ * Returns the problem about a refused deregistration for the group's next status. It lasts while an attempt is being refused, or
+ * while pending work waits for the next attempt.
+ */
 export const deregistrationProblem = (
   state: PassState,
   { converged, reasons }: GroupStatus,

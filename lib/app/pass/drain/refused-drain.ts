@@ -21,7 +21,10 @@ import {
 type DrainCallFailure = NonNullable<DrainOrder['callFailure']>;
 
 const DRAIN_REFUSED_PROBLEM = 'drain refused';
-/** The maximum length of a failure's text, which each order stores. The entry `call failing` has the full text. */
+/**
+ * The maximum length of the error text that each drain request stores. The problem `call failing` in `holdfast status` has the full
+ * text.
+ */
 const LONGEST_TEXT = 160;
 
 /** The failed call behind a drain's error; `undefined` if the node or a plugin's function is at fault. */
@@ -46,7 +49,10 @@ const resendAt = ({ runtime, revision }: PassState, { callFailure }: DrainOrder)
   return now + first + (callFailure?.mayHaveRun ? now - callFailure.since : 0);
 };
 
-/** Returns the order with the failed call noted. The stored text stays as it is, so that a repeated refusal costs no write. */
+/**
+ * Returns the drain request with the failed AWS call recorded. An error text that is already stored is kept, so that a repeated
+ * failure needs no write.
+ */
 export const recordDrainCallFailure = (
   state: PassState,
   order: DrainOrder,
@@ -67,7 +73,10 @@ export const recordDrainCallFailure = (
   };
 };
 
-/** The order for the next attempt. If a step that was never sent gets through, a member that could have stayed gets its whole time. */
+/**
+ * Returns the drain request without its recorded call failure, for the next attempt. If the command was never sent and the
+ * termination can wait, the drain gets a full `DrainTimeout` again.
+ */
 export const clearDrainCallFailure = (state: PassState, order: DrainOrder): DrainOrder => {
   const { callFailure, ...rest } = order;
   if (callFailure === undefined) return order;
@@ -97,7 +106,7 @@ const problemOf = ({ group }: PassState, failure: DrainCallFailure, retryAt?: In
 });
 
 /**
- * Closes these orders, whose calls still fail at their deadline, and begins the pause.
+ * Cancels the drains whose AWS calls still fail at their deadline, returns their members to service, and stores when to try again.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const cancelUndeliveredDrains = async (
@@ -129,7 +138,7 @@ const refusedDrainPause = ({ group, runtime }: PassState): Problem | undefined =
   return runtime.clock.now() < (problem?.cause?.retryAt ?? 0) ? problem : undefined;
 };
 
-/** The members that are not drained until the pause ends, with the reason. */
+/** Returns the members that are not drained until a drain that AWS refused is retried, with the reason. */
 export const membersBlockedByRefusedDrain = (
   state: PassState,
 ): readonly (readonly [InstanceId, string])[] => {
@@ -139,7 +148,7 @@ export const membersBlockedByRefusedDrain = (
     : [...membersWhoseTerminationCanWait(state, state.records)].map((id) => [id, why]);
 };
 
-/** The problem for the next status. It lasts through the pause, and until the next attempt gets through. */
+/** Returns the problem about a drain that AWS refuses, for the group's next status. It lasts until a retry succeeds. */
 export const refusedDrainProblem = (
   state: PassState,
   { converged, reasons }: GroupStatus,

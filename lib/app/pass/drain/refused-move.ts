@@ -16,8 +16,9 @@ interface EndedStep {
 const LONGEST_TEXT = 300;
 
 /**
- * Whether a failed drain undoes its member's move between zones. Nothing requires a move, so it is undone if it can be. In a
- * `combo`, an earlier step may have stopped other software for good.
+ * Whether a failed drain cancels its member's move to another zone. A move is optional, so it is cancelled whenever the member can
+ * go back to work. That holds only for the first drain step, because in a `combo` an earlier step may have stopped other software
+ * for good.
  */
 export const doesFailedDrainCancelZoneMove = (state: PassState, { order, failed }: EndedStep): boolean =>
   failed &&
@@ -27,7 +28,8 @@ export const doesFailedDrainCancelZoneMove = (state: PassState, { order, failed 
   canTerminationWait(state, order);
 
 /**
- * Records the failures, closes the orders, and returns the members to service. The next plan gives them their places back.
+ * Cancels the zone moves whose drains have failed: records the failures, and returns the members to service. The next plan counts
+ * them as regular members again.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const cancelFailedZoneMoves = async (state: PassState, ends: readonly EndedStep[]): Promise<void> => {

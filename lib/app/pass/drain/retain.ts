@@ -14,7 +14,10 @@ import { isUnusedStandIn } from '../../../core/member/stand-in.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
-/** Whether the instance may be retained after its hook has failed. Neither a Spot interruption nor a destroy waits for a user. */
+/**
+ * Whether the instance may be kept running for inspection (retained) after its `BeforeEnd` hook has failed. It may not during a
+ * Spot interruption or a destroy of its group, which cannot wait for a user.
+ */
 const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainOrder): boolean => {
   const member = records.find(({ id }) => id === instance);
   return (
@@ -27,7 +30,10 @@ const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainO
   );
 };
 
-/** Marks an order whose hook has just failed, so that its instance is retained, or says why it is not. */
+/**
+ * Marks a drain whose `BeforeEnd` hook has just failed, so that its instance is kept instead of terminated. If too many instances
+ * are kept already, the drain's reason says so instead.
+ */
 export const markForRetentionAfterFailedHook = (state: PassState, order: DrainOrder): DrainOrder => {
   if (!mayRetain(state, order)) return order;
   const ahead = drainsThatMayRetain(state.group.orders).findIndex(({ id }) => id === order.id);
@@ -39,7 +45,7 @@ export const markForRetentionAfterFailedHook = (state: PassState, order: DrainOr
       };
 };
 
-/** Whether a finished drain ends in a retention instead of a termination. */
+/** Whether a drained instance is kept out of service (retained) instead of terminated, because its `BeforeEnd` hook failed. */
 export const drainEndsInRetention = (state: PassState, order: DrainOrder): boolean =>
   order.retains !== undefined && mayRetain(state, order);
 
@@ -52,7 +58,10 @@ export const instanceRetainedEvent = (state: PassState, { instance, id, reason }
     { instance, what: id },
   );
 
-/** The change that sets these instances aside. It ends users' earlier requests about them, which would terminate them after all. */
+/**
+ * Returns the change that puts these retained instances in standby indefinitely. It also drops users' earlier requests to replace
+ * them, which would terminate them after all.
+ */
 export const changeToRetainInstances = (
   { group, records, runtime }: PassState,
   orders: readonly DrainOrder[],

@@ -23,8 +23,8 @@ export const pickNodeForTask = async (
 };
 
 /**
- * Nodes that were sent another member's drain and have since stopped or terminated. Systems Manager may report such a command as
- * in progress until it times out (an assumption). Nodes of other groups are looked up in EC2.
+ * Returns the nodes that were sent another member's drain command, and have since stopped or terminated. Systems Manager is assumed
+ * to report such a command as in progress until it times out. Nodes of other groups are looked up in EC2.
  */
 export const findLostDrainNodes = async ({
   runtime,

@@ -13,7 +13,10 @@ import type { DrainOrder } from '../../../core/order.js';
 import { checkHealthOfAllMembers } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
 
-/** The drained member, if its termination could lose shards and Holdfast can prevent that. */
+/**
+ * Returns the member being drained if its termination could lose shards, unless its group is being destroyed or EC2 interrupts it
+ * anyway.
+ */
 export const drainedMemberHoldingShards = (
   state: PassState,
   { instance }: DrainOrder,
@@ -29,8 +32,9 @@ export const drainedMemberHoldingShards = (
 };
 
 /**
- * Returns why a drained member of a sharded store must stay. A live member is terminated only after its `Leave` has succeeded. A
- * failed one needs a new list that is complete without it, because the list that permitted the drain may be an hour old.
+ * Returns why a drained member of a sharded store must not be terminated yet. A live member is terminated only after its `Leave`
+ * command has succeeded. For a failed one, a new member list must show all shards without it, because the list that permitted the
+ * drain may be an hour old.
  */
 export const whyShardsNeedMember = async (
   state: PassState,

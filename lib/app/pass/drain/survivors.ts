@@ -23,7 +23,8 @@ import type { PassState, RemainingClusterPeer } from '../pass-state.js';
 export const readMembersOfRemainingGroups = async (state: PassState): Promise<void> => {
   const { runtime, group, revision } = state;
   state.survivors = undefined;
-  // A member that was removed from the list would clear its volume when it returns, and could found an empty cluster.
+  // Members with volumes are not removed from the member list. A removed member would clear its volume when it returns, and could
+  // create an empty cluster.
   if (group.watch !== 'destroying' || revision.quorum === undefined || revision.volumes?.length) return;
   if (!mayGroupBeInMemberList(runtime, state)) return;
   const survivors: RemainingClusterPeer[] = [];
@@ -36,10 +37,12 @@ export const readMembersOfRemainingGroups = async (state: PassState): Promise<vo
       continue;
     if (!mayGroupBeInMemberList(runtime, other)) continue;
     const running = await runningIn(runtime, other);
-    // A group with one of these addresses is in another network. ZooKeeper's drain would remove its servers, which it finds by address.
+    // A group that has one of this group's addresses is in another network, and is ignored. ZooKeeper's drain identifies servers by
+    // address, and would remove that group's servers.
     if (!running.some(({ address }) => address !== undefined && own.has(address))) survivors.push(...running);
   }
-  // With `Join`, the members leave through the old ones by themselves.
+  // If a remaining member is listed in `Join`, no survivors are set, because this group's members leave through those servers by
+  // themselves.
   const isJoined = clusterAddressesToJoin(runtime, revision.spec).some((old) =>
     survivors.some((it) => it.address === old),
   );
@@ -60,7 +63,10 @@ const runningIn = async (
     .map(({ id, privateIp }) => ({ id, address: privateIp, isHealthy: false }));
 };
 
-/** Returns the remaining members that can best remove a member: the healthy ones, if there are any. */
+/**
+ * Returns the members of the cluster's other groups that should run the removal of a destroyed group's member: the healthy ones, or
+ * all if none is healthy.
+ */
 export const remainingNodesToRunDrain = (
   survivors: readonly RemainingClusterPeer[],
 ): readonly InstanceId[] => {

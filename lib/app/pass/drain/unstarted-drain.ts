@@ -11,7 +11,10 @@ import { memberDrainSteps } from './drain-task.js';
  */
 const RETRY_MS = 15_000;
 
-/** Notes that the order's command expired, or that the agent failed. The first retry is immediate, and gets its full time after a late command. */
+/**
+ * Records that a drain command did not start, because it expired or the SSM agent failed. The first retry is immediate, and gets a
+ * full `DrainTimeout` if the command had arrived too late.
+ */
 export const recordUnstartedDrainCommand = (
   state: PassState,
   { commandId: _, node, ...order }: DrainOrder,
@@ -26,7 +29,7 @@ export const recordUnstartedDrainCommand = (
   },
 });
 
-/** Notes why the order's command could not be sent. It is tried again until the order's deadline. */
+/** Records why a drain command could not be sent, and schedules a retry. Retries continue until the drain's deadline. */
 export const scheduleDrainRetry = (
   { runtime }: PassState,
   order: DrainOrder,
@@ -39,7 +42,10 @@ export const scheduleDrainRetry = (
 /** The running time after which a retried command counts as started by the node's agent. */
 const STARTED_MS = 60_000;
 
-/** The order of a command that still runs. Its agent is no longer to blame if it then takes too long. */
+/**
+ * Returns the drain request for a command that is still running. Once a retried command has run for a minute, the SSM agent's
+ * earlier failure is cleared, so that a timeout is not blamed on the agent.
+ */
 export const clearAgentErrorOnceDrainRuns = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
   const { unstarted, ...rest } = order;
   return unstarted?.agent !== undefined && runtime.clock.now() >= unstarted.retryAt + STARTED_MS
@@ -47,7 +53,10 @@ export const clearAgentErrorOnceDrainRuns = ({ runtime }: PassState, order: Drai
     : order;
 };
 
-/** Whether a step that fails in the member's own agent must end, to leave half of the time to a later step that runs elsewhere. */
+/**
+ * Whether a drain step that keeps failing in the member's own SSM agent must be given up, to leave half of `DrainTimeout` to a
+ * later step that runs elsewhere.
+ */
 export const mustSkipToNextDrainStep = (state: PassState, order: DrainOrder): boolean =>
   order.node === undefined &&
   order.deadline - state.runtime.clock.now() <= state.revision.spec.updating.drainTimeoutSeconds * 500 &&
@@ -71,8 +80,8 @@ export const drainRetryEvents = (
       ];
 
 /**
- * Whether a member stays although its drain is out of time. An expired command has not checked the quorum, so a quorum keeps the
- * member until a command starts in time. A member that has failed is replaced anyway, and a group can still be destroyed.
+ * Whether a member is kept although its drain has timed out. A member of a quorum is kept if its command expired before starting,
+ * because that command has not checked the quorum. A failed member, or one whose group is being destroyed, is terminated anyway.
  */
 export const isMemberKeptAfterDrainTimeout = (
   { revision, group, records }: PassState,

@@ -16,7 +16,10 @@ const mayWait = ({ group, records }: PassState, { instance }: DrainOrder): boole
   return group.watch !== 'destroying' && member?.state === 'running' && interruptionAt(member) === undefined;
 };
 
-/** Whether the running command must be replaced by one that does not wait. */
+/**
+ * Whether a drain command that waits for the member's work to move must be replaced by one that does not wait, as after a Spot
+ * interruption notice.
+ */
 export const mustDrainStopWaiting = (state: PassState, order: DrainOrder): boolean =>
   order.waits === true && !mayWait(state, order);
 
@@ -30,13 +33,16 @@ const timeOf = (state: PassState, order: DrainOrder): DrainDeadline => {
 };
 
 /**
- * Whether a node's document is missing. An instance plugin has the documents of the kit that it was built with, and its refusal
- * may have no code.
+ * Whether the error says that the SSM document of a command does not exist. The message is matched too, because a plugin built with
+ * an older kit lacks newer documents, and its error may have no code.
  */
 const lacksDocument = (error: unknown): error is Error =>
   error instanceof Error && /^InvalidDocument:|no node document/.test(error.message);
 
-/** Sends the command of the current step, in the form that waits if the flavor has one and the member can wait. */
+/**
+ * Sends the command of the current drain step. It uses the variant that waits for the member's work to move, if the flavor has one
+ * and the member can wait.
+ */
 export const sendDrainCommand = async (
   state: PassState,
   { waits: _, ...order }: DrainOrder,
@@ -44,7 +50,7 @@ export const sendDrainCommand = async (
   node: InstanceId,
 ): Promise<DrainOrder> => {
   const send = async (command: NodeCommand): Promise<DrainOrder> => {
-    // A member may stay when its drain is out of time, so the time for delivery ends then too.
+    // The command must not be delivered after the drain's deadline, because the member may have returned to service by then.
     const secondsLeft = Math.ceil((order.deadline - state.runtime.clock.now()) / 1000);
     const timeoutSeconds = Math.max(1, Math.min(command.timeoutSeconds, secondsLeft));
     return { ...order, commandId: await state.runtime.shell.start([node], { ...command, timeoutSeconds }) };
@@ -60,8 +66,8 @@ export const sendDrainCommand = async (
 };
 
 /**
- * The least time that a waiting drain should have left. A script asks to be sent again while it has 90 s or more, so with less than
- * this, a freeze or an outage came between.
+ * The minimum time that a drain should have left when its script asks to be sent again. The script asks only while 90 s or more
+ * remain, so less than this means that a freeze or an outage came between.
  */
 const MIN_DRAIN_TIME_MS = 45_000;
 

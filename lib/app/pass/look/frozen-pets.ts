@@ -6,8 +6,9 @@ import { SWEEP_PERIOD_MS } from '../../../ports/outbox.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * When to check a frozen rollout's booting pet again. The state machine sleeps for minutes, and the sweep sees no change in a pet that
- * is not registered yet. After `HealthTimeout`, the machine's steps suffice.
+ * Returns when to check a pet again that is booting during a frozen rollout. Nothing else would notice it in time: the rollout's
+ * state machine sleeps for minutes, and the periodic sweep sees no change in an unregistered pet. After `HealthTimeout`, the state
+ * machine's steps are frequent enough.
  */
 export const nextCheckOfPetBootingInFreeze = (
   { group, records, revision }: PassState,

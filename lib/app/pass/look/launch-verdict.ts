@@ -8,7 +8,7 @@ import type { PassState } from '../pass-state.js';
 import { hasTimeBeforeDeadline, saveGroupRecord } from '../pass-state.js';
 import { loadLastConvergedRevision } from './observation-of.js';
 
-/** The time that a pass keeps for its orders. */
+/** The time that a launch check must leave for the launches and terminations of the same reconcile pass. */
 const ORDERS_MS = 30_000;
 
 export const saveLaunchCheckResult = async (
@@ -26,13 +26,16 @@ export const saveLaunchCheckResult = async (
 };
 
 /**
- * Whether a wait calls for a launch check in this pass. A rollout repeats a refused check at each step, because a confirmed refusal
- * is its failure. Other causes leave that to the sweep.
+ * Whether planned work is waiting for a launch check that this pass should run. A rollout repeats a refused check at each step,
+ * because a confirmed refusal fails it. For other work, the periodic sweep repeats the check.
  */
 const needsCheck = ({ reason, work }: WaitingWork): boolean =>
   reason === 'launch-check' || (reason === 'launch-refused' && work.cause === 'rollout');
 
-/** Runs the launch check that a plan waits for, once in a pass and after its repairs. @returns whether it ran. */
+/**
+ * Runs the launch check that planned work is waiting for, at most once per reconcile pass, and only after the pass's repairs.
+ * @returns whether it ran.
+ */
 export const runAwaitedLaunchCheck = async (
   state: PassState,
   { waits, actions, divergence }: Plan,

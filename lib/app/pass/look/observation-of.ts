@@ -55,7 +55,8 @@ export const buildObservation = async (state: PassState): Promise<Observation> =
     ...(state.quorum === undefined ? {} : { quorum: state.quorum }),
     ...(revision.quorum && state.identity && { identity: state.identity }),
     ...(state.identityDoubt === undefined ? {} : { identityDoubt: state.identityDoubt }),
-    // A reachable worker is left out: any worker can name a terminated manager's instance, which must not delay the successor.
+    // A reachable worker is not reported as a terminated member. Any worker can claim a terminated manager's instance ID, and that
+    // must not delay the manager's replacement.
     terminatedMembers: state.terminatedMembers
       .filter(({ role, votes, reachable }) => role !== 'worker' || votes || !reachable)
       .map(({ name, instance, address }) => `${name} (${instance ?? address})`),
@@ -84,15 +85,18 @@ const longScript = (
 type LoadedGroupState = Pick<PassState, 'runtime' | 'group' | 'revision'>;
 
 /**
- * Loads the revision that repairs launch from while a rollout is paused or stopped; `undefined` when it is the declared one, or
- * cannot be read any more.
+ * Loads the last converged revision, from which repairs launch while a rollout is paused or stopped. Returns `undefined` if it is
+ * the declared revision, or cannot be read any more.
  */
 export const loadLastConvergedRevision = async (state: LoadedGroupState): Promise<Revision | undefined> => {
   const { steady, specHash } = state.group;
   return steady === undefined || steady.specHash === specHash ? undefined : loadFormerRevision(state, steady);
 };
 
-/** The revisions of terminated pets and of a cluster's healthy members, other than the declared and the steady one, as far as the history lists them. */
+/**
+ * Loads the older revisions that terminated pets and a cluster's healthy members were launched from, if the history still lists
+ * them. The declared and the last converged revision are not included.
+ */
 export const loadOlderRevisionsOfMembers = async (state: PassState): Promise<readonly Revision[]> => {
   const { rollout, history, configHash, steady } = state.group;
   if (!isRolloutRunning(rollout) && !isRolloutSuspended(rollout)) return [];
@@ -102,7 +106,7 @@ export const loadOlderRevisionsOfMembers = async (state: PassState): Promise<rea
   for (const entry of history) {
     if (isOfDestroyedGroup(state.group, entry.number)) break;
     if (entry.configHash === configHash || entry.configHash === steady?.configHash) continue;
-    // No pet returns with a config that a rollback has left.
+    // A config that a rollback has withdrawn is skipped, because no pet may be relaunched from it.
     const revision =
       hashes.delete(entry.configHash) && !entry.left && (await loadFormerRevision(state, entry));
     if (revision) revisions.push(revision);

@@ -14,7 +14,7 @@ export const recordVerifiedInstances = async (state: PassState): Promise<void> =
   if (proved.changed.length === 0) return;
   if (proved.boot !== undefined) state.group = { ...state.group, rollout: { ...rollout, boot: proved.boot } };
   await saveMemberRecords(state, proved.changed);
-  // An instance that an earlier pass found healthy already had its event.
+  // Only newly healthy instances get an event. One that an earlier reconcile pass found healthy has had its event already.
   const fresh = proved.changed.flatMap(({ id, healthReason }) => {
     const took = proved.times.get(id);
     return took === undefined ? [] : [{ id, healthReason, seconds: Math.round(took / 1000) }];

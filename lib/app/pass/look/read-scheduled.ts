@@ -3,7 +3,10 @@ import { applyMemberEvents, type PassState } from '../pass-state.js';
 
 const isRead = (member: InstanceRecord): boolean => isLiveMember(member) && member.warm === undefined;
 
-/** Puts EC2's scheduled events on the members' records. If the read fails, the pass goes on, and the sweep asks again in an hour. */
+/**
+ * Stores EC2's scheduled events in the members' records. A failed read is only reported, because the periodic sweep checks again in
+ * an hour.
+ */
 export const recordScheduledEvents = async (state: PassState): Promise<void> => {
   const { runtime, records, group } = state;
   const found = await runtime.instances

@@ -7,21 +7,28 @@ import type { PassState } from '../pass-state.js';
 
 type PacedLaunchAction = Extract<PlanAction, { kind: 'launch' }>;
 
-/** The most instances that a group reserves at a time: one full order, so that a large group takes turns with the others. */
+/**
+ * The maximum number of instances that a group reserves at a time under the launch rate limit. It equals one full launch request,
+ * so that a large group takes turns with the others.
+ */
 const MAX_RESERVED = 100;
-/** Credit that its group has not tried to use for this long lapses, so that groups cannot save it up for one burst. */
+/**
+ * How long a group's unused reservation of launches (its credit) stays valid. It expires so that groups cannot save up for one
+ * burst.
+ */
 const CREDIT_LASTS_MS = 600_000;
 
 export interface RateLimitedLaunchPlan {
-  /** The plan without the launches that have to wait. */
+  /** The plan without the launches that must wait for the rate limit. */
   readonly plan: Plan;
-  /** When each remaining launch may call, in the plan's order; empty where launches are not paced. */
+  /** The time at which each remaining launch may call the provider, in the plan's order; empty if launches are not rate-limited. */
   readonly turns: readonly Instant[];
 }
 
 /**
- * Takes a turn for each launch of a plan, before its order is written. An order is sent as it is stored, so one that waited in the
- * ledger would miss what becomes known meanwhile, such as a zone without capacity (docs/internals/protocol/orders.md#launches).
+ * Reserves a time slot under the rate limit for each launch of a plan, and drops the launches that get none. This precedes storing
+ * the launch requests, which cannot change afterwards: one that waited there would ignore news such as a zone without capacity
+ * (docs/internals/protocol/orders.md#launches).
  */
 export const applyLaunchRateLimit = async (state: PassState, plan: Plan): Promise<RateLimitedLaunchPlan> => {
   const { pacer } = state.runtime.instances;
@@ -32,8 +39,8 @@ export const applyLaunchRateLimit = async (state: PassState, plan: Plan): Promis
   const turns: Instant[] = [];
   for (const launch of launches) {
     const queues = turns.length === 0 && launch.slot === undefined;
-    // A launch of one instance takes its turn first, because the limit on calls is the tighter one. Groups that queued with a
-    // reservation would withhold it from groups that have a turn.
+    // A launch of one instance gets its slot for the call before it reserves the instance, because the limit on calls is the
+    // tighter one. Otherwise queued groups would hold reservations that groups with a slot need.
     const isTurnFirst = queues && wanted === 1 && reservedLaunchesOfGroup(state).instances === 0;
     const early = isTurnFirst ? await takeTurn(state, pacer, queues) : undefined;
     if (isTurnFirst && early === undefined) break;
@@ -56,8 +63,8 @@ export const applyLaunchRateLimit = async (state: PassState, plan: Plan): Promis
 };
 
 /**
- * Takes a turn to call RunInstances. With `queues`, a group that gets no turn is given a time to try again. Otherwise it polls,
- * with a pass and its reads each time.
+ * Reserves a time slot for one RunInstances call. With `queues`, a group that gets none is given a time to try again. Otherwise it
+ * must poll, which costs a reconcile pass each time.
  */
 const takeTurn = async (
   state: PassState,
@@ -73,8 +80,9 @@ const takeTurn = async (
 };
 
 /**
- * Takes a launch's instances from the group's credit, and reserves more if that is too small. `wanted`: the instances of this launch
- * and of the plan's later ones. @returns how many may be launched now.
+ * Takes a launch's instances from those that the group has reserved under the rate limit, and reserves more if needed. `wanted`
+ * counts the instances of this launch and of the plan's later ones.
+ * @returns how many may be launched now.
  */
 const reserveLaunchCredit = async (
   state: PassState,
@@ -89,7 +97,7 @@ const reserveLaunchCredit = async (
   const from = missing === 0 ? before.from : await pacer.reserve(missing);
   if (from === undefined) return 0;
   const now = clock.now();
-  // A pet counts against the limit and does not queue: a quorum must not wait behind thousands of cattle.
+  // A pet counts against the rate limit but never waits for it, because a quorum must not queue behind thousands of other launches.
   const isDue = from <= now || slot !== undefined;
   const taken = isDue ? count : before.from <= now ? before.instances : 0;
   state.credit = { ...before, instances: before.instances + missing - taken, from: isDue ? now : from };
@@ -105,14 +113,17 @@ export const reservedLaunchesOfGroup = ({ credit, group, runtime }: PassState): 
     : known;
 };
 
-/** Returns the credit of instances that EC2 did not launch to the group's next order. They have not used EC2's rate limit. */
+/**
+ * Gives the reservation for instances that EC2 did not launch back to the group's next launch, because they have not used up EC2's
+ * rate limit.
+ */
 export const refundReservedLaunches = (state: PassState, instances: number): void => {
   if (instances <= 0 || state.runtime.instances.pacer === undefined) return;
   const credit = reservedLaunchesOfGroup(state);
   state.credit = { ...credit, instances: credit.instances + instances };
 };
 
-/** The group's credit as a change; empty for a group that has none and had none. */
+/** Returns the change that stores the group's reserved launches (its credit); empty if it has none and had none. */
 export const changeToStoreReservedLaunches = (state: PassState): GroupChange => {
   const credit = reservedLaunchesOfGroup(state);
   if (credit.instances > 0 || credit.queuedUntil !== undefined) return { launchCredit: credit };

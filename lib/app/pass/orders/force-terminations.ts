@@ -12,7 +12,10 @@ const FORCED_TERMINATION_REASONS: Readonly<Record<ForcedShutdownMode, string>> =
   force: 'its termination is forced, because its successor waits for it',
 };
 
-/** Ends the overdue shutdowns of failed pets. The calls need no order: they are idempotent, and follow from the stored records. */
+/**
+ * Forces the termination of failed pets whose shutdown is overdue. No request is stored first, because the calls are idempotent,
+ * and any reconcile pass can derive them from the members' records.
+ */
 export const forceOverdueTerminations = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   const now = runtime.clock.now();

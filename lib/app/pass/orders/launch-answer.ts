@@ -1,9 +1,15 @@
 import type { LaunchRefusalDetails } from '../../../core/base/errors.js';
 import type { InstanceDescription } from '../../../core/member/instance.js';
 
-/** The provider's answer to one launch order. `open`: the answer does not close the order. */
+/**
+ * The provider's answer to one stored launch request (order). `open` means that the outcome is not final, so the request stays
+ * pending.
+ */
 export type LaunchOrderAnswer =
-  /** `isListed`: a plugin's list has shown the instances, so their IDs are no longer trusted without it. */
+  /**
+   * The instances were launched. With `isListed`, an instance plugin's listing has already shown them, so from now on their IDs are
+   * trusted only while it lists them.
+   */
   | {
       readonly kind: 'launched';
       readonly instances: readonly InstanceDescription[];
@@ -12,7 +18,10 @@ export type LaunchOrderAnswer =
   | {
       readonly kind: 'refused';
       readonly reason: string;
-      /** `no-quota`: this market's quota is used up; the other market has its own. */
+      /**
+       * The kind of refusal. `no-quota` means that the vCPU quota of this market, Spot or On-Demand, is used up; the other market
+       * has a separate quota.
+       */
       readonly why: 'no-room' | 'no-quota' | 'refused' | 'unwanted';
       readonly refusal?: LaunchRefusalDetails;
     }

@@ -13,8 +13,8 @@ const CALL_BY_ORDER_KIND = {
 };
 
 /**
- * Logs the provider's answer that leaves an order open, and keeps it for this pass's status. It is not stored with the order:
- * each pass sends the open orders again, and gets a current answer.
+ * Logs the provider's error that leaves a request (order) pending, and keeps it for this reconcile pass's status. It is not stored
+ * with the request, because each pass sends the request again and gets a current error.
  */
 export const recordPendingOrderError = (
   state: PassState,
@@ -28,8 +28,8 @@ export const recordPendingOrderError = (
 };
 
 /**
- * Returns the status's lines with one more for the orders that an error keeps open. That line comes first, because short views show
- * only one.
+ * Returns the status's reasons with an added line about the requests that a provider error keeps pending. That line comes first,
+ * because short views show only one.
  */
 export const prependPendingOrderErrors = (
   { group, openErrors }: Pick<PassState, 'group' | 'openErrors'>,
@@ -42,7 +42,7 @@ export const prependPendingOrderErrors = (
   return { reasons: [`${first.text}${more}`, ...reasons], reasonTags: [{ kind: 'other' }, ...reasonTags] };
 };
 
-/** The cause of a divergence whose orders stay open because their calls fail. */
+/** Returns the cause to report when the group's launches or terminations stay pending because their AWS calls fail. */
 export const causeOfFailingOrderCalls = ({ openErrors }: Pick<PassState, 'openErrors'>): Cause | undefined =>
   openErrors && {
     kind: 'unknown',

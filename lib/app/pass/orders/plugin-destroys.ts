@@ -13,8 +13,8 @@ const DESTROY_CALLS_MS = 25_000;
 const REPEAT_MS = 60_000;
 
 /**
- * Sends destroy orders to an instance plugin. Its answer closes none: only an observation does, so an instance that the plugin fails to
- * destroy still counts against the group's size.
+ * Sends stored termination requests to an instance plugin. A request stays pending until a later listing shows that the instance is
+ * gone, so an instance that the plugin fails to destroy still counts against the group's size.
  */
 export const destroyByPlugin = async (
   state: PassState,
@@ -22,8 +22,8 @@ export const destroyByPlugin = async (
   capabilities: PluginCapabilities,
 ): Promise<void> => {
   const now = state.runtime.clock.now();
-  // An instance whose launch order is still open is not destroyed: its token prevents a second instance only while the first
-  // exists.
+  // An instance whose launch request is still pending is not destroyed yet. A repeated launch call would create a second instance,
+  // because its token deduplicates only while the first exists.
   const launching = new Set(
     state.group.orders.flatMap(({ kind, id }) => (kind === 'launch' ? memberIdOfOrderToken(id) : [])),
   );
@@ -72,7 +72,10 @@ const orderAfterDestroyAnswer = (
   return { ...rest, accepted: { first, last: now }, ...(isOverdue ? { blocked } : {}) };
 };
 
-/** Destroys again the instances that the plugin lists after their end. Their records show that the termination was ordered. */
+/**
+ * Destroys instances again that Holdfast has already terminated, and that the plugin lists once more. Their records show that the
+ * termination was requested.
+ */
 export const destroyReappearedInstances = async (state: PassState): Promise<void> => {
   const ids = (state.duplicates?.returned ?? []).map(({ id }) => id);
   if (ids.length > 0 && !freezeInForce(state.group, state.runtime.clock.now()))

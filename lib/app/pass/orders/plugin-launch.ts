@@ -12,12 +12,12 @@ import { isInconclusiveError } from '../../health/start-command.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 import type { LaunchOrderAnswer } from './launch-answer.js';
 
-/** For how long an unanswered order is sent again to a plugin that honours tokens. */
+/** For how long an unanswered launch request is sent again to a plugin that deduplicates by token. */
 const RESEND_MS = 5 * 60_000;
 
 /**
- * Sends a launch order to an instance plugin. The order is marked as sent before the call, so without the capability `Token` there is
- * at most one call that can create an instance. A marked order is settled by the observation, which records an instance with its tag.
+ * Sends a stored launch request to an instance plugin. The request is marked as sent before the call, so a plugin that cannot
+ * deduplicate (no capability `Token`) is called at most once. If the answer is lost, a later listing finds the instance by its tag.
  */
 export const sendLaunchToPlugin = async (
   state: PassState,
@@ -43,7 +43,7 @@ export const sendLaunchToPlugin = async (
     return { kind: 'launched', instances: await runtime.instances.launch(call) };
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    // An earlier call may still create the instance, whatever this one says.
+    // After a repeated call fails, the request stays pending, because an earlier call may still create the instance.
     if (sent !== undefined) return staysOpen(error);
     return answerToFirstCall(state, order, marked, error);
   }
@@ -59,7 +59,8 @@ const answerToFirstCall = async (
   if (error instanceof InsufficientCapacityError) return { kind: 'refused', reason, why: 'no-room' };
   if (error instanceof LaunchRefusedError) return { kind: 'refused', reason, why: 'refused' };
   if (error instanceof PluginError) {
-    // The plugin may have failed after it created the instance. Two lists a minute apart decide.
+    // The plugin may have failed after creating the instance. The launch counts as failed only if neither this listing nor one a
+    // minute later shows it.
     const instances = await state.runtime.instances.byTokens([order.id]);
     if (instances.length > 0) return { kind: 'launched', instances, isListed: true };
     await markOrderSent(state, order, {
@@ -77,8 +78,8 @@ const answerToFirstCall = async (
 };
 
 /**
- * Decides an order whose call may have created an instance. It stays open while the plugin's list lacks a member, since such a list
- * proves nothing about an order either.
+ * Decides the outcome of a launch whose call may have created an instance. It stays pending while the plugin's listing omits a
+ * known member, because such a listing cannot prove that no instance was created.
  */
 const settleUnansweredLaunch = async (
   state: PassState,
@@ -99,7 +100,8 @@ const openLaunchAnswer = (reason: string): LaunchOrderAnswer => ({ kind: 'open',
 const staysOpen = (error: Error): LaunchOrderAnswer => {
   const isRefusal = error instanceof InsufficientCapacityError || error instanceof LaunchRefusedError;
   if (!isRefusal && !isInconclusiveError(error)) throw error;
-  // A throttled pass takes no other action, so a rollout would step again at once. The order's own timer backs off instead.
+  // Throttling is not reported to the pass, which would then skip its other actions and make a rollout step again at once. The
+  // launch request's own timer backs off instead.
   return openLaunchAnswer(error.message);
 };
 

@@ -16,8 +16,8 @@ import { publishOrderEvents } from './write-orders.js';
 const NO_ORDERS_ISSUED: LaunchOrdersSendResult = { anyOpen: false, throttled: false };
 
 /**
- * Settles the orders that an earlier pass left open, as stored, whatever the current revision. Under a freeze nothing is sent:
- * instances that were already launched are found by client token.
+ * Continues the launches, drains and terminations that an earlier reconcile pass left pending, exactly as stored, whatever the
+ * current revision. Under a freeze nothing is sent, but instances that were already launched are found by client token.
  */
 export const resumePendingOrders = async (state: PassState): Promise<LaunchOrdersSendResult> => {
   if (state.volumes !== undefined) await resumePendingVolumeWork(state);
@@ -42,7 +42,7 @@ export const resumePendingOrders = async (state: PassState): Promise<LaunchOrder
   return issued;
 };
 
-/** Closes the drain, destroy and start orders of instances that are gone, whoever terminated them. */
+/** Deletes the pending drain, termination and start requests of instances that are gone, whoever terminated them. */
 const closeEnded = async (state: PassState): Promise<void> => {
   const present = new Set(
     state.records.filter((record) => record.goneAt === undefined).map((record) => record.id),

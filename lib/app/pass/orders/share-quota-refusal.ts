@@ -4,8 +4,9 @@ import type { LaunchOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * Records for all groups that EC2 has refused an order for this quota, unless the order is for stand-ins or warm instances. The
- * next refusal restores an entry that is lost to a concurrent write or to an error.
+ * Records for all groups that EC2 has refused a launch because of this vCPU quota. Launches of stand-ins (extra instances beside
+ * unhealthy members) and of warm instances are not recorded. If the write is lost to a concurrent one or an error, the next refusal
+ * repeats it.
  */
 export const recordFleetQuotaRefusal = async (
   state: PassState,

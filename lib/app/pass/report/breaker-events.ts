@@ -1,7 +1,10 @@
 import type { RepairBreaker } from '../../../core/group/group-record.js';
 import { type PassState, publishPassEvent } from '../pass-state.js';
 
-/** Publishes that the breaker has opened or closed. Each write of the breaker needs this, since the next one no longer sees the change. */
+/**
+ * Publishes an event if the group's circuit breaker has opened or closed. Call it with every write of the breaker's state, because
+ * the next write no longer sees the transition.
+ */
 export const publishBreakerChange = async (
   state: PassState,
   was: RepairBreaker,

@@ -11,8 +11,8 @@ import type { PassState } from '../pass-state.js';
 import { membersMovingShards } from './shard-problems.js';
 
 /**
- * Returns whether the cluster is new, being restored or founded. A destroy resets `current`, but keeps the record of which volumes
- * have had data.
+ * Returns whether a cluster with a log archive is new, being restored, or has had data (`founded`). The volumes' records are
+ * checked too, because a destroy resets `status.current` but not them.
  */
 const stageOf = (
   { group, revision }: PassState,
@@ -25,7 +25,7 @@ const stageOf = (
   return restore === undefined ? 'new' : 'restoring';
 };
 
-/** Returns the cluster's properties that advice depends on; `undefined` if the members form no cluster. */
+/** Returns the facts about the cluster that the advice in `holdfast status` depends on; `undefined` if the members form no cluster. */
 export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefined => {
   const { runtime, revision } = state;
   const { plugin, properties } = revision.spec.flavor;

@@ -10,7 +10,10 @@ import { petsReturningWithData } from '../../../core/volumes/returning.js';
 import type { PassState } from '../pass-state.js';
 import { mayServersRunDespiteFailedCheck } from './cluster-down.js';
 
-/** Adds to a lost quorum's cause which members are silent, and whether the termination of the dead servers would lose no write. */
+/**
+ * Adds two facts to the cause of a lost quorum: which members do not answer, and whether the members with dead servers can be
+ * terminated without losing a write.
+ */
 export const addFailedMembersToQuorumCause = (state: PassState, cause: Cause): Cause => {
   if (cause.kind !== 'quorum-lost' || state.revision.quorum?.leader) return cause;
   const silent = state.records.filter((it) => isLiveMember(it) && wasEverHealthy(it) && nodeGaveNoAnswer(it));
@@ -22,8 +25,8 @@ export const addFailedMembersToQuorumCause = (state: PassState, cause: Cause): C
 };
 
 /**
- * Whether the dead servers' successors would resume their data. A freeze launches no successor. A rollout decides which revision a
- * successor gets, so its outage has other steps.
+ * Whether replacements for these members, whose servers are dead, would continue with their data. Returns false under a freeze,
+ * which launches no replacement, and during a rollout, which chooses the replacement's revision and needs other advice.
  */
 const canResume = (state: PassState, dead: readonly string[]): boolean => {
   const { runtime, group, revision, records, volumes } = state;

@@ -4,7 +4,10 @@ import { jsonObjectOrEmpty } from '../../../core/revision/candidate.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
 
-/** The target group that keeps a member from being healthy without failing it; `undefined` if none does. */
+/**
+ * Returns the cause if a target group keeps a member from becoming healthy without reporting it unhealthy, for example because the
+ * target group is missing or unused.
+ */
 export const diagnoseBlockingTargetGroup = async (
   state: PassState,
   member: InstanceRecord | undefined,
@@ -23,7 +26,8 @@ export const diagnoseBlockingTargetGroup = async (
     if (own === undefined && state.probed?.unregistered?.has(member.id))
       return { ...failing, calls: 'elasticloadbalancing:RegisterTargets' };
     if (own !== 'unused' || member.state !== 'running') continue;
-    // A target in use shows that the target group has a listener, so only the zone is missing.
+    // If another member's target is in use, the target group has a listener, so this member is unused because its zone is not
+    // enabled.
     const isInUse = records.some((other) => (stateOf(other) ?? 'unused') !== 'unused');
     const hasSubnets = jsonObjectOrEmpty(revision.spec.instance.properties).Subnets !== undefined;
     const key = isInUse && hasSubnets ? { key: 'Instance.Properties.Subnets' } : {};

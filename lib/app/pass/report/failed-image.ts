@@ -7,7 +7,10 @@ import type { PassState } from '../pass-state.js';
 const failureText = ({ rollout, rolledBack }: StatusReport): string | undefined =>
   rollout?.problem?.name === 'rollout failed' ? rollout.problem.why : rolledBack?.details.why;
 
-/** The image that a failed revision has introduced. Groups that fail with the same new image are one incident. */
+/**
+ * Returns the image that a failed revision has introduced, so that groups which fail with the same new image can be reported as one
+ * incident.
+ */
 export const imageOfFailedRevision = async (
   state: PassState,
   status: StatusReport,
@@ -19,7 +22,7 @@ export const imageOfFailedRevision = async (
   if (why === failureText(group.status)) return group.status.failedImage;
   const failed = group.history.find(({ number }) => number === failure.revision);
   const culprit = records.find(({ id }) => id === failure.instance);
-  // An old member's failed drain says nothing about the image.
+  // The image is not blamed if the failed instance has another config, as when an old member's drain has failed.
   if (culprit !== undefined && culprit.configHash !== failed?.configHash) return undefined;
   const [next = [], before = []] = await Promise.all(
     [failed, group.steady].map(async (entry) => {

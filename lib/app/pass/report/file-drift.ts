@@ -5,7 +5,10 @@ import { sanitizedLine } from '../../../core/text/plain-text.js';
 import { appliedDocumentProperties, lastAppliedFile } from '../../commit/last-applied.js';
 import type { PassState } from '../pass-state.js';
 
-/** Names the keys at which a group differs from its last file, apart from its size. Only a group that differs costs a read. */
+/**
+ * Returns a problem that lists the keys, other than the size, at which a group differs from its last applied file. The file's
+ * stored spec is read only if its hash differs.
+ */
 export const fileDriftProblem = async ({
   runtime,
   group,

@@ -27,8 +27,8 @@ export const membersFailingStatusChecks = async (
 };
 
 /**
- * Names the members whose hosts EC2 reports as impaired, while the breaker is open. Failed hosts share no cause that a user could
- * fix, and most clusters' checks do not show them.
+ * Returns a note that names the members on impaired EC2 hosts, while the group's circuit breaker is open. Such failures have no
+ * common cause that a user could fix, and most clusters' health checks do not reveal them.
  */
 export const impairedHostsNote = async (state: PassState): Promise<{ readonly why: string } | undefined> => {
   const { group, records, revision } = state;

@@ -37,8 +37,8 @@ const failoverProblems = ({ cluster, group, records }: PassState): readonly (Pro
 };
 
 /**
- * Gives a slow copy the cause `one-copy` if several replicas have fallen behind and none is current. Replacing one of them does not
- * help then.
+ * Changes the cause of a `copy slow` problem to `one-copy` if several replicas have fallen behind, and only the leader has current
+ * data. Replacing one replica would not help then.
  */
 const withSharedCause = ({ group, records }: PassState, problem: Problem): Problem => {
   const since = group.status.current?.aloneSince;

@@ -3,9 +3,9 @@ import type { Cause } from '../../../core/problem/cause.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * Returns the cause when the members of a cluster that has never worked turn themselves off, on volumes that they may not format.
- * An earlier group may have left the volumes empty, if its first attachment failed. Lost data looks the same, so only a user may
- * replace them.
+ * Returns a cause if the members of a cluster that has never worked shut themselves down, because their volumes are empty and they
+ * may not format them. An earlier group may have left the volumes empty, if their first attachment failed. Lost data looks the
+ * same, so only a user may replace the volumes.
  */
 export const diagnoseUnformattedVolumes = ({ group, revision, records }: PassState): Cause | undefined => {
   const declared = (group.volumes ?? []).filter(({ name }) =>

@@ -27,7 +27,7 @@ const leavingMembers = (state: PassState): readonly InstanceRecord[] =>
       takesPartInCluster(state.cluster, member),
   );
 
-/** The members that may be moving their data away. No step may offer to terminate them. */
+/** Returns the members that may be moving their shards to other members. The advice in `status` must not suggest terminating them. */
 export const membersMovingShards = (state: PassState): readonly InstanceId[] => {
   const leaving = leavingMembers(state);
   return state.records
@@ -37,8 +37,9 @@ export const membersMovingShards = (state: PassState): readonly InstanceId[] => 
 };
 
 /**
- * Reports a member whose `Leave` does not succeed while the member list shows no move. The problem lasts through the next attempt.
- * A declared member that only refuses need not be `Copying`, and `slowShardMoveProblem` reports it in a rollout.
+ * Returns a problem for a member whose `Leave` command does not succeed, while the member list shows no shards moving from it. The
+ * problem persists during the next attempt. A still declared member whose `Leave` merely refuses is left to `slowShardMoveProblem`,
+ * because the list need not show it as `Copying`.
  */
 export const shardMoveStuckProblem = (state: PassState): Problem | undefined => {
   const { group, revision, refusedMembers, failedLeaves } = state;
@@ -61,7 +62,10 @@ export const shardMoveStuckProblem = (state: PassState): Problem | undefined => 
   };
 };
 
-/** The outdated member whose `Leave` has refused in this pass. It is declared, so the member list need not show its move. */
+/**
+ * Returns the member that a rollout is replacing, and whose `Leave` command has refused in this pass. Its logical ID is still
+ * declared, so the member list need not show that its shards are moving.
+ */
 export const memberMovingShardsForRollout = (state: PassState): InstanceRecord | undefined =>
   leavingMembers(state).find(
     (member) =>

@@ -21,7 +21,10 @@ const waitingIn = ({ cluster, quorum, group, revision, probed }: PassState, now:
     ? membersHeldForStaleData(probed?.notes)
     : [];
 
-/** Names the members that may not start yet, and the volumes that they wait for. */
+/**
+ * Returns a problem that names the members which may not start yet because their data is stale, and the volumes that have the
+ * current data.
+ */
 export const staleDataWaitProblem = (state: PassState, now: Instant): Problem | undefined => {
   const ids = waitingIn(state, now);
   if (ids.length === 0) return undefined;
@@ -41,7 +44,10 @@ export const staleDataCause = (state: PassState, id: InstanceId | undefined): Ca
   return addRecoverableCopiesToCause(state, { kind: 'stale-data', ...(retryAt && { retryAt }) });
 };
 
-/** Adds the old copies from which a cluster can be recovered, unless a member has started with a complete one. */
+/**
+ * Adds to a problem's cause the outdated copies of the data from which the cluster could be recovered. Nothing is added if a member
+ * has started with a complete copy.
+ */
 export const addRecoverableCopiesToCause = <
   Given extends QuorumLossCause | Cause<'stale-data' | 'volume-lost'>,
 >(
@@ -51,7 +57,7 @@ export const addRecoverableCopiesToCause = <
   const { group, revision, runtime, records, cluster, probed } = state;
   const data = parseMemberDataReports(probed?.notes ?? new Map());
   if (cluster?.kind === 'read' || [...data.values()].some(({ role }) => role === 'voter')) return cause;
-  // Only a flavor whose members wait before they start keeps the data of a removed member usable.
+  // This applies only to flavors whose members wait for permission to start, because only they keep a removed member's data usable.
   const { plugin, properties } = revision.spec.flavor;
   if (!runtime.flavors.find(plugin)?.admit?.(properties, buildFlavorContext(runtime, revision))) return cause;
   const { volumes = [] } = group;
@@ -66,7 +72,10 @@ export const addRecoverableCopiesToCause = <
   };
 };
 
-/** The cause of a lost quorum. Waiting cannot help once every member with data has answered that it is old. */
+/**
+ * Returns the cause of a lost quorum. It is `only-old-data` once every member with data has reported that its data is stale,
+ * because waiting cannot help then.
+ */
 export const lostQuorumCauseOf = (state: PassState): Cause => {
   const { group, revision, records, probed } = state;
   const cause = addRecoverableCopiesToCause(state, quorumLossCause(state));
@@ -85,7 +94,8 @@ export const lostQuorumCauseOf = (state: PassState): Cause => {
     return { ...cause, ...(unit && { unit }) };
   }
   const resource = causeResource(cause);
-  // A stale member is not named for replacement, because its successor would wait too.
+  // The advice does not suggest replacing a member with stale data, because its replacement would get the same volume, and wait
+  // too.
   return resource === undefined || stale.some(({ id }) => id === resource) ? withoutResource(cause) : cause;
 };
 

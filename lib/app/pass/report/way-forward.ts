@@ -75,7 +75,7 @@ const wayForward = async (
   };
 };
 
-/** Whether the rollout would fill some places from another revision than the declared one. */
+/** Whether the rollout would launch some missing members from an older revision than the declared one. */
 const isLimited = (
   { group, revision }: PassState,
   rollout: Rollout,
@@ -90,8 +90,9 @@ const isLimited = (
 };
 
 /**
- * The members of other revisions whose nodes answer without a server, and whose successors would get their data. With a leader, a
- * server that only reports the lack of one counts too: Patroni keeps running while PostgreSQL keeps exiting.
+ * Returns the members of older revisions whose node answers but whose server is down, and whose replacements would inherit their
+ * data. In a cluster with a leader, a server that only reports having no leader also counts, because Patroni keeps running while
+ * PostgreSQL keeps exiting.
  */
 const deadMembers = async (
   state: PassState,
@@ -112,8 +113,8 @@ const deadMembers = async (
 };
 
 /**
- * Returns the dead members of a cluster that is down and has no rollout. With `Strategy: opportunistic` a commit begins none, and
- * the termination of all members completes the fix.
+ * Returns the members with dead servers in a cluster that is down and has no rollout. With `Strategy: opportunistic` a commit
+ * starts no rollout, so a fix takes effect only once these members are terminated.
  */
 const deadWithoutRollout = async (state: PassState, now: Instant): Promise<string[]> => {
   const { rollout } = state.group;
@@ -123,7 +124,10 @@ const deadWithoutRollout = async (state: PassState, now: Instant): Promise<strin
     : [];
 };
 
-/** The waits that another revision may end. A volume or an address blocks every revision. */
+/**
+ * The reasons for a delayed launch that launching from another revision might resolve. A missing volume or a taken address would
+ * block every revision.
+ */
 const REVISION_WAIT_REASONS: readonly WaitReason[] = [
   'rollout',
   'capacity',
@@ -133,11 +137,14 @@ const REVISION_WAIT_REASONS: readonly WaitReason[] = [
   'zone',
 ];
 
-/** Whether a place stays empty because of the steady revision, while the declared one has its canary or its rollout is not running. */
+/**
+ * Whether a member is missing because it cannot be launched from the last converged revision, while the declared revision may
+ * launch no more: it already has its canary, or its rollout is suspended.
+ */
 const lacksFallback = ({ group, revision, records }: PassState, { waits = [] }: GroupStatus): boolean => {
   const present = records.filter(isLiveMember);
   const isFull = isRolloutSuspended(group.rollout) || present.some((it) => !differsFromDeclared(it, group));
-  // A pass that retries the launch has an order instead of a wait.
+  // While the blocked launch is being retried, the group has a pending request instead of a wait, so that counts as blocked too.
   const isRetried = group.status.wayForward?.consent === 'needed' && group.orders.length > 0;
   const isBlocked =
     isRetried ||
@@ -146,8 +153,8 @@ const lacksFallback = ({ group, revision, records }: PassState, { waits = [] }: 
 };
 
 /**
- * Remembers the target of a rollback if a user has confirmed its fix, or if its servers had died before the commit. Without the consent,
- * a member that becomes healthy with it refutes that.
+ * Returns the rollback's target as a revision with which the cluster was down: a user has confirmed a fix for it, or its servers
+ * died before the fix was committed. Without that confirmation, the finding is dropped once a member of that revision is healthy.
  */
 const downRevision = (
   { group, records }: PassState,

@@ -14,23 +14,26 @@ export interface RolloutExecutionStep {
   readonly turn: number;
 }
 
-/** A new execution takes over after this many steps: each adds up to about 25 of the 25,000 history events allowed. */
+/**
+ * The number of steps after which a new Step Functions execution takes over a rollout. Each step adds up to about 25 of the 25,000
+ * history events that an execution may have.
+ */
 export const MAX_EXECUTION_STEPS = 700;
 
-/** The time that an execution needs to start, to hand over or to wait. */
+/** The margin in the heartbeat deadline for a state machine execution to start, to hand over or to wait. */
 const MARGIN_MS = 30_000;
-/** An execution that sleeps longer than this is replaced when new instances need health checks. */
+/** If new instances need health checks, a state machine execution that will sleep for longer than this is replaced by a new one. */
 const ASLEEP_MS = 60_000;
 
 export interface RolloutExecutionDecision {
   readonly rollout: Rollout;
-  /** An execution with the rollout's number is to be started once the rollout is written. */
+  /** A new state machine execution, numbered `rollout.execution`, must be started once the rollout is written. */
   readonly starts: boolean;
 }
 
 /**
- * Decides when the state machine's next heartbeat is due, and whether a new execution must take over: none was started, or the
- * last one is dead, has reached its last step, or sleeps for long while new instances await health checks.
+ * Decides when the next heartbeat of the rollout's state machine is due, and whether a new execution must take over. That is needed
+ * if none was started, or if the last one is dead, has used up its steps, or sleeps while new instances need health checks.
  */
 export const scheduleRolloutStateMachine = (
   group: GroupRecord,
@@ -69,7 +72,10 @@ export const didRolloutCheckReturnEarly = ({ told, beatBy }: Rollout, now: numbe
 export const rolloutExecutionName = (stack: string, group: string, rollout: Rollout, about = ''): string =>
   `${contentHash([stack, group, rollout.id, about]).slice(0, 48)}-${rollout.execution}`;
 
-/** Requests the execution. If it never starts, it counts as dead two minutes after it was due, and another is requested. */
+/**
+ * Requests the start of the rollout's state machine execution. If it never starts, it counts as dead two minutes after it was due,
+ * and another is requested.
+ */
 export const requestRolloutExecution = async (
   runtime: Runtime,
   group: GroupRecord,

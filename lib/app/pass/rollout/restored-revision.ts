@@ -38,7 +38,8 @@ export const revisionOfRollback = async (
     const revision = parser.revision(stored, specHash(contentHash(stored as unknown as Json)), good.number);
     return { ...rest, revision, says: planLinesOfRollbackSpec(candidate, issues) };
   }
-  // Not even the current allocation fits the target. A stored spec that cannot be parsed would stop every later pass.
+  // If no candidate is valid, the target is restored unchanged, with its own allocation. Storing a spec that cannot be parsed would
+  // stop every later reconcile pass.
   return {
     revision: good,
     admission: signatureInfoOfRevision(record, good.number),

@@ -43,8 +43,8 @@ export const rolloutStatus = (
 };
 
 /**
- * Returns how drains hold up the rollout. A new attempt has no error yet, so the obstacle of the last one stays while drains are
- * retried.
+ * Returns how a drain is holding up the rollout. While drains are retried, the previous obstacle is kept, because a new attempt has
+ * no error yet.
  */
 const drainObstacle = (
   { group, refusedMembers }: PassState,

@@ -13,7 +13,10 @@ import { bootScriptResultCommand, readBootScriptResults } from '../../health/boo
 import { MAX_QUERIED_NODES } from '../../health/run-probe.js';
 import type { PassState } from '../pass-state.js';
 
-/** Returns the plan with its rollout's `watchesBoot`, which is decided when the rollout begins, before it terminates a member. */
+/**
+ * Returns the plan with its rollout's `watchesBoot` set, which says whether new instances must also report a successful boot
+ * script. That is decided when the rollout begins, before any member is terminated.
+ */
 export const decideRolloutBootScriptCheck = async (state: PassState, plan: Plan): Promise<Plan> => {
   const { rollout } = plan;
   if (!isRolloutRunning(rollout)) return plan;
@@ -38,7 +41,8 @@ const hasWorkingScript = async (state: PassState, rollout: Rollout): Promise<boo
     .sort((one, other) => other.launchedAt - one.launchedAt)
     .slice(0, MAX_QUERIED_NODES);
   const { boots, isThrottled } = await readBootScriptResults(runtime, command, old);
-  // If the read is throttled, the script is watched: a needless stop costs one member, and a missing watch all of them.
+  // If the read is throttled, the boot script is assumed to have worked, and is checked on new instances. A needless stop costs one
+  // member, while a missed failure could cost all.
   return isThrottled || [...boots.values()].some((boot) => bootSucceededInTime(boot, revision.spec.updating));
 };
 

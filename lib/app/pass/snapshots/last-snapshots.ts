@@ -9,16 +9,16 @@ import {
 } from './member-sets.js';
 
 /**
- * The age at which a member's last snapshot set is taken again. EC2 can refuse a termination for days, while the member keeps
- * writing.
+ * The age at which the snapshots taken before a member's termination are taken again. EC2 can refuse a termination for days, while
+ * the member keeps writing.
  */
 const RETAKEN_AFTER_MS = 3_600_000;
 
 /**
- * Tries one snapshot set of each member before its termination, and waits for none. After a throttle or a timeout the others get
- * none, so that costs one call's time.
- * @param reserveMs the time that the terminations need.
- * @returns the members that may be terminated now. The next pass has time for the others.
+ * Starts one final set of snapshots of each member before its termination, without waiting for completion. After a throttled or
+ * timed-out call, the remaining members are skipped, so that only one call's time is lost.
+ * @param reserveMs the time to leave for the terminations.
+ * @returns the members that may be terminated now. The others are left to the next reconcile pass.
  */
 export const snapshotBeforeTermination = async (
   state: PassState,

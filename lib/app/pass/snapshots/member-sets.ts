@@ -1,4 +1,4 @@
-/** The facts and the EC2 call that all snapshot sets of a pass share. */
+/** Shared code for the snapshots that a reconcile pass takes: the active schedule, the members that it covers, and the EC2 call. */
 
 import { contentHash } from '../../../core/base/content-hash.js';
 import type { InstanceId } from '../../../core/base/ids.js';
@@ -18,7 +18,10 @@ import { applyMemberEvents, type PassState } from '../pass-state.js';
 export const SNAPSHOT_CALL_MS = 15_000;
 const LONGEST_FAILURE = 300;
 
-/** Returns the snapshot schedule in force. It also covers the terminations of a destroy. */
+/**
+ * Returns the group's snapshot schedule, or `undefined` in observe-only mode. It also applies while the group is destroyed, so that
+ * terminated members get a final snapshot.
+ */
 export const activeSnapshotPolicy = ({ runtime, revision }: PassState): SnapshotPolicy | undefined =>
   runtime.observes ? undefined : revision.spec.snapshots;
 
@@ -31,14 +34,18 @@ export const saveMemberSnapshotState = (
 const persistentVolumeIds = ({ group, volumes = [] }: PassState) =>
   new Set([...(group.volumes ?? []), ...volumes].map(({ id }) => id));
 
-/** Records which members get snapshot sets, and which would lose a disk. It precedes each plan, and makes no call to EC2. */
+/**
+ * Records which members the snapshot schedule covers, and which have a disk that their snapshots would omit. It runs before each
+ * plan, and makes no EC2 call.
+ */
 export const markSnapshotCoverage = async (state: PassState): Promise<void> => {
   const isOn = activeSnapshotPolicy(state) !== undefined;
   const now = state.runtime.clock.now();
   const persistent = persistentVolumeIds(state);
   await applyMemberEvents(state, (member) => {
     const { since, losesData: was } = member.snapshots ?? {};
-    // A schedule that is turned on again is not late for the time in between.
+    // While snapshots are off, the member's start time is cleared, so that a schedule which is turned on again does not count as
+    // late for the gap.
     if (!isOn)
       return since !== undefined && { kind: 'snapshots', change: { since: undefined, failure: undefined } };
     if (!canSnapshot(member) || now < firstSnapshotDueAt(member)) return undefined;
@@ -49,7 +56,10 @@ export const markSnapshotCoverage = async (state: PassState): Promise<void> => {
   });
 };
 
-/** Requests one snapshot set of a member. A set gets the name of its request, or else one from its instance and time. */
+/**
+ * Asks EC2 for one set of snapshots of a member's disks. Without `name`, the set's name is derived from the instance ID and the
+ * time.
+ */
 export const requestSnapshotSet = async (
   state: PassState,
   member: InstanceRecord,

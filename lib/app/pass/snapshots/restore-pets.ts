@@ -25,7 +25,7 @@ const RESTORE_POLL_MS = 3_000;
 /** A restore whose volumes are not available within this time ends, so that repairs go on. */
 const LONGEST_WAIT_MS = 2 * MAX_READ_LAG_MS;
 
-/** Takes each open restore one step further, and tags the volumes of those that are closed. */
+/** Advances each pending volume restore by one step, and tags the volumes of the finished ones. */
 export const advancePetRestores = async (state: PassState): Promise<void> => {
   await endIgnored(state);
   const { group, runtime } = state;
@@ -57,8 +57,8 @@ const abandonPetRestore = async (state: PassState, restore: PetRestore, why: str
 };
 
 /**
- * Ends the restores that were ignored while they were due, as a reconciler does after the rollback of an upgrade. They must not
- * surprise the pet at the next upgrade.
+ * Cancels overdue restores that the control plane has ignored, as an older version does after an upgrade is rolled back. Otherwise
+ * they would replace the pet's data unexpectedly at the next upgrade.
  */
 const endIgnored = async (state: PassState): Promise<void> => {
   if (state.group.status.snapshots !== undefined) return;
@@ -101,7 +101,7 @@ interface ReadyPart {
   readonly volume: VolumeDescription;
 }
 
-/** The available volume of a part, or why there is none. */
+/** The state of one volume of a restore: the available volume, or why there is none yet. */
 type PartState = ReadyPart | { readonly why: string; readonly isFinal?: boolean };
 
 const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartState> => {
@@ -129,8 +129,9 @@ const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartSta
 };
 
 /**
- * One write exchanges the records, closes the restore and clears the back-off, which the damaged data may have caused. It also closes the
- * orders for empty volumes in these places, which would be recorded as second ones.
+ * Switches a pet to its restored volumes. One write replaces the volume records, ends the restore, and clears the launch back-off
+ * that the damaged data may have caused. It also cancels pending requests for empty volumes with the same names, which would
+ * otherwise be recorded as duplicates.
  */
 const swapInRestoredVolumes = async (
   state: PassState,
@@ -160,8 +161,8 @@ const swapInRestoredVolumes = async (
 };
 
 /**
- * Tags restored volumes with their rank, in one call for each pet. With two calls, the loss of the table between them would mix
- * restored and replaced volumes.
+ * Tags restored volumes with a rank that marks them as newer than those they replace. All volumes of a pet are tagged in one call,
+ * because losing the table between two calls would mix restored and replaced volumes.
  */
 const rankVolumes = async (state: PassState): Promise<void> => {
   const unranked = (state.group.volumes ?? []).filter((it) => it.unranked);
@@ -186,7 +187,8 @@ const rankVolumes = async (state: PassState): Promise<void> => {
         ),
       },
     });
-    // The return to volumes whose successors were never tagged needs no tag, so it works while EC2 refuses tags.
+    // A refused tag is tolerated if the restored volumes already outrank all others. Undoing a restore that was never tagged
+    // therefore works even while EC2 refuses tags.
     const isAbove = claims.every(
       ({ seen, namesakes }) =>
         seen && !isPendingVolume(seen) && namesakes.every((it) => restoreRankOf(it) < restoreRankOf(seen)),

@@ -5,7 +5,10 @@ import { canSnapshot, snapshotsOverdueAt } from '../../../core/volumes/snapshot-
 import type { PassState } from '../pass-state.js';
 import { activeSnapshotPolicy } from './member-sets.js';
 
-/** Adds the pet whose snapshots are late first to the status of a group's other backups. The sweep raises the alarm by it. */
+/**
+ * Returns the group's backup status, extended by the pet whose snapshots become overdue first. The periodic sweep raises an alarm
+ * from that time on.
+ */
 export const addSnapshotsToBackupStatus = (
   state: PassState,
   backups: Pick<GroupStatus, 'backupLateAt'>,

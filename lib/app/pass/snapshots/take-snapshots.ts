@@ -24,12 +24,18 @@ import {
 } from './member-sets.js';
 
 const MAX_SETS = 20;
-/** The age at which a snapshot set is first listed. Hardly any set completes sooner, so the passes that follow a launch list none. */
+/**
+ * The age at which a pending set of snapshots is first polled. Hardly any completes sooner, so the reconcile passes right after a
+ * launch need no such call.
+ */
 const FIRST_LISTING_MS = 10_000;
-/** The delay before the snapshot sets that exceeded a pass's limit or its time. */
+/** The delay before taking the snapshots that a reconcile pass had to skip because of its limit or its deadline. */
 const NEXT_SETS_MS = 15_000;
 
-/** `status` names a call only while it fails at shorter intervals than `FAILURE_SERIES_TTL_MS`. */
+/**
+ * The interval at which a failed deletion of expired snapshots is retried. It is below `FAILURE_SERIES_TTL_MS`, so that `holdfast
+ * status` keeps showing the failing call.
+ */
 const EXPIRY_RETRY_MS = 3 * 60_000;
 
 /** A policy may hold single snapshots, so an expiry ends only after this many denials. */
@@ -54,7 +60,7 @@ const nextSets = (
   return state.records
     .filter(canSnapshot)
     .flatMap((member) => {
-      // The plan is older than a set that this pass has seen completed.
+      // A wait for a snapshot is ignored if this pass has just seen one complete, because the plan was made before that.
       const isAwaited = awaited.has(member.id) && now >= (member.snapshots?.readyAt ?? 0) + SNAPSHOT_FRESH_MS;
       const set = nextSnapshotSet(member, { policy, requests, isAwaited });
       return set ? { ...set, member } : [];
@@ -63,8 +69,8 @@ const nextSets = (
 };
 
 /**
- * Follows the pending snapshot sets, takes the sets that are due, and expires old ones. It runs after the plan, so a call that
- * hangs delays no repair.
+ * Polls pending snapshots, takes those that are due, and deletes expired ones. It runs after the plan's actions, so that a call
+ * that hangs delays no repair.
  */
 export const takeAndExpireSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
   if (!takesSets(state)) return;
@@ -117,13 +123,16 @@ const takeSet = async (
   return answer.kind === 'refused';
 };
 
-/** One listing, and the members whose snapshots expire by it. */
+/** The result of listing a group's snapshots, with the members whose old snapshots must now be checked for expiry. */
 interface Listing {
   readonly listed: readonly SnapshotDescription[];
   readonly expiring: readonly InstanceRecord[];
 }
 
-/** Records the sets that have ended, also those of terminated members. A completed scheduled set makes its pet's expiry due. */
+/**
+ * Polls pending sets of snapshots, including those of terminated members, and records those that have completed or failed. When a
+ * scheduled set completes, its pet's old snapshots become due for expiry.
+ */
 const followPending = async (state: PassState): Promise<Listing | undefined> => {
   const { runtime, group } = state;
   const isOld = ({ at }: { readonly at: Instant }) => runtime.clock.now() - at >= FIRST_LISTING_MS;
@@ -150,7 +159,10 @@ const followPending = async (state: PassState): Promise<Listing | undefined> => 
   return { listed, expiring };
 };
 
-/** One member at most repeats a failed expiry, which is enough for `status` to name the call. The next sets of the others find what is left. */
+/**
+ * Deletes the members' expired snapshots. After a failure only one member retries, which is enough for `holdfast status` to show
+ * the failing call. The other members catch up when their next snapshots complete.
+ */
 const expireSets = async (state: PassState, { listed, expiring }: Listing): Promise<void> => {
   const wasFailing = state.records.some(({ snapshots }) => snapshots?.expiryAt !== undefined);
   let failed: InstanceRecord | undefined;
@@ -166,7 +178,7 @@ const expireSets = async (state: PassState, { listed, expiring }: Listing): Prom
       await saveMemberSnapshotState(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
 };
 
-/** A user's command ends the deletions at once. */
+/** Deletes one pet's expired snapshots, and stops as soon as a user's command has changed the group. */
 const deleteExpired = async (
   state: PassState,
   slot: string,
@@ -176,7 +188,8 @@ const deleteExpired = async (
   const { group, revision, runtime } = state;
   const policy = activeSnapshotPolicy(state);
   if (!policy || freezeInForce(group, runtime.clock.now()) || group.restores?.length) return 'stopped';
-  // A new pet of the group needs the snapshot that its document names. Those that stay must not use up the limit of one expiry.
+  // Snapshots that the spec names are kept, because a new pet needs them. They are excluded up front, so that they do not count
+  // towards the limit on deletions.
   const staying = new Set(revision.volumes?.flatMap(({ snapshot }) => snapshot ?? []));
   const deleted = new Set<string>();
   let denials = 0;

@@ -13,7 +13,7 @@ import {
 import { revisionVariantsByTagSet } from '../../tag-sets.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 
-/** The part of a launch order or a volume order that names its `Tags`. */
+/** The field of a stored launch or volume request that identifies the version of `Tags` that it uses. */
 interface TaggedOrder {
   readonly tags?: string;
 }
@@ -31,9 +31,9 @@ export const saveTaggingState = async (
 };
 
 /**
- * Chooses the `Tags` of a new instance or volume: those of the group, whichever revision is launched. The set is on record before the
- * order, so that its keys can be removed later.
- * @returns the revision to render the request from, and the fields for the order.
+ * Chooses the `Tags` for a new instance or volume: the group's current ones, whichever revision is launched. They are recorded
+ * before the launch request, so that their keys can be removed later.
+ * @returns the revision to render the request from, and the fields to store with the request.
  * @throws {ConflictError} when a user's command came in between.
  */
 export const chooseLaunchTags = async (
@@ -51,7 +51,7 @@ export const chooseLaunchTags = async (
   return { tagged: chosen.revision, ofOrder: chosen.set.source === undefined ? {} : { tags: chosen.set.id } };
 };
 
-/** Records that EC2 has accepted the tags of an order. */
+/** Records that EC2 has accepted the tags with which an instance or a volume was created. */
 export const recordAcceptedTags = async (
   state: PassState,
   { tags = EMPTY_TAG_SET.id }: TaggedOrder,
@@ -63,8 +63,9 @@ export const recordAcceptedTags = async (
 };
 
 /**
- * Whether a refusal is attributed to the order's tags. It then delays no launch, and the next order has another tag set. EC2's
- * errors do not show whether a policy objects to a tag, so only that order can show it.
+ * Records a refused launch against its tags, and returns whether they are presumed to be the cause. If so, the next launch follows
+ * without a back-off, with other tags. Only that retry can confirm it, because EC2's errors do not show whether a policy objects to
+ * a tag.
  */
 export const attributeRefusalToTags = async (
   state: PassState,

@@ -9,9 +9,9 @@ import { hasTimeBeforeDeadline, type PassState } from '../pass-state.js';
  */
 const TAGGED_RESOURCES_PER_CALL = 500;
 const CALL_MS = 15_000;
-/** The calls that one pass spends on finding the resources that fail their batch. */
+/** The maximum number of calls that one reconcile pass spends on finding the resources that make a batch of tag changes fail. */
 const SEARCH_CALLS = 30;
-/** When EC2 refuses this many single resources and accepts none, it refuses the change itself. */
+/** If EC2 refuses a tag change for this many single resources in a row, the change itself is taken to be refused. */
 const MAX_SINGLE_TAG_PROBES = 2;
 
 export interface TagBatchResult {
@@ -29,7 +29,10 @@ export interface TagBatchResult {
   isCutOff: boolean;
 }
 
-/** Sends the changes. One bad resource fails its whole call, so a failed call is divided, with a bounded number of calls. */
+/**
+ * Sends tag changes to EC2 in batches. One bad resource fails its whole call, so a failed batch is split to find it, with a limited
+ * number of calls.
+ */
 export const sendTagBatches = async (
   state: PassState,
   batches: readonly TagBatch[],
@@ -71,7 +74,7 @@ export const sendTagBatches = async (
    * @returns EC2's reason if it refuses the change itself.
    */
   const search = async (ids: readonly string[], change: TagChange): Promise<string | undefined> => {
-    // Each pass begins elsewhere, so that the same bad resources do not always hide the others.
+    // The search starts at a random position, so that the same bad resources do not block the others in every reconcile pass.
     const start = Math.floor(random.fraction() * ids.length);
     const rest = [...ids.slice(start), ...ids.slice(0, start)];
     for (let refusals = 1; rest.length > 0; refusals += 1) {

@@ -6,8 +6,8 @@ import { loadFormerRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
 
 /**
- * The members and the volumes on record that this pass's reads show, and how many they miss. `needsBase`: a key may have left `Tags`;
- * otherwise no `base` is computed.
+ * Returns the group's members and volumes with their current tags, and the IDs of those that this pass's EC2 reads omit. With
+ * `needsBase`, it also computes the tags that each would have without `Tags`, which is needed when a key may have been removed.
  */
 export const collectResourcesToTag = async (
   state: PassState,

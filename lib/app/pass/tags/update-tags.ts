@@ -23,7 +23,7 @@ import { saveTaggingState } from './launch-tags.js';
 import { sendTagBatches, type TagBatchResult } from './send-batches.js';
 import { collectResourcesToTag } from './tagged-resources.js';
 
-/** The delay after a call that EC2 did not answer, or a read that missed a member. */
+/** The delay before tags are checked again after EC2 did not answer a call, or omitted a member from a listing. */
 const TAG_RETRY_MS = 30_000;
 
 /**
@@ -51,7 +51,8 @@ export const updateMemberTags = async (state: PassState): Promise<void> => {
   if (changes.batches.length > 0) await requireNoNewUserCommand(state);
   const sent = await sendTagBatches(state, changes.batches);
   const isDone = !sent.isCutOff && !sent.isPartial && sent.refused.size + changes.full.length === 0;
-  // Where a read decided which keys to remove, it must be newer than the change.
+  // If the keys to remove were chosen from EC2's listing, the update counts as complete only once that listing must reflect the
+  // change.
   const isCertain =
     tagging.sentAt === undefined
       ? earlier.every(({ wasAccepted }) => wasAccepted)
@@ -71,7 +72,10 @@ export const updateMemberTags = async (state: PassState): Promise<void> => {
     state.tagsDueAt = (tagging.sentAt ?? now) + MAX_READ_LAG_MS;
 };
 
-/** Whether this pass may update tags. A revision that the pass has not loaded yet is left to its next observation. */
+/**
+ * Whether this reconcile pass may update tags. It may not if the group has a newer revision than the pass has loaded; the next
+ * observation handles that.
+ */
 const isTaggingActive = ({ group, revision }: PassState, now: Instant): boolean =>
   group.watch === 'watched' &&
   group.specHash === revision.specHash &&
@@ -79,8 +83,8 @@ const isTaggingActive = ({ group, revision }: PassState, now: Instant): boolean 
   freezeInForce(group, now) === undefined;
 
 /**
- * Whether the keys of an earlier tag set can still appear: through an open order, an instance that appears late, or a detached one
- * that is taken back.
+ * Whether a resource with an earlier version of `Tags` can still appear: from a pending launch or volume request, an instance that
+ * EC2 lists late, or a detached one that returns.
  */
 const expectsEarlierTags = (group: GroupRecord, { sets: [declared] }: TaggingState, now: Instant): boolean =>
   [...group.orders.filter((order) => order.kind === 'launch'), ...(group.volumeOrders ?? [])].some(

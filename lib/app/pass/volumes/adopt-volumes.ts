@@ -41,7 +41,8 @@ export const adoptTaggedVolumes = async (state: PassState): Promise<void> => {
         ...(isTaggedBlank(volume) && blankVolumeFlags(state)),
       });
     found.push(...volumes.slice(before));
-    // On record, a volume that is gone blocks its pet. Otherwise an empty one would be created beside the others.
+    // Volumes that the pet's snapshots show it once had are recorded although they are gone, which blocks its launch. Otherwise an
+    // empty volume would be created beside the adopted ones.
     const own = claimed.map(({ volume }) => volume);
     for (const { name, at, ...volume } of volumesSnapshottedTogether(snapshots ?? [], slot, own))
       if (lacking.includes(name)) volumes.push({ ...newVolumeRecord(soFar, slot, name, volume), at });
@@ -57,7 +58,10 @@ export const adoptTaggedVolumes = async (state: PassState): Promise<void> => {
   );
 };
 
-/** The volumes that a pet can adopt, and the names that it may have lost together with its records. A cluster refills an empty volume. */
+/**
+ * Returns the tagged volumes that a pet can adopt, and the names of those that it may have lost along with the group's record. A
+ * cluster's member has none of the latter, because its peers refill an empty volume.
+ */
 const claimedBy = (
   { group, revision, volumes: seen = [] }: PassState,
   slot: LogicalId,
@@ -69,7 +73,7 @@ const claimedBy = (
     .map((name) => ({ name, highest: highestRankedVolumes(volumesTaggedFor(seen, slot, name)) }));
   const mayHaveLost = known.length === 0 && revision.quorum === undefined;
   return {
-    // A stale read may show a volume as `creating` that EC2 has deleted since.
+    // A volume in the state `creating` is not adopted, because the read may be stale, and EC2 may have deleted it since.
     claimed: claims.flatMap(({ name, highest: [volume, tie] }) =>
       !volume || tie || volume.state === 'creating' || isPendingVolume(volume) ? [] : { name, volume },
     ),
@@ -77,7 +81,10 @@ const claimedBy = (
   };
 };
 
-/** @returns `undefined` if a later pass has to ask again. A denial may last for ever, so it counts as no snapshots. */
+/**
+ * Lists these pets' snapshots. A denied call counts as no snapshots, because the denial may be permanent.
+ * @returns `undefined` if the call failed otherwise, so that a later pass must ask again.
+ */
 const snapshotsOf = async (
   state: PassState,
   slots: readonly LogicalId[],

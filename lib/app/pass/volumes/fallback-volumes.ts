@@ -4,8 +4,9 @@ import { loadLastConvergedRevision, loadOlderRevisionsOfMembers } from '../look/
 import type { PassState } from '../pass-state.js';
 
 /**
- * The volumes of the earlier revisions that a pet can return with during a rollout. A cluster has none: its guards know only the
- * declared volumes, so a member with an empty or stale one would start before the members with current data.
+ * Returns the volumes declared by the earlier revisions from which a pet may be relaunched during a rollout. A cluster gets none:
+ * its safety checks know only the currently declared volumes, so a member with an empty or stale one could start before those with
+ * current data.
  */
 export const volumesOfFallbackRevisions = async (state: PassState): Promise<readonly DeclaredVolume[]> => {
   const { rollout } = state.group;

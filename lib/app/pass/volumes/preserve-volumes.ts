@@ -13,8 +13,8 @@ const PRESERVE_CALL_MS = 15_000;
 const LONGEST_ERROR = 300;
 
 /**
- * The group's volumes that EC2 would delete with this instance. The record covers a volume that has lost its tags, and the tags cover
- * one that is not on record yet.
+ * Returns the group's volumes that EC2 would delete with this instance. Both the recorded and the tagged volumes are checked,
+ * because a volume may have lost its tags, or not be recorded yet.
  */
 export const volumesDeletedWithInstance = (
   { attached, group, volumes = [] }: PassState,
@@ -49,7 +49,7 @@ const clearDeleteOnTermination = async (
   await publishPassEvent(state, 'volume.changed', reason, { what: mapping.volume, instance });
 };
 
-/** Marks the instance's destroy order, if it has one, as waiting for an operator. */
+/** Marks the instance's pending termination, if it has one, as blocked until an operator acts. */
 const blockTermination = async (
   state: PassState,
   instance: InstanceId,

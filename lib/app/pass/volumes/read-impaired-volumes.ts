@@ -4,11 +4,14 @@ import { impairedVolumeMembersToStore } from '../../../core/volumes/impaired-vol
 import type { PassState } from '../pass-state.js';
 import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 
-/** Returns the running, tagged members, which the sweep finds too. */
+/** Returns the running members that have Holdfast's tags. These are the members that the periodic sweep sees too. */
 const runningIds = ({ records }: PassState): readonly InstanceId[] =>
   records.flatMap((it) => (isLiveMember(it) && it.state === 'running' && !it.untagged ? it.id : []));
 
-/** Reads EC2's check of the members' volumes. If the read fails, the pass goes on, and the next sweep asks again. */
+/**
+ * Reads EC2's status check of the EBS volumes attached to the members. A failed read is ignored, because the next periodic sweep
+ * asks again.
+ */
 export const readImpairedVolumes = async (state: PassState): Promise<void> => {
   if (state.group.status.volumes === undefined) return;
   const found = await undefinedIfAwsCallFails(

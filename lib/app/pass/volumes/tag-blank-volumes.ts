@@ -5,13 +5,15 @@ import type { PassState } from '../pass-state.js';
 import { sendTagBatches } from '../tags/send-batches.js';
 
 /**
- * Copies the record's `blank` to a tag during a destroy, because the stack may delete the table next. The tag becomes `false` once the
- * group exists again: that takes the same permission as setting it. The next pass repeats a call that has failed.
+ * During a destroy, tags the volumes that were never formatted as blank, because the stack may next delete the table that records
+ * this. Once the group exists again, the tag is set to `false` rather than deleted, which needs no further permission. The next
+ * reconcile pass repeats a failed call.
  */
 export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   const { watch, volumes: records = [] } = state.group;
   if (watch === 'destroyed') return;
-  // In a cluster, `blank` also puts a member's launch after those with data, and a member can vote before it is healthy.
+  // A cluster's volume counts as blank only if it was never attached. A member can vote before it is healthy, and `blank` would
+  // make it launch after the members with data.
   const isNew = ({ blank, neverAttached }: VolumeRecord) =>
     blank === true && (state.revision.quorum === undefined || neverAttached === true);
   const wanted = new Map(records.map((it) => [it.id, watch === 'destroying' && isNew(it)]));
@@ -26,7 +28,7 @@ export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   );
 };
 
-/** Sets the tag of these volumes to `false`. Returns those that may still have `true`, each with the reason. */
+/** Sets the tag that marks these volumes as blank to `false`. Returns those that may still have `true`, each with the reason. */
 export const clearBlankTags = async (
   state: PassState,
   ids: readonly VolumeId[],

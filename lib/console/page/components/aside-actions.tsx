@@ -10,7 +10,7 @@ interface Way {
   readonly title: (instance: string) => string;
   readonly lines: readonly string[];
   readonly duration: string;
-  /** The label of the button that ends it. */
+  /** The label of the button that ends this protection, standby or detachment. */
   readonly end: string;
 }
 
@@ -55,10 +55,11 @@ interface AsideActionsProps {
   readonly cell: InstanceCell;
 }
 
-/** Protect, standby and detach, or the buttons that end them. */
+/** The buttons that protect an instance, put it in standby or detach it, or that undo these. */
 export const ProtectStandbyDetachButtons = ({ group, instance, cell }: AsideActionsProps) => {
   if (['leaving', 'terminating', 'warm'].includes(cell.bucket)) return null;
-  // The control plane also refuses to detach a declared pet, and to protect a retained instance or take it back.
+  // Buttons that the control plane would refuse are hidden: detaching a declared pet, and protection or standby for an instance
+  // that is retained after a failed hook.
   const isDeclaredPet = cell.logicalId !== undefined && cell.bucket !== 'surplus';
   const offered = WAYS.filter(
     ({ as }) => isActionOffered(group, as) && (as === 'detached' ? !isDeclaredPet : !cell.retained),

@@ -14,7 +14,7 @@ import { selectedCellKey } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 import { hideTooltip, showTooltip } from './tip.js';
 
-/** Draws a group's squares by zone. The grid is one stop for the Tab key, and the arrow keys move inside it. */
+/** Draws a group's instances as a grid of squares, by zone. The grid is one stop for the Tab key, and the arrow keys move inside it. */
 export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: GroupDetail }) => {
   const root = useRef<HTMLDivElement>(null);
   const at = useSignal('');

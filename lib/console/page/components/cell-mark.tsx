@@ -2,7 +2,7 @@ import type { InstanceCellStatus } from '../../protocol.js';
 import type { IconName } from '../format/group-status.js';
 import { Glyph } from './glyph.js';
 
-/** The icon of each bucket. Healthy cells have none, so that the others stand out. The leader has a star. */
+/** The icon for each instance status. Healthy instances have none, so that the others stand out; the leader has a star. */
 const SIGNS: Readonly<Partial<Record<InstanceCellStatus, IconName>>> = {
   surplus: 'plus',
   unhealthy: 'cross',
@@ -22,7 +22,7 @@ interface CellMarkProps {
   readonly isLeader?: boolean;
 }
 
-/** The icon inside a square. Buckets without an icon differ by their fill: full, half, corner or empty. */
+/** The icon inside an instance's square. Statuses without an icon are told apart by the square's fill: full, half, corner or empty. */
 export const CellMark = ({ bucket, isLeader = false }: CellMarkProps) => {
   const sign = SIGNS[bucket] ?? (isLeader ? 'star' : undefined);
   return sign === undefined ? null : <Glyph sign={sign} />;

@@ -51,7 +51,7 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
       aria-labelledby="dialog-title"
       onKeyDown={(event) => keepInside(event, event.currentTarget)}
       onClose={({ currentTarget }) => {
-        // A dialog that another one replaced fires this event after it has been removed.
+        // The event is ignored if this dialog was already removed, which happens when another dialog has replaced it.
         if (currentTarget.isConnected) closeDialog();
       }}
       onCancel={(event) => {

@@ -3,7 +3,7 @@ import type { ForecastDetail } from '../../protocol.js';
 import { timeAgoText, timeUntilText, twoUnitDurationText } from '../format/time.js';
 import { controlPlaneTime } from '../state/store.js';
 
-/** The forecast of a group with `Scaling.Short`, and the share of minutes that were short. */
+/** Shows the load forecast of a group with `Scaling.Short`, and the share of minutes in which capacity fell short of the load. */
 export const ScalingForecast = ({ short }: { readonly short: ForecastDetail }) => {
   const { forecast, pattern, bootMs, minutes, minutesShort, allowedPercent } = short;
   return (

@@ -1,6 +1,6 @@
 /** A group's name in a narrow column. With several stacks, the stack is on a line of its own. */
 export const GroupName = ({ id }: { readonly id: string }) => {
-  // No group's own name has a slash.
+  // The last slash separates the stack from the group's name, which never contains one.
   const own = id.lastIndexOf('/') + 1;
   return (
     <span class="group-name" title={id}>

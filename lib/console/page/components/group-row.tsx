@@ -13,7 +13,10 @@ interface GroupProps {
   readonly group: GroupSummary;
 }
 
-/** The row of a group in a small fleet, with all its squares. The status list above it has the cause of a problem. */
+/**
+ * A group's row in a small fleet, with a square for every instance. It omits the cause of a problem, which the status list above
+ * shows.
+ */
 export const SmallFleetGroupRow = ({ group }: GroupProps) => (
   <a class="band" href={hashOfRoute({ group: group.id })}>
     <span class="band-name">

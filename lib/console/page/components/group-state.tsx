@@ -3,8 +3,8 @@ import { groupStatusBadge } from '../format/group-status.js';
 import { StatusLabel } from './status.js';
 
 /**
- * Shows a group's state. During an outage, the outage is the label and the state is a chip. A freeze that blocks nothing does not
- * change the state, and gets a chip too.
+ * Shows a group's state. During an outage, the main label names the outage and the state moves to a small badge. A freeze that
+ * currently blocks no change gets a badge too.
  */
 export const GroupStateLabel = ({ group }: { readonly group: GroupSummary }) => (
   <span class="group-state">

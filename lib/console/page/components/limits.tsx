@@ -6,7 +6,7 @@ import { ScalingForecast } from './forecast.js';
 import { MessageText } from './message-text.js';
 import { StatusLabel } from './status.js';
 
-/** The scaling limits, the disruption budget and the breaker. */
+/** Shows a group's scaling limits, its disruption budget, and the circuit breaker that pauses repairs. */
 export const LimitsPanel = ({ group }: { readonly group: GroupDetail }) => {
   const { budget, breaker } = group;
   const standIns = group.cells.filter(({ standIn }) => standIn !== undefined).length;

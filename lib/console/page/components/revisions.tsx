@@ -52,7 +52,7 @@ const Revision = ({
     rollout,
   },
 }: RevisionProps) => {
-  // The origin of an upload names its file already.
+  // An upload's author is not shown, because that is the file's name, which the revision's origin already has.
   const person = by?.kind === 'upload' ? undefined : by;
   return (
     <li class="revision">
@@ -127,7 +127,8 @@ const Revision = ({
                 ? `Roll back to revision ${revision}`
                 : `Redeploy failed revision ${revision}`
             }
-            // Only a rollback without a number keeps the changes that came after the release.
+            // The default target is rolled back to without its number, because only such a rollback keeps the changes that were
+            // made after the failed release.
             onClick={() => confirmRollback(group, isRollbackTarget ? undefined : revision)}
           >
             {failure === undefined ? 'Roll back…' : 'Redeploy…'}

@@ -8,14 +8,15 @@ import { CellMark } from './cell-mark.js';
 interface SmallPictureProps {
   readonly group: string;
   readonly zones: readonly CellStatusesInZone[];
-  /** In a narrow list cells are small and zones have no names. */
+  /** Whether the grid is in a narrow list, where cells are small and zone names are omitted. */
   readonly isTight?: boolean;
 }
 
-/** A group's squares, without interaction. */
+/** Draws a group's instances as a small grid of squares that takes no input. */
 export const CompactCellGrid = ({ group, zones, isTight = false }: SmallPictureProps) => {
   const cells = zones.flatMap((zone) => zone.cells);
-  // A list has less space, so cells count double, and all small groups get the same cell size.
+  // The count that decides the cell size. It is doubled because a list has less space, and has a minimum so that all small groups
+  // get the same size.
   const shown = Math.max(FEWEST_SHOWN, cells.length * 2);
   const size = isTight ? 'tiny' : cellSize(shown);
   if (isTight && cells.length > MAX_COMPACT_CELLS) return <Shares cells={cells} />;
@@ -66,7 +67,7 @@ const FEWEST_SHOWN = 13;
 /** The most cells that are drawn in a narrow list. A larger group is drawn as a bar. */
 const MAX_COMPACT_CELLS = 64;
 
-/** A bar that shows each bucket's share of a group. */
+/** A bar that shows the share of a group's instances in each status. */
 const Shares = ({ cells }: { readonly cells: readonly InstanceCellStatus[] }) => {
   const counts = tallyCellStatuses(cells);
   return (

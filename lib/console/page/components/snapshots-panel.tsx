@@ -105,7 +105,8 @@ const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDet
 const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Snapshots['sets'][number] }) => {
   const { LogicalID, Time, Reason, State, Snapshots: disks } = set;
   const time = timeOrDateText(Date.parse(Time), controlPlaneTime.peek());
-  // Only a volume can be restored in place, and restoring one snapshot restores its whole set.
+  // A restore starts from the snapshot of any named volume, because only those can be restored in place, and restoring one snapshot
+  // restores its whole set.
   const source = disks.find(({ Name }) => Name !== undefined)?.ID;
   return (
     <li>

@@ -15,7 +15,7 @@ import { MessageText } from './message-text.js';
 /** A group's events, newest first. */
 export const EventTimeline = () => {
   const matching = matchingEvents(selectedGroupEvents.value, eventFilter.value);
-  // A search must also find events within a rollout.
+  // Rollouts are not collapsed while a filter is set, so that a search also shows the events inside them.
   const shown = eventFilter.value.trim() === '' ? foldRollouts(matching) : foldEvents(matching);
   return (
     <>
@@ -135,7 +135,10 @@ const Reason = ({ event: { instance, reason, by } }: { readonly event: TimelineE
   </>
 );
 
-/** The events of an entry. They are rendered only while it is open, since a rollout can have thousands. */
+/**
+ * The events inside a collapsed row of the timeline. They are rendered only while the row is expanded, since a rollout can have
+ * thousands.
+ */
 const Folded = ({ events: all }: { readonly events: readonly TimelineEvent[] }) => {
   const isOpen = useSignal(false);
   return (

@@ -6,11 +6,11 @@ export type ColorTone = 'good' | 'busy' | 'bad' | 'doubt' | 'leave' | 'still';
 interface BucketLook {
   readonly word: string;
   readonly tone: ColorTone;
-  /** The bucket that this one is a part of, and is counted with. */
+  /** The broader status that this one is counted under, as `outdated` is under `healthy`. */
   readonly partOf?: InstanceCellStatus;
 }
 
-/** The label and colour of each bucket, in the order in which they are listed: from the least to the most severe. */
+/** The label and colour of each instance status, in the order in which they are listed: from the least to the most severe. */
 export const CELL_STATUS_STYLES: Readonly<Record<InstanceCellStatus, BucketLook>> = {
   healthy: { word: 'healthy', tone: 'good' },
   outdated: { word: 'outdated', tone: 'good', partOf: 'healthy' },
@@ -34,16 +34,16 @@ export const CELL_STATUS_STYLES: Readonly<Record<InstanceCellStatus, BucketLook>
 
 const ORDER = Object.keys(CELL_STATUS_STYLES) as readonly InstanceCellStatus[];
 
-/** Returns a bucket's severity, which is higher the sooner an operator should look at its instances. */
+/** Returns an instance status's severity, which is higher the sooner an operator should look at such instances. */
 export const cellStatusSeverity = (bucket: InstanceCellStatus): number => ORDER.indexOf(bucket);
 
-/** Returns a bucket's label, such as `booting`, or `healthy, outdated` for a part of another bucket. */
+/** Returns an instance status's label, such as `booting`, or `healthy, outdated` for a status that is counted under a broader one. */
 export const cellStatusLabel = (bucket: InstanceCellStatus): string => {
   const { word, partOf } = CELL_STATUS_STYLES[bucket];
   return partOf === undefined ? word : `${CELL_STATUS_STYLES[partOf].word}, ${word}`;
 };
 
-/** The buckets that are not empty, in order, with their counts. */
+/** Returns the instance statuses whose count is above zero, in display order, with their counts. */
 export const nonZeroStatusCounts = (
   counts: CellCountsByStatus,
 ): readonly (readonly [InstanceCellStatus, number])[] =>
@@ -67,7 +67,7 @@ export const formatCellStatusCounts = (counts: CellCountsByStatus): string => {
   return texts.join(', ') || 'no instances';
 };
 
-/** How many cells are in each bucket. */
+/** Counts a group's cells by status. */
 export const tallyCellStatuses = (cells: readonly InstanceCellStatus[]): CellCountsByStatus => {
   const counts: Partial<Record<InstanceCellStatus, number>> = {};
   for (const bucket of cells) counts[bucket] = (counts[bucket] ?? 0) + 1;

@@ -10,7 +10,7 @@ export interface FoldedEvents {
   readonly events: readonly TimelineEvent[];
 }
 
-/** The fewest events that are folded. */
+/** The fewest related events that are collapsed into one row of the timeline. */
 const FEWEST = 4;
 /** The longest gap within a run of events. */
 const GAP_MS = 5 * 60_000;
@@ -18,15 +18,15 @@ const GAP_MS = 5 * 60_000;
 const RETRY_GAP_MS = 20 * 60_000;
 
 const LAUNCH: readonly string[] = ['launch.ordered', 'launch.waiting', 'launch.failed', 'instance.launched'];
-/** The events that belong to the launch of their instance, if that is in the list. */
+/** The events that are collapsed into the row of their instance's launch, if the timeline has that launch. */
 const BOOT: readonly string[] = ['instance.registered', 'instance.healthy'];
 const TERMINATION: readonly string[] = ['instance.draining', 'instance.deregistered', 'instance.destroyed'];
-/** The events that end every open run. */
+/** The events that separate runs of related events, so that no collapsed row spans one of them. */
 const BOUNDARIES: readonly string[] = ['group.committed', 'group.converged'];
 
 /**
- * Folds runs of related events: launches, terminations, and repeats of one event. Runs may interleave. An event that a user
- * caused is never folded. Events and entries are newest first.
+ * Collapses runs of related events into single rows: launches, terminations, and repeats of one event. Runs may interleave, and an
+ * event that a user caused is never collapsed. Input and output are newest first.
  */
 export const foldEvents = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const open = new Map<string, TimelineEvent[]>();

@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../../protocol.js';
 import { type FoldedEvents, foldEvents } from './fold-events.js';
 
-/** The events that belong to a rollout's entry. Failures get entries of their own. */
+/** The events that are collapsed into a rollout's row of the timeline. Failures get rows of their own. */
 const STEPS: ReadonlySet<string> = new Set([
   'launch.ordered',
   'launch.waiting',
@@ -13,7 +13,10 @@ const STEPS: ReadonlySet<string> = new Set([
   'instance.destroyed',
 ]);
 
-/** The events that close a rollout's entry. A paused rollout causes none of the events that follow. */
+/**
+ * The events that end a rollout's row of the timeline. A pause ends it too, because a paused rollout causes none of the later
+ * events.
+ */
 const ENDS: ReadonlySet<string> = new Set([
   'rollout.paused',
   'rollout.stopped',
@@ -36,7 +39,7 @@ export const foldRollouts = (events: readonly TimelineEvent[]): readonly FoldedE
       rollouts.push(current);
     }
     if (event.event === 'instance.draining') drained.add(event.instance ?? '');
-    // An instance becomes unhealthy while it is drained, which is not a failure.
+    // Events of a drained instance count as steps of the rollout, because becoming unhealthy during a drain is not a failure.
     const isStep = STEPS.has(event.event) || drained.has(event.instance ?? '-');
     if (current !== undefined && (isRollout || isStep)) current.unshift(event);
     else others.unshift(event);
@@ -49,7 +52,7 @@ export const foldRollouts = (events: readonly TimelineEvent[]): readonly FoldedE
 
 const foldOf = (events: readonly TimelineEvent[]): readonly FoldedEvents[] => {
   const oldest = events.at(-1);
-  // The rollout's latest own event gives its status.
+  // The newest `rollout.*` event gives the row its status.
   const newest = events.find(({ event }) => event.startsWith('rollout.'));
   return newest === undefined || oldest === undefined ? [] : [{ key: oldest.key, newest, events }];
 };

@@ -8,7 +8,7 @@ export interface HealthSpan {
   readonly reason: string;
 }
 
-/** The bucket that a member is in after each event. */
+/** The status that a member has after each kind of event. */
 const BUCKET_AFTER: ReadonlyMap<string, InstanceCellStatus> = new Map([
   ['instance.launched', 'booting'],
   ['instance.started', 'booting'],

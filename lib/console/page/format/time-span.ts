@@ -11,7 +11,7 @@ export const HISTORY_SPANS = [
   { label: '30 days', ms: 30 * DAY },
 ] as const;
 
-/** The shortest span that shows a commit or rollout, or else the longest. */
+/** Returns the history chart's shortest time span that includes the newest commit or rollout, or else its longest span. */
 export const defaultHistorySpan = (marks: readonly HistoryMark[], now: number): number => {
   const newest = Math.max(...marks.filter(({ kind }) => kind !== 'failure').map(({ time }) => time));
   return (HISTORY_SPANS.find(({ ms }) => now - newest <= ms * 0.9) ?? HISTORY_SPANS[3]).ms;

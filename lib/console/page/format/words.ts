@@ -2,7 +2,7 @@
 export interface SentencePart {
   readonly kind: 'text' | 'id' | 'time';
   readonly word: string;
-  /** Where it begins in the sentence. */
+  /** The part's offset in the sentence. */
   readonly at: number;
 }
 

@@ -43,7 +43,7 @@ export const cellSize = (count: number): 'huge' | 'large' | 'medium' | 'small' =
 export const zoneFlexGrow = (inZone: number, inAll: number): number =>
   ['huge', 'large'].includes(cellSize(inAll)) ? 0 : inZone;
 
-/** Identifies a cell across messages. */
+/** Returns a key that identifies a cell of the instance grid across updates from the server. */
 export const cellKey = ({ instance, logicalId, zone = '' }: InstanceCell, index: number): string =>
   instance ?? (logicalId === undefined ? `${zone}/${index}` : `slot ${logicalId}`);
 

@@ -58,7 +58,7 @@ export const showActionOutcome = (answer: ActionResponse): boolean => {
 export const runActionAndReport = async (action: ConsoleAction): Promise<boolean> =>
   showActionOutcome(await showProgressUntilSettled(postAction(action)));
 
-/** Reads something for the user, who sees that it is pending, and any error. */
+/** Runs a read-only action, and shows the user a progress indicator and any error. */
 export const readWithProgress = async (action: ConsoleAction): Promise<ActionResult | undefined> => {
   const answer = await showProgressUntilSettled(postAction(action));
   if (answer.ok) return answer.result;

@@ -8,7 +8,7 @@ import { applyServerMessage, clearOpenGroupData } from './world.js';
 /** The silence after which the connection counts as lost: two missed heartbeats, and a margin for a slow network. */
 const SILENT_MS = 2 * HEARTBEAT_MS + 2_000;
 
-/** Follows the fleet and the open group. */
+/** Opens the event stream from the console's server, which keeps the fleet and the open group up to date. */
 export const connectToServer = (): void => {
   setInterval(() => {
     pageTime.value = Date.now();
@@ -37,7 +37,8 @@ const listen = (group: string | undefined): (() => void) => {
     lose();
     join();
   }, 1_000);
-  // A phone suspends the tabs in the background, and one of them may have the stream.
+  // Runs when this tab becomes visible. A phone suspends background tabs, and a suspended one may hold the event stream that all
+  // tabs share.
   const onShown = () => {
     if (!document.hidden) join();
   };

@@ -4,7 +4,7 @@ import { currentDialog, openDialog } from './dialogs.js';
 import { storedSetting } from './setting.js';
 import { stackOfGroup } from './store.js';
 
-/** The subject of the plan dialog: a new document, a group's spec, or a file. */
+/** What the plan dialog is editing: a new document, a group's spec, or a file. */
 interface Subject {
   readonly key: string;
   /** The initial text. */
@@ -32,7 +32,7 @@ const keepTyped = (): void => {
 export const openPlanDialog = (next: Subject = ANY, text?: string): void => {
   const kept = text === undefined ? typedTexts.get(next.key) : undefined;
   batch(() => {
-    // A spec that was not edited is shown as it is committed now.
+    // The editor shows the given text, or else the user's saved draft, or else the spec as it is committed now.
     draftText.value = text ?? kept ?? next.base;
     draftSubject.value = next;
     openDialog({ editor: { plansAtOnce: kept === undefined } });

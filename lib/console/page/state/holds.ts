@@ -2,7 +2,7 @@ import type { ConsoleAction, ProblemCard } from '../../protocol.js';
 import { runActionAndReport } from './act.js';
 import { openConfirmation } from './dialogs.js';
 
-/** Returns the control plane's warnings of data loss for the steps whose command has this word. */
+/** Returns the control plane's data loss warnings for those suggested steps whose command contains `word`. */
 export const dataLossRisksOf = (problems: readonly ProblemCard[], word: string): readonly string[] => {
   const steps = problems.flatMap(({ next }) => next);
   const risky = steps.filter(({ command, losesData }) => losesData && command?.split(' ').includes(word));

@@ -23,7 +23,10 @@ const basedOnPlans = (plans: readonly PlanView[]): NonNullable<ActionConsent['ba
     plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
   );
 
-/** Returns the group names that the user must type to confirm: the groups beyond their budget, or else the first that changes. */
+/**
+ * Returns the group names that the user must type to confirm: those of the groups whose plan exceeds their disruption budget, or
+ * else that of the first group that changes.
+ */
 const namesToType = (plans: readonly PlanView[]): string => {
   const heavy = plans.filter(({ destroys }) => destroys > 0);
   const named = heavy.length > 0 ? heavy : plans.filter(({ changed }) => changed).slice(0, 1);
@@ -31,8 +34,9 @@ const namesToType = (plans: readonly PlanView[]): string => {
 };
 
 /**
- * Runs an action only as it was planned. A stale plan is replaced by the current one, and a question of the control plane is put
- * to the user. @returns whether the action has run.
+ * Runs an action, provided that the plan which the user saw is still current. Otherwise it shows the new plan; if the control plane
+ * needs a confirmation, it asks the user.
+ * @returns whether the action has run.
  */
 export const runPlannedAction = async (action: Confirmable, running: Running): Promise<boolean> => {
   const { plans, verb, isTyped, planAgain, onDone, onCancel } = running;

@@ -58,14 +58,15 @@ const read = async (signal: AbortSignal, relay: (event: Relayed) => void): Promi
 };
 
 /**
- * Takes the stream over, so that it begins again with the full state and has this tab's group. `hear` gets the data of each event,
- * or `undefined` when the stream breaks. @returns the function that ends this.
+ * Makes this tab take over the event stream that all tabs share, so that the stream restarts with the full state and includes this
+ * tab's group. `hear` gets the data of each event, or `undefined` when the stream breaks.
+ * @returns a function that leaves the stream.
  */
 export const joinSharedStream = (group: string | undefined, hear: (data?: string) => void): (() => void) => {
   const left = new AbortController();
   const tabs = new BroadcastChannel(STREAM);
   let newest = Date.now();
-  // A suspended tab may still pass on events of a stream that was taken from it.
+  // Events of an older stream are ignored, because a suspended tab may still relay them after another tab has taken over.
   const receive = ({ openedAt, data }: Relayed) => {
     if (openedAt < newest) return;
     newest = openedAt;

@@ -50,7 +50,7 @@ export const listenForShortcuts = (): void => {
   addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === 'Escape' && currentDialog.value === undefined) {
-      // The browser would empty a search field.
+      // Prevents the browser's default for Escape, which would clear a search field.
       if (isTyping(event.target)) event.preventDefault();
       else selectedCellKey.value = undefined;
       return;

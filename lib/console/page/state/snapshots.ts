@@ -10,7 +10,10 @@ const MAX_POLLS = 30;
 
 const done = (message: string): ActionResponse => ({ ok: true, result: { kind: 'done', message } });
 
-/** Orders a snapshot set, and waits until each pet has begun it, because a later pass takes the snapshots and EC2 may refuse. */
+/**
+ * Requests snapshots of a group's pets, and waits until they have started for each pet. The control plane takes them
+ * asynchronously, and EC2 may still refuse.
+ */
 const takeSnapshot = async (group: string): Promise<ActionResponse> => {
   const ordered = await postAction({ kind: 'snapshot', group });
   if (!ordered.ok || ordered.result.kind !== 'set') return ordered;

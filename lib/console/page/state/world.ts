@@ -42,7 +42,7 @@ export const applyServerMessage = (
 ): ReceivedState => {
   switch (message.kind) {
     case 'hello': {
-      // A new stream reports only trouble that still lasts.
+      // The stored error is cleared, because a new stream reports it again if it still applies.
       const { trouble: _, ...rest } = world;
       return { ...rest, hello: message };
     }
@@ -83,7 +83,10 @@ const afterGroups = (
   return groups;
 };
 
-/** Returns the events after a message. A reset replaces the events of its period. Older events stay, unless that would leave a gap. */
+/**
+ * Returns the open group's events after a message from the server. A message with `reset` replaces the events of the period that it
+ * covers. Older events are kept, unless that would leave a gap.
+ */
 const afterEvents = (
   { events, eventsOf }: ReceivedState,
   { group, events: told, reset }: Extract<StreamMessage, { kind: 'events' }>,

@@ -27,8 +27,9 @@ const CAPACITY_KEYS = [
 ];
 
 /**
- * Whether the target of an interrupted rollback cannot fill the group, and the withdrawn release may. A shortage that affects both is
- * no reason to return to that release, and an outage is none until two stand-ins have failed.
+ * Whether the group must launch from the release that a rollback withdrew, because the rollback's target cannot fill it. A capacity
+ * shortage that affects both revisions is no such reason. Nor is an outage, until two extra instances (stand-ins) of the target
+ * have failed.
  */
 export const needsWithdrawnRelease = (
   group: GroupRecord,
@@ -60,16 +61,18 @@ export const needsWithdrawnRelease = (
   const isAtLimit = (revision: Revision) =>
     membersOf(revision).length >=
     (maxInstancesOfEarlierConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
-  // Like a lost member, one that a user has stopped says nothing against its release.
+  // Members that a user stopped are left out, because, like lost members, they do not show that the withdrawn release is faulty.
   const left = membersOf(withdrawn).filter(
     (it) => it.everHealthy && !(isStoppingOrStopped(it.state) && stopCause(it) === 'user'),
   );
   const isDown = left.length > 0 && left.every((it) => it.health === 'unhealthy');
   if (isAtLimit(withdrawn) || !canLaunch(withdrawn)) return false;
-  // A stand-in has no empty place, and an open breaker frees none.
+  // This tests for a launch that waits, not for a missing member: extra instances beside failed members are needed while no member
+  // is missing, and an open circuit breaker removes none.
   if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
     const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
-    // No timer: this matters only while holds close the target's pools, and each of their retries is a pass.
+    // This comparison sets no timer. It matters only while launches of the target are excluded, and each retry of those triggers a
+    // pass anyway.
     const mayWait =
       isDown && left.every((it) => !hasReached(nowWithoutTimer(now), it.healthSince + DIVERGED_AFTER_MS));
     if (haveStandInsFailed(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
@@ -82,7 +85,10 @@ export const needsWithdrawnRelease = (
   return backoffOfRevision(group, target).failures > (works ? 1 : 0);
 };
 
-/** Whether the target can be launched, but the withdrawn release cannot. A user may have deregistered its image, for example. */
+/**
+ * Whether a rollback's target revision can be launched, but the release that the rollback withdrew cannot. For example, a user may
+ * have deregistered that release's image.
+ */
 export const canLaunchOnlyRollbackTarget = (
   group: GroupRecord,
   { target, withdrawn }: Readonly<Record<'target' | 'withdrawn', Revision>>,
@@ -94,16 +100,16 @@ export const canLaunchOnlyRollbackTarget = (
 };
 
 /**
- * Whether more than one stand-in of this revision has failed. A stand-in that is refused or never healthy leaves a back-off, but no
- * hold. With one failure, a brief outage would undo the rollback.
+ * Whether more than one stand-in (an extra instance beside a failed member) of this revision has failed. Only their back-off shows
+ * that, since such failures exclude no launch pool. One failure is not enough, or a brief outage would undo the rollback.
  */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
   backoff?.of === hashOfLaunchSettings(revision) && backoff.failures > 1;
 
 /**
- * Whether the next empty place tries the target again: the group is full, a member shows that the target works, and it has failed only
- * at launch or in an outage from which that member has recovered. Another try after any other timeout would delay every repair. A cluster
- * does not risk another failed successor.
+ * Whether the next launch should try the rollback's target revision again. That needs a full group with a healthy member of the
+ * target, and a target that failed only at launch or in an outage from which that member has recovered; a retry after any other
+ * timeout would delay every repair. A cluster never retries, so as not to risk another failed replacement.
  */
 export const shouldRetryRollbackTarget: typeof needsWithdrawnRelease = (
   group,

@@ -16,8 +16,8 @@ import type { LaunchPool, Revision } from '../../spec/group-spec.js';
 import { exceedsSameQuota } from './quota-class.js';
 
 /**
- * How long a failure is remembered. It is longer than the longest back-off and a boot together, so that a failure is still known at
- * the next one.
+ * How long a launch failure is remembered. It exceeds the longest back-off plus a boot, so that a failure is still known when the
+ * next one happens.
  */
 const SUSPECT_MS = 3_600_000;
 
@@ -49,13 +49,13 @@ export const holdCoversPool = (hold: LaunchHold, revision: Revision, pool: Launc
 };
 
 /**
- * Whether a launch hold is still in force. The hold of an evacuated zone exists only while the evacuation does, which has its own
- * timer.
+ * Whether a launch hold is still in force. One for an evacuated zone always is, because it is derived anew in each plan and the
+ * evacuation has its own timer.
  */
 export const isHoldActive = ({ evacuated, until }: LaunchHold, now: ClockOrInstant): boolean =>
   evacuated === true || !hasReached(now, until);
 
-/** The holds that close any of these candidates now. The one that lasts longest comes first. */
+/** Returns the launch holds that currently apply to any of these pools, the longest-lasting first. */
 export const activeHoldsOfPools = (
   pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
@@ -66,7 +66,7 @@ export const activeHoldsOfPools = (
     .filter((hold) => pools.some((pool) => holdCoversPool(hold, revision, pool)) && isHoldActive(hold, now))
     .sort((a, b) => b.until - a.until || (a.reason < b.reason ? -1 : 1));
 
-/** The candidates that may be tried now. */
+/** Returns the launch pools that no active hold covers, and that may therefore be tried now. */
 export const poolsNotExcluded = (
   pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
@@ -90,7 +90,7 @@ export const rememberedLaunchFailures = (
       !hasReached(now, forgottenAt(hold)),
   );
 
-/** How many failures count against a candidate. */
+/** Returns the number of recorded launch failures that apply to this pool and revision. */
 export const poolFailureCount = (
   failures: readonly FailureHold[],
   revision: Revision,
@@ -98,7 +98,7 @@ export const poolFailureCount = (
 ): number =>
   failures.reduce((sum, hold) => sum + (holdCoversPool(hold, revision, pool) ? hold.failure.count : 0), 0);
 
-/** The open candidates with the fewest failures, in their order of preference. */
+/** Returns the launch pools that are not excluded and have the fewest recorded failures, in their order of preference. */
 export const poolsWithFewestFailures = (
   pools: readonly LaunchPool[],
   holds: readonly LaunchHold[],
@@ -130,7 +130,10 @@ export const findTransientLaunchRefusal = (
 export const refusalRetriedUntil = ({ at }: LaunchFailure): Instant =>
   at + TRANSIENT_REFUSAL_MS + 2 * TRANSIENT_RETRY_MS;
 
-/** The most failures that the group's item stores. A revision with as many refusals counts as refused everywhere. */
+/**
+ * The maximum number of launch failures that a group's item stores. A revision with that many refusals counts as refused in every
+ * pool.
+ */
 const MAX_REFUSALS = 100;
 
 /** Whether the provider has refused each of these candidates. */
@@ -163,8 +166,9 @@ const isTypeShortage = ({ instanceType, quota, failure }: LaunchHold): boolean =
   instanceType !== undefined && !quota && failure === undefined;
 
 /**
- * Adds holds, and drops those that they replace or that are forgotten. In a group with a list of types, a new capacity error extends
- * the others of its market. Otherwise a slow search through many types would begin again with the first, and never reach the last.
+ * Returns the launch holds with new ones added, and with superseded and expired ones dropped. In a group with several instance
+ * types, a new capacity error also extends the other types' holds in its market. Otherwise a slow search through many types would
+ * restart at the first, and never reach the last.
  */
 export const addLaunchHolds = (
   before: readonly LaunchHold[],

@@ -7,8 +7,9 @@ import { truncatedListText } from '../../text/first-of.js';
 import { blockerNeedingOperator, type WorkBlocker } from '../../wait.js';
 
 /**
- * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run
- * unseen too (docs/internals/protocol/health.md#observation). An instance that a user has named to be destroyed no longer counts.
+ * Returns why the group may launch nothing: EC2 has never listed an instance launched over five minutes ago, so further instances
+ * would probably run unseen too (docs/internals/protocol/health.md#observation). An instance that a user has asked to destroy is
+ * ignored.
  */
 export const whyLaunchesAreBlocked = (
   { id, destroying }: Pick<GroupRecord, 'id' | 'destroying'>,

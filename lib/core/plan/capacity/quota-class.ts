@@ -10,7 +10,10 @@ const SHARED: ReadonlyMap<string, string> = new Map([
   ['gr', 'g'],
 ]);
 
-/** P5 has a Spot quota of its own. A class that is too narrow costs one refused call. */
+/**
+ * Returns the vCPU quota class of an instance type. P5 is its own class, because it has a separate Spot quota. If a class is too
+ * narrow, the only cost is one more refused launch.
+ */
 const quotaClassOf = (type: string): string => {
   const series = /^(?:p5|[a-z]{1,8})/.exec(type)?.[0] ?? type;
   return SHARED.get(series) ?? series;
@@ -39,7 +42,10 @@ const quotaOf = (market: PurchaseMarket, type: string | undefined): VcpuQuota =>
 export const quotaOfMember = ({ spot, instanceType }: InstanceRecord): VcpuQuota =>
   quotaOf(spot ? 'spot' : 'on-demand', instanceType);
 
-/** A launch template may name the type and the market. The newest member with the same config shows them. */
+/**
+ * Returns the vCPU quota that a launch into this pool would use. If only a launch template names the instance type or market, they
+ * are taken from the newest member with the same config.
+ */
 export const quotaOfLaunch = (
   revision: Revision,
   pool: LaunchPool,

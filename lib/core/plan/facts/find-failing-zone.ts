@@ -3,7 +3,10 @@ import type { ClassifiedMember } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
 import { countsTowardsGroupSize, runningSince, wasStartedAgain } from '../../member/standing.js';
 
-/** A silent member counts as failed after this time. One lost command makes a member unknown, so two more sweeps have to confirm it. */
+/**
+ * How long a member's health must be unknown before it counts towards a zone failure. One lost health check is enough to make it
+ * unknown, so two more sweeps must confirm it.
+ */
 const SILENT_MS = 120_000;
 /** A failure still counts for this long after repair has terminated its member, as for the breaker. */
 const REPAIRED_MS = 600_000;
@@ -15,7 +18,8 @@ export const isFailingUnexplained = (entry: ClassifiedMember): boolean =>
   (entry.bucket === 'unhealthy' || entry.bucket === 'unknown') && !isExplained(entry);
 
 const isExplained = ({ member, bucket, standby, failedHook }: ClassifiedMember): boolean =>
-  // Only an EC2 event makes a healthy member unknown. The read that confirms it shows who stopped the member.
+  // A healthy member is classed as unknown only after an EC2 event reported its stop. It is not counted as failing until a read
+  // shows who stopped it.
   (bucket === 'unknown' && member.health === 'healthy') ||
   member.excused === true ||
   standby !== undefined ||
@@ -42,7 +46,8 @@ export const findFailingZone = (
   const zone = (live[0] ?? suspects.at(-1))?.member.zone;
   const isThere = ({ member }: ClassifiedMember) => member.zone === zone;
   if (zone === undefined || !live.every(isThere)) return undefined;
-  // A peer still runs while it leaves, so the order to remove it does not clear a known zone.
+  // In a zone already known to fail, a healthy member elsewhere still counts as evidence while it is being removed, because it is
+  // still running.
   const isPeer = ({ bucket, member }: ClassifiedMember) =>
     bucket === 'healthy' || (zone === known && bucket === 'leaving' && member.health === 'healthy');
   const peers = members.filter((entry) => isPeer(entry) && !isThere(entry));
@@ -73,9 +78,9 @@ const wasRepaired = (entry: ClassifiedMember): boolean =>
   !isExplained(entry);
 
 /**
- * Whether a healthy member in another zone has the same config, which rules the config out as the cause. That peer must have run
- * when the member failed, or the zone that is repaired last would be blamed. For an instance that was never healthy it must be as
- * new, since something that only a boot needs may have broken. A zone that is known to fail stays so when those peers are replaced.
+ * Whether a healthy member in another zone has the same config as this failed member, which rules the config out as the cause. That
+ * peer must have been running at the failure, or the zone repaired last would be blamed; if the member was never healthy, the peer
+ * must be as new, since only booting may be broken. A zone already known to fail stays so when those peers are replaced.
  */
 const hasPeer = (
   { member, outdated }: ClassifiedMember,

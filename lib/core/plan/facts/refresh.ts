@@ -63,7 +63,8 @@ const whyRefreshWaits = (
   if (lacksQuorum(group.status)) return 'its quorum is lost';
   const closed = closedWindowBlocker(window, now);
   if (closed !== undefined) return closed.why;
-  // An instance that starts after the refresh would count as up to date, whatever its image.
+  // The refresh waits for open launches, because an instance that starts after it would count as up to date even with the old
+  // image.
   if (!group.orders.every(terminatesInstance)) return 'instances are being launched';
   const { triedAt = Number.NEGATIVE_INFINITY, why } = group.lookedUp ?? {};
   return hasReached(now, triedAt + RETRY_MS) ? undefined : why;

@@ -1,10 +1,11 @@
 import type { ClassifiedMember } from '../../member/classify.js';
 
 /**
- * The order of removal in a scale-in: by `SCALE_IN_RANKS`, then the fullest zone, then the newest. The id breaks the last tie.
- * Members in `first` precede others of their rank. A member recently back from standby or a stop follows them, because its stand-in
- * is the surplus. The members that are `replaced`, and then the `spares`, precede all other members in service. With
- * `keepsBooting`, the spares precede booting members too, whose places they might leave to a refill again.
+ * Sorts members in the order in which a scale-in removes them: by `SCALE_IN_RANKS`, then the fullest zone, then the newest, then by
+ * ID. Within a rank, members in `first` come first, and members recently back from standby or a stop come last, because the
+ * instance that covered for them is the surplus. Of the members in service, `early.replaced` come first and then `early.spares`
+ * (extra instances that are no longer needed). With `keepsBooting`, spares also precede booting members, whose removal could cause
+ * another launch.
  */
 export const sortForScaleIn = (
   candidates: readonly ClassifiedMember[],
@@ -59,8 +60,8 @@ const rankOf = (entry: ClassifiedMember): (typeof SCALE_IN_RANKS)[number] => {
 };
 
 /**
- * Whether the member is a rollout's new instance that is still booting. It does not count as surplus, so its removal would save no
- * healthy member.
+ * Whether the member is a rollout's new instance that is still booting. It is not counted as surplus, so removing it would not
+ * spare a healthy member from a scale-in.
  */
 export const isBootingForRollout = ({ isSuccessor, bucket, outdated }: ClassifiedMember): boolean =>
   isSuccessor === true && bucket === 'booting' && !outdated;

@@ -4,8 +4,8 @@ import type { VolumeAction } from '../../plan.js';
 import type { PlanSituation } from '../facts/situation.js';
 
 /**
- * How long after a pet's launch a freeze still allows its attachments. Later, a user may have detached the volume of a pet that
- * does not boot, to repair it elsewhere.
+ * How long after a pet's launch its volumes are still attached during a freeze. Later they are not, because a user may have
+ * detached the volume of a pet that does not boot, to repair it elsewhere.
  */
 const LAUNCH_MS = 3 * 60_000;
 

@@ -22,11 +22,12 @@ export const newVolumesBlocker = (
   const { logicalId: slot } = member;
   if (slot === undefined || !declared.has(slot) || member.configHash === revision.spec.configHash)
     return undefined;
-  // The successor comes from another revision while the rollout is held, and an evacuation is urgent.
+  // Do not wait for new volumes while the rollout is suspended, since the replacement then uses another revision. Do not wait in an
+  // evacuation either, which is urgent.
   if (isRolloutSuspended(roll?.rollout) || zones.leaving.has(member.id)) return undefined;
-  // The volumes that a restore brings are not on record until the pet is gone.
+  // Do not wait during a restore, because the restored volumes are recorded only after the pet is terminated.
   if (restoreInProgressOf(group, slot)) return undefined;
-  // A seed founds a cluster, so none is created while a member may still lead.
+  // A volume restored from a snapshot starts a new cluster, so it must not be created while a member may still be the leader.
   if (petThatStartsFromSnapshot(group, revision) !== undefined) return undefined;
   const disks = checkPetVolumes(situation, slot, revision);
   if (disks.kind === 'deferred') return asNewVolumeBlocker(disks);

@@ -41,7 +41,8 @@ export const pendingSnapshotBlocker = (
   const ids = pending.flatMap((set) => set.ids).join(', ');
   const why = `its termination deletes a disk, so a snapshot has to complete first${ids && ` (${ids} is pending)`}`;
   const [oldest] = pending;
-  // A set of a disk in a failed zone may stay pending for as long as the zone fails.
+  // Treat a long-pending snapshot of a member that is out of service as an outage: in a failed zone, it may stay pending until the
+  // zone recovers.
   const isOutage = service === 'no' && oldest !== undefined && now.reached(oldest.at + SNAPSHOT_FRESH_MS);
   if (failure === undefined && !isOutage) return temporaryBlocker('snapshot', why);
   const failed = failure === undefined ? '' : `; the last one failed: ${failure}`;

@@ -1,4 +1,4 @@
-/** The clock of each pet that is out of service (docs/internals/protocol/health.md#pets-in-a-rollout). */
+/** Tracks how long each pet has been out of service (docs/internals/protocol/health.md#pets-in-a-rollout). */
 
 import type { LogicalId } from '../../base/ids.js';
 import { DIVERGED_AFTER_MS, type DownPet, type ServiceShortfall } from '../../group/group-status.js';
@@ -12,16 +12,16 @@ import type { PlanSituation } from '../facts/situation.js';
 import { countsAsInService } from './shortfall.js';
 
 /**
- * The most down pets that the status stores, longest outage first. The clock of a further pet starts when one of these outages
- * ends.
+ * The maximum number of out-of-service pets that the status stores, longest outage first. The downtime of a further pet is measured
+ * only from when one of these recovers.
  */
 export const MAX_DOWN_PETS = 5;
 /** The default `DrainTimeout`. */
 const USUAL_DRAIN_SECONDS = 300;
 
 /**
- * Returns the pets that were healthy and are now out of service, longest first. Neither a commit nor a launch restarts a pet's
- * clock.
+ * Returns the pets that were healthy and are now out of service, longest outage first. Neither a commit nor a launch resets a pet's
+ * downtime.
  */
 export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
   const { group, allocation, members, declared, now } = situation;
@@ -34,7 +34,8 @@ export const findDownPets = (situation: PlanSituation): readonly DownPet[] => {
   const down = allocation.logicalIds.filter((name) => declared.has(name) && !up.has(name));
   if (down.length === 0) return [];
   const served = placesOf(({ member }) => wasEverHealthy(member));
-  // A rollout's budget does not excuse a failed member that is still in its place.
+  // A failed pet that has not been replaced yet is not down because of the rollout, so the rollout's disruption budget does not
+  // cover it.
   const unreplaced = placesOf((it) => countsTowardsGroupSize(it) && it.member.everHealthy && !it.proving);
   const stored = new Map(group.status.downPets?.map((pet) => [pet.name, pet]));
   return down
@@ -79,7 +80,10 @@ const maxPetDownMs = ({ spec: { updating, hooks }, revision }: PlanSituation): n
   return seconds * 1000;
 };
 
-/** Marks the shortfall as overdue if a pet is. No budget excuses an overdue pet. */
+/**
+ * Returns the group's shortfall of members in service, marked as overdue if any pet has been down for too long. That applies even
+ * if the disruption budget allows the pet's absence.
+ */
 export const markShortfallOverdueForPets = (
   shortfall: ServiceShortfall | undefined,
   pets: readonly DownPet[],
@@ -89,7 +93,7 @@ export const markShortfallOverdueForPets = (
   return { since: pet.since, places: shortfall?.places ?? 1, overdueAt: pet.overdueAt };
 };
 
-/** Names the longest outage that a rollout has had a part in; `undefined` without one. */
+/** Describes the pet that has been down longest, of those that a rollout began to replace; `undefined` if there is none. */
 export const downPetsText = (pets: readonly DownPet[]): string | undefined => {
   const [first, ...others] = pets.filter(({ rolloutAt }) => rolloutAt !== undefined);
   const more = others.length === 0 ? '' : ', like other pets';
@@ -114,7 +118,7 @@ export const petDownProblem = (situation: PlanSituation): Problem | undefined =>
     successor === undefined
       ? 'it has no successor yet'
       : `${successor.id} is not healthy (${successor.checks?.reason ?? successor.healthReason})`;
-  // A rollout that repairs an earlier outage gets ten minutes too.
+  // Suggest a rollback only ten minutes after the rollout reached the pet, because the rollout may be repairing an earlier outage.
   const isSuspect =
     !rollout.isRollback &&
     !('why' in rollbackTarget(group)) &&

@@ -5,7 +5,7 @@ import type { Cause } from '../../problem/cause.js';
 import { volumeNeedsGrowth } from '../../volumes/growth.js';
 import type { PlanSituation } from '../facts/situation.js';
 
-/** The additions to a full disk's problem that say how large its volume is, and why growth has not ended it. */
+/** Extra details for the problem of a full disk: the size of its volume, and why automatic growth has not solved it. */
 export interface VolumeGrowthDetails {
   readonly note?: string;
   readonly cause?: Partial<Pick<Cause<'disk-not-grown'>, 'kind' | 'key' | 'retryAt'>>;
@@ -23,7 +23,8 @@ export const volumeGrowthDetails = (
   const { maxSizeGib: limit, sizeGib = size } = declared;
   const used = usedGib?.[declared.name];
   const has = `; its volume has ${size} GiB`;
-  // The document does not show a grown size, and a `VolumeSize` below it has no effect.
+  // Mention the volume's size if it exceeds the declared one. The config does not show that size, and raising `VolumeSize` to less
+  // than it has no effect.
   if (limit === undefined || used === undefined || growthError !== undefined)
     return size > sizeGib ? { note: has } : {};
   const { unchangedUntil: last } = record;
@@ -39,7 +40,8 @@ export const volumeGrowthDetails = (
       note: `${has}, and may not grow beyond ${limit} GiB`,
       cause: { key: `Instance.Properties.Volumes.${name}.Ebs.MaxVolumeSize` },
     };
-  // A larger `VolumeSize` would meet the same obstacle, which has its own entry in `status`.
+  // In these cases, do not advise a larger `VolumeSize`. It would be blocked in the same way, and the status reports that obstacle
+  // separately.
   const held = (why: string) => ({ note: `${has}, and ${why}`, cause: { key: undefined } });
   if (freezeInForce(group, now) !== undefined) return held('grows only after the freeze');
   if (last?.refused !== undefined) return held('EC2 has refused its last change');

@@ -15,7 +15,7 @@ import type { Problem } from '../../problem/problem.js';
 import type { VolumeDescription } from '../../volumes/volume.js';
 import type { PlanSituation } from '../facts/situation.js';
 
-/** The status names this many members and volumes. The next status has the rest. */
+/** The maximum number of members, and of volumes, that this problem names. The rest are named once these are resolved. */
 const MAX_NAMED_VOLUMES = 5;
 
 /** Returns the problem of new members that have been running without their volumes for longer than any read lags. */
@@ -34,7 +34,7 @@ export const stuckVolumeProblem = (situation: PlanSituation): Problem | undefine
     ...(waiting.length > named.length ? [`${waiting.length - named.length} more like it`] : []),
     ...(cause.kind === 'frozen' ? ['no volume is attached during a freeze'] : []),
   ];
-  // The alarm counts from the loss of the predecessor, as it does after a failed launch.
+  // Date the problem from the loss of the previous instance, as after a failed launch, so that the alarm counts from then.
   const { shortfall } = situation.group.status;
   const since = Math.min(
     shortfall?.since ?? Number.POSITIVE_INFINITY,
@@ -49,8 +49,8 @@ export const stuckVolumeProblem = (situation: PlanSituation): Problem | undefine
 };
 
 /**
- * Whether the missing attachment is reported now. EC2's own error needs no wait for its reads. Without a quorum it is reported
- * after a minute, so that its cure stands above a recovery.
+ * Whether a missing volume attachment is reported now. It usually waits until EC2's reads cannot be stale. If EC2 returned an error
+ * and the cluster has no quorum, it is reported after a minute, so that its fix is advised before a quorum recovery.
  */
 const isDue = (
   { revision, observed, now }: PlanSituation,
@@ -59,7 +59,8 @@ const isDue = (
   const hasError = disks?.since === undefined && (disks?.why === 'refused' || disks?.why === 'deferred');
   const isDown =
     revision.quorum !== undefined && observed.cluster !== undefined && observed.cluster.kind !== 'read';
-  // The timer brings the pass that sees the error, which is recorded after a plan.
+  // Compare the time before testing `hasError`, so that a pass is scheduled. The error is recorded after planning, and only that
+  // later pass can see it.
   return (
     (isDown && now.reached(launchedAt + USUAL_ATTACH_MS) && hasError) ||
     now.reached(launchedAt + MAX_READ_LAG_MS)
@@ -71,7 +72,7 @@ const awaitedBy = (
   { group, observed }: PlanSituation,
   member: InstanceRecord,
 ): readonly VolumeDescription[] => {
-  // The record of a refusal lists no volumes until the next read.
+  // After a refused attachment, the member's record lists no volumes until the next read, so use all volumes of its logical ID.
   const own =
     member.disks?.volumes ??
     (group.volumes ?? []).flatMap(({ id, slot }) => (slot === member.logicalId ? id : []));
@@ -95,7 +96,7 @@ const causeOf = (
     attachments.map((it) => ({ ...it, volume: id })),
   );
   const before = findingByName(group.status, 'volume stuck')?.cause;
-  // The record of a terminated member expires after two hours.
+  // Also accept the instances that the previous problem named, because a terminated member's record expires after two hours.
   const hasEnded = (id: string) =>
     members.some(({ member }) => member.id === id && !isLiveMember(member)) ||
     (before?.kind === 'volume-stuck' && before.instances?.split(' ').includes(id));

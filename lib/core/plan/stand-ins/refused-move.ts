@@ -1,14 +1,14 @@
-/** A move whose drain has failed is undone (docs/internals/protocol/stand-ins.md#moves). */
+/** Undoes a move between zones when the drain of the old member has failed (docs/internals/protocol/stand-ins.md#moves). */
 
 import type { ClassifiedMember } from '../../member/classify.js';
 
-/** Whether the member is still marked as the spare of a move, although its drain has failed. */
+/** Whether the member was replaced in a zone move and is still marked as an extra instance, although its drain failed and it stays. */
 export const isBackFromFailedMove = ({ member }: ClassifiedMember): boolean =>
   member.standIn !== undefined && member.movedTo !== undefined && member.moveRefused !== undefined;
 
 /**
- * The members that are marked as stand-ins. A member that is back from a move swaps roles with the instance that took its place, or
- * with the newest one if that has been replaced since. `present` is ordered oldest first.
+ * Returns the members that are marked as extra instances (stand-ins). A member that stays after a failed zone move swaps roles with
+ * the instance that replaced it, or with the newest instance if that one is gone. `present` must be sorted oldest first.
  */
 export const recordedStandIns = (present: readonly ClassifiedMember[]): ReadonlySet<ClassifiedMember> => {
   const recorded = new Set(present.filter(({ member }) => member.standIn !== undefined));

@@ -2,11 +2,11 @@ import type { OnlyMemberReplacementMethod } from '../../cluster/lone-member.js';
 import type { OldNodeData } from '../../cluster/old-data.js';
 import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
-/** The facts that each cause of a lost quorum may have. */
+/** The details that any cause of a lost quorum may carry, for the advice to operators. */
 export type QuorumLossDetails = OldDataCopyDetails & OutageDetails;
 
 interface StoppedMembersFacts {
-  /** The stopped members, separated by spaces. */
+  /** The IDs of the stopped instances, separated by spaces. */
   readonly instances: string;
 }
 
@@ -16,9 +16,9 @@ interface ServerUnitFacts {
 }
 
 interface ClusterIdentityFacts {
-  /** The path of the cluster's parameters. */
+  /** The SSM Parameter Store path of the cluster's parameters. */
   readonly resource: string;
-  /** The value that the parameter `cluster` had, if it is safe to paste into a shell. */
+  /** The cluster ID that the SSM parameter `cluster` used to hold, if it is safe to paste into a shell. */
   readonly clusterId?: string;
   /** The members that are not known to belong to the original cluster, separated by spaces. */
   readonly instances?: string;
@@ -29,15 +29,18 @@ interface FailingDiskFacts {
   readonly resource: string;
 }
 
-/** With `retryAt`, the volume is being enlarged until that time. */
+/** The details of a disk that is short of space. If the cause has `retryAt`, the volume is being enlarged until that time. */
 interface DiskSpaceFacts extends FailingDiskFacts {
-  /** The key that makes the disk larger; absent if a larger size would have no effect now. */
+  /** The config key that sets the disk's size; absent if a larger size would have no effect now. */
   readonly key?: string;
-  /** The data that the node has set aside on this disk. */
+  /** Old data that the node has moved out of its data directory, and that takes space on this disk. */
   readonly oldData?: OldNodeData;
 }
 
-/** The causes that concern a cluster's quorum, member list, certificates, backups or disks, each with its facts. */
+/**
+ * Maps each kind of problem cause that concerns a cluster's quorum, member list, certificates, backups or disks to the details that
+ * it carries.
+ */
 export interface ClusterCauseDetails {
   /** The quorum is lost, and a majority of the members may still run. */
   'quorum-lost': QuorumLossDetails &
@@ -46,13 +49,13 @@ export interface ClusterCauseDetails {
       readonly count?: number;
       /** The members whose nodes answer while their servers do not, separated by spaces. */
       readonly instances?: string;
-      /** The successors of `instances` would resume on their volumes, with the same config. */
+      /** Replacements for the members in `instances` would start on the same volumes, with the same config. */
       readonly canResume?: true;
-      /** The members that did not answer their check, in words. */
+      /** The members that did not answer their health check, as a list for display. */
       readonly unreached?: string;
     };
   'majority-stopped': QuorumLossDetails & StoppedMembersFacts;
-  /** A majority is terminated, and the successors get their volumes. */
+  /** A majority of the members is terminated, and their replacements will inherit their volumes. */
   'majority-returning': QuorumLossDetails & {
     /** The number of members that still run; absent if no server runs, so that none can recover the cluster. */
     readonly count?: number;
@@ -66,45 +69,45 @@ export interface ClusterCauseDetails {
     readonly resource?: string;
   };
   'cluster-stopped': OutageDetails & StoppedMembersFacts;
-  /** No server gives a member list. With both `unreached` and `instances`, a successor in a rollback is silent. */
+  /** No server returns a member list. If both `unreached` and `instances` are set, a rollout's new instance does not answer. */
   'servers-down': OutageDetails &
     ServerUnitFacts & {
-      /** The members whose nodes do not answer, in words. */
+      /** The members whose nodes do not answer, as a list for display. */
       readonly unreached?: string;
       /** The members whose successors would get all their data, separated by spaces. */
       readonly instances?: string;
     };
-  /** A group's only member gives no member list, so nothing repairs it. */
+  /** A group's only member returns no cluster member list, and is therefore not repaired automatically. */
   'only-member-down': ServerUnitFacts & {
-    /** The member. */
+    /** The instance ID of the group's only member. */
     readonly resource: string;
-    /** The same member, if the cluster's other groups have the quorum and the data. */
+    /** The member's instance ID again, set if the cluster's other groups have the quorum and the data, so that it can be terminated. */
     readonly instances?: string;
   };
-  /** The volumes have the marks of an attempt that formed no cluster, so no member founds one. */
+  /** The volumes hold marker files from an earlier attempt that formed no cluster, so no member creates a new one. */
   'never-founded': OutageDetails & {
-    /** The name of the volume with the marks. */
+    /** The name of the volume that holds the markers of the earlier attempt. */
     readonly resource: string;
-    /** The key of the command that lists the members, if it is the user's. */
+    /** The config key of the command that lists the cluster's members, if the user supplied that command. */
     readonly key?: string;
   };
-  /** The members of a cluster that has never worked turn themselves off, on volumes that they may not format. */
+  /** The members of a cluster that has never worked shut themselves down, because they may not format their volumes. */
   'never-formatted': OutageDetails & {
-    /** The names of these volumes, quoted and separated by commas. */
+    /** The names of the volumes that may not be formatted, quoted and separated by commas. */
     readonly resource: string;
     /** The last instance that has turned itself off; absent while no check confirms the outage. */
     readonly instances?: string;
   };
   /** The failing members are those that a recovery has left out. */
   'members-abandoned': {
-    /** All these members, separated by spaces. */
+    /** The IDs of all members that the recovery left out, separated by spaces. */
     readonly resource: string;
-    /** The members among them that are not stopped, separated by spaces. */
+    /** The IDs of the left-out members that are not stopped, separated by spaces. */
     readonly instances?: string;
   };
-  /** The parameter `cluster` is missing, or names another cluster. */
+  /** The SSM parameter that holds the cluster's ID is missing, or names another cluster. */
   'parameters-lost': ClusterIdentityFacts;
-  /** The parameter is right again, but the member list comes from a cluster that was founded meanwhile. */
+  /** The cluster's ID parameter is correct again, but the member list comes from a second cluster that was created meanwhile. */
   'second-cluster': ClusterIdentityFacts;
   'quorum-too-small': NoCauseDetails;
   'last-copy': {
@@ -116,18 +119,18 @@ export interface ClusterCauseDetails {
   'member-not-removed': {
     /** The names of the former members in the member list, separated by spaces. */
     readonly resource: string;
-    /** The key of the user's command that may be at fault. */
+    /** The config key of the user-supplied command that may be at fault. */
     readonly key?: string;
-    /** The last removal has reported success. */
+    /** The last attempt to remove the member from the cluster reported success, although it is still listed. */
     readonly wasRemoved?: true;
   };
-  /** With `retryAt`, a zone is evacuated until that time. */
+  /** The cluster's members are unevenly spread over zones. If the cause has `retryAt`, a zone is evacuated until that time. */
   'zones-unbalanced': {
     /** A member that can move to another zone, and is not the leader. */
     readonly resource?: string;
   };
   'zones-too-few': {
-    /** The key that limits the zones. */
+    /** The config key that limits the group to too few zones. */
     readonly key: string;
   };
   'cluster-alarm': {
@@ -148,16 +151,16 @@ export interface ClusterCauseDetails {
   };
   'backup-failing': NoCauseDetails;
   'disk-full': DiskSpaceFacts & {
-    /** The same instance, if it is a pet whose repair waits for a larger volume. */
+    /** The instance ID again, set if it is a pet whose repair waits for a larger volume. */
     readonly instances?: string;
   };
   'disk-nearly-full': DiskSpaceFacts;
   'disk-not-grown': DiskSpaceFacts;
   'disk-read-only': FailingDiskFacts;
   'disk-stalled': FailingDiskFacts;
-  /** A restore, a recovery or a backup did not fit. */
+  /** A restore, a recovery or a backup ran out of disk space. */
   'disk-too-small': {
-    /** The key that makes the disk larger. */
+    /** The config key that sets the disk's size. */
     readonly key: string;
     /** The name of the volume; absent for a root disk. */
     readonly resource?: string;

@@ -1,13 +1,13 @@
 import type { NoCauseDetails } from './shared-facts.js';
 import type { StuckRolloutObstacle } from './stuck-facts.js';
 
-/** The facts of a rollout that has failed. */
+/** The details of a failed rollout that the advice to operators uses. */
 export interface FailedRolloutDetails {
-  /** The image of the failed revision, so that groups that fail on one image share an entry of `status`. */
+  /** The image of the failed revision. `status` shows all groups that fail on the same image as one problem. */
   readonly resource?: string;
   /** The old member whose SSM agent has failed its drain. */
   readonly agent?: string;
-  /** Set if the drain of an old member has failed for another reason. */
+  /** Set if the drain of an old member failed for a reason other than its SSM agent. */
   readonly stuckOn?: 'drain';
 }
 
@@ -16,18 +16,21 @@ interface LoadSourceFacts {
   readonly resource: string;
 }
 
-/** The causes that concern a whole group, its rollout, its scaling or the control plane, each with its facts. */
+/**
+ * Maps each kind of problem cause that concerns a whole group, its rollout, its scaling or the control plane to the details that it
+ * carries.
+ */
 export interface GroupCauseDetails {
   frozen: NoCauseDetails;
   'fleet-frozen': NoCauseDetails;
   'observe-only': NoCauseDetails;
-  /** The override ends at `retryAt`. */
+  /** A user has overridden the repair circuit breaker, until the cause's `retryAt`. */
   'breaker-overridden': NoCauseDetails;
   'rollout-failed': FailedRolloutDetails & {
     /** The failed rollout is a rollback, and has verified an instance of its target. */
     readonly targetWorks?: true;
   };
-  /** Without an obstacle, the rollout lacks only an execution of its state machine. */
+  /** The rollout makes no progress. If `stuckOn` names no obstacle, all it lacks is a running Step Functions execution. */
   'rollout-stuck': StuckRolloutObstacle | { readonly stuckOn?: undefined };
   'rollout-stopped': NoCauseDetails;
   /** A running rollout has kept a pet out of service for ten minutes. */
@@ -35,15 +38,15 @@ export interface GroupCauseDetails {
   'rollout-without-capacity': NoCauseDetails;
   'awaiting-approval': NoCauseDetails;
   'rolled-back': FailedRolloutDetails & {
-    /** The size of the restored revision, if the rollback has kept another one. */
+    /** The size that the restored revision declared, if the rollback kept a different size. */
     readonly count?: number;
   };
   'start-denied': NoCauseDetails;
   'tags-refused': NoCauseDetails;
   'volume-change-refused': {
-    /** The volume. */
+    /** The ID of the volume that EC2 refuses to modify. */
     readonly resource: string;
-    /** The key that declares the volume's settings. */
+    /** The config key that declares the volume's settings. */
     readonly key: string;
   };
   'load-unknown': LoadSourceFacts;
@@ -52,19 +55,19 @@ export interface GroupCauseDetails {
   'at-maximum': {
     /** The size that the load needs. */
     readonly count: number;
-    /** The key that sets the maximum in force. */
+    /** The config key that sets the current maximum size. */
     readonly key: string;
   };
   'differs-from-file': NoCauseDetails;
   'differs-from-stack': NoCauseDetails;
   'destroy-skipped': {
-    /** `Protect`, if it is set. */
+    /** The config key `Protect`, if that setting is why the group was not destroyed. */
     readonly key?: string;
   };
   'unwatch-skipped': NoCauseDetails;
   'not-observed': NoCauseDetails;
   'ec2-unavailable': NoCauseDetails;
-  /** EC2 refuses the sweep's read. */
+  /** EC2 refuses the periodic sweep's call that reads the instances. */
   'read-refused': NoCauseDetails;
   'plugin-failing': {
     /** The name of the instance plugin, if the status has it. */

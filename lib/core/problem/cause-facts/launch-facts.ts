@@ -1,23 +1,23 @@
 import type { TargetGroupCheckResponse } from '../../member/instance.js';
 import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
-/** Whether a further subnet would help a launch, and how to declare it. */
+/** The details that decide whether to advise adding a subnet for a failing launch, and how to declare it. */
 export interface SubnetAdviceDetails {
   /** The address, network interface or volume that binds the waiting pet to its zone. */
   readonly boundBy?: string;
-  /** The key that the document must lose when it gets `Subnets`. */
+  /** The config key that must be removed when `Subnets` is added. */
   readonly subnetKey?: string;
 }
 
-/** The facts of a launch that finds no place. A single refusal with the same reason has none. */
+/** The details of a launch that fails in every subnet and instance type. A single refusal for the same reason carries none of them. */
 export interface CapacityShortageDetails extends SubnetAdviceDetails {
   /** The instance types that cannot be launched, separated by commas. */
   readonly resource?: string;
-  /** The key that declares several instance types; absent if the document has only one. */
+  /** The config key that lists the instance types; absent if the config has only one type. */
   readonly key?: string;
 }
 
-/** The part of the document that EC2 has refused. */
+/** The config key whose value EC2 has refused, and that value. */
 interface RefusedValueFacts {
   readonly key: string;
   /** The refused value, such as an image or a subnet; absent for security groups and for a value of a launch template. */
@@ -32,7 +32,10 @@ interface FailedBootFacts {
   readonly targetAnswer?: TargetGroupCheckResponse;
 }
 
-/** The causes that keep an instance from being launched or from entering service, each with its facts. `LaunchRefusalClass` explains some. */
+/**
+ * Maps each kind of problem cause that keeps an instance from being launched or entering service to the details that it carries.
+ * `LaunchRefusalClass` explains some of the kinds.
+ */
 export interface LaunchCauseDetails {
   'no-capacity': CapacityShortageDetails;
   'quota-full': CapacityShortageDetails;
@@ -55,13 +58,16 @@ export interface LaunchCauseDetails {
   'refresh-failing': NoCauseDetails;
   /** A subnet, key pair, instance profile, security group or launch template does not exist. */
   'resource-missing': RefusedValueFacts;
-  /** The pinned version of a launch template cannot be launched, and the document resolves to another one by now. */
+  /**
+   * The launch template version that was resolved at commit time cannot be launched, and the config now resolves to another
+   * version.
+   */
   'template-outdated': RefusedValueFacts;
   'kms-denied': FailedBootFacts & {
-    /** The key of the volume that EC2 could not create; absent if an instance has failed. */
+    /** The config key of the volume that EC2 could not create; absent if an instance failed instead. */
     readonly key?: string;
   };
-  /** An attachment of a pet's volume is refused, or does not finish. Only a member that still waits has `since`. */
+  /** Attaching a pet's volume is refused, or does not finish. The cause has `since` only while a member still waits for the volume. */
   'volume-stuck': OutageDetails & {
     /** The volumes that the member waits for, separated by commas; absent until the next read after a refusal. */
     readonly resource?: string;
@@ -74,13 +80,16 @@ export interface LaunchCauseDetails {
   'launch-refused': Partial<RefusedValueFacts>;
   'never-healthy': FailedBootFacts &
     OutageDetails & {
-      /** `Repair.Grace`; absent in the planner's cause, which the pass completes. */
+      /** The value of `Repair.Grace`. The planner leaves it out, and the reconcile pass fills it in. */
       readonly graceSeconds?: number;
       /** The revision has had a healthy instance, so the fault is probably outside it. */
       readonly hasBooted?: true;
       /** The instance has turned itself off, or its provider has terminated it. */
       readonly hasEnded?: true;
-      /** The key that enlarges a volume which may be full. A pet without a health check reports no disks. */
+      /**
+       * The config key that sets the volume's size, because the volume may be full: a pet without a health check does not report
+       * its disk usage.
+       */
       readonly sizeKey?: string;
     };
   'hook-failing': NoCauseDetails;
@@ -88,7 +97,7 @@ export interface LaunchCauseDetails {
   'address-in-use': {
     /** The group whose member has the address; absent if no group has it. */
     readonly resource?: string;
-    /** The key that declares the address. Releases up to 0.5.0 stored this problem without a cause. */
+    /** The config key that declares the address. It is optional because releases up to 0.5.0 stored this problem without a cause. */
     readonly key?: string;
   };
   /** No declared subnet fits a pet's address or volumes. */
@@ -103,12 +112,12 @@ export interface LaunchCauseDetails {
     readonly snapshot?: string;
     /** The tags by which Holdfast finds the volume, as the AWS CLI takes them; absent if tags cannot help. */
     readonly tags?: string;
-    /** The group's other volumes that are not found. Each line has an ID, a space and the `tags`. */
+    /** The group's other volumes that are not found, one per line: the volume's ID, a space, and the tags that it should have. */
     readonly alsoUntagged?: string;
   };
   /** A pet's volume is ambiguous, in another zone, or attached elsewhere. */
   'volume-conflict': {
-    /** The volume. */
+    /** The ID of the volume that is in conflict. */
     readonly resource: string;
     /** The other instance to which the volume is attached, if that is the conflict. */
     readonly instances?: string;

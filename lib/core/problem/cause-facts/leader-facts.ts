@@ -1,23 +1,23 @@
 import type { QuorumLossDetails } from './cluster-facts.js';
 import type { NoCauseDetails } from './shared-facts.js';
 
-/** The causes that concern a cluster with a leader and replicas, each with its facts. */
+/** Maps each kind of problem cause that concerns a cluster with a leader and replicas to the details that it carries. */
 export interface LeaderCauseDetails {
   'no-leader': QuorumLossDetails & {
     /** The stopped members with current data, separated by spaces. */
     readonly instances?: string;
-    /** A member that keeps current data on volumes, the last leader if possible. A new instance may bring its server back. */
+    /** A member whose volumes hold up-to-date data, preferably the last leader. Replacing its instance may bring its server back. */
     readonly resource?: string;
   };
   'two-leaders': {
     /** The members that claim to lead, separated by spaces. */
     readonly instances: string;
   };
-  /** A member leads, but silent members on failed hosts keep it from being confirmed. */
+  /** A member acts as leader, but cannot be confirmed because other members are on failed hosts and do not answer. */
   'leader-unconfirmed': {
     /** The members on failed hosts, separated by spaces. */
     readonly instances: string;
-    /** Set if Holdfast would refuse to terminate one of them, because its successor would not get its data. */
+    /** Set if the advice offers no termination, because the replacement of one of these members would not inherit its data. */
     readonly offers?: 'nothing';
   };
   'failover-paused': NoCauseDetails;
@@ -25,9 +25,9 @@ export interface LeaderCauseDetails {
     /** The name of the etcd cluster. */
     readonly resource: string;
   };
-  /** At least one of the two facts is set. */
+  /** Declared PostgreSQL parameters are not in effect. At least one of `key` and `instances` is set. */
   'parameters-not-applied': {
-    /** The key of the parameters, if PostgreSQL ignores some. */
+    /** The config key of the parameters, set if PostgreSQL ignores some of them. */
     readonly key?: string;
     /** The members with a pending restart, separated by spaces. */
     readonly instances?: string;

@@ -10,13 +10,13 @@ interface HeldMemberFacts {
   readonly resource: string;
 }
 
-/** The facts of an obstacle that may be known only from the rollout's last failure. */
+/** The details of a rollout's obstacle whose instance may be known only from the rollout's last failure. */
 interface FailedInstanceFacts {
   /** The instance whose drain or boot has failed, if the failure names one. */
   readonly resource?: string;
 }
 
-/** The obstacles of a stuck rollout, each with its facts. */
+/** Maps each obstacle that can block a rollout to the details that it carries. */
 export interface DetailsByRolloutObstacle {
   'alarm-missing': AlarmFacts;
   'alarm-without-data': AlarmFacts;
@@ -38,10 +38,10 @@ export interface DetailsByRolloutObstacle {
   failures: FailedInstanceFacts;
 }
 
-/** The obstacle of a stuck rollout. */
+/** The name of the obstacle that blocks a rollout. */
 export type RolloutObstacleKind = keyof DetailsByRolloutObstacle;
 
-/** One of these obstacles, with its facts. */
+/** An obstacle that blocks a rollout, together with its details. */
 export type StuckRolloutObstacle<On extends RolloutObstacleKind = RolloutObstacleKind> = {
   [Each in On]: { readonly stuckOn: Each } & DetailsByRolloutObstacle[Each];
 }[On];

@@ -15,15 +15,18 @@ export interface ClockChange {
 
 const HOUR = 60;
 const COMPARED_MINUTES = 4 * HOUR;
-/** A suspected change is confirmed or dropped after this time, when its first step has had to come again. */
+/**
+ * How long a suspected daylight saving change is observed before it is confirmed or dropped. By then, the first shifted jump in the
+ * load has had to recur.
+ */
 export const CLOCK_CHANGE_CONFIRM_MINUTES = MINUTES_PER_DAY + COMPARED_MINUTES + HOUR;
-/** A shift must explain at least this many minutes. */
+/** A shift of the clock is accepted only if at least this many minutes differ from earlier days without it. */
 const MIN_SHIFT_MINUTES = 10;
 const STRIDE = 2;
 
 /**
- * Returns a suspected clock change if the last hours have a step and match no day of the past week, but do match one that is
- * shifted by an hour.
+ * Returns a suspected daylight saving change: the last hours contain a jump in the load and match no day of the past week, but do
+ * match one shifted by an hour.
  */
 export const suspectedClockChange = (
   history: LoadRootHistory,
@@ -55,7 +58,7 @@ const shiftSince = (
 ): number | undefined => {
   const unshifted = mismatch(history, leastStep, { at, by: 0 });
   if (unshifted < MIN_SHIFT_MINUTES || !Number.isFinite(unshifted)) return undefined;
-  // A load that differed as much before would match some shifted day by chance.
+  // Require far more mismatch than usual, because an irregular load would match some shifted day by chance.
   const back = daysSince(history, at) * MINUTES_PER_DAY;
   const usual = mismatch(historyUpTo(history, history.through - back), leastStep, { at: at - back, by: 0 });
   if (unshifted < MIN_SHIFT_MINUTES + 2 * usual) return undefined;
@@ -68,7 +71,10 @@ const shiftSince = (
 const daysSince = ({ through }: LoadRootHistory, at: number): number =>
   Math.ceil((through - at) / MINUTES_PER_DAY);
 
-/** The minutes since `at` that differ by a step from the most similar earlier day, whatever the level of that day was. */
+/**
+ * Counts the minutes since `at` whose load differs clearly from that of the most similar earlier day, after adjusting for that
+ * day's overall level.
+ */
 const mismatch = (
   history: LoadRootHistory,
   leastStep: LoadJumpThreshold,

@@ -8,11 +8,11 @@ import type { LoadForecast } from '../load-source.js';
 import { STEP_TOLERANCE_MINUTES } from './past-day.js';
 import type { ExpectedLoadJumps } from './plan-steps.js';
 
-/** The state of a forecaster that knows the planned steps. */
+/** The state of a forecaster that also knows when the load usually jumps. */
 export interface PatternForecaster {
   readonly state?: string;
   readonly rise?: AwaitedRise;
-  /** The last minute in which a step was near. */
+  /** The last minute in which a recurring jump in the load was expected soon. */
   readonly nearAt: number;
 }
 
@@ -20,23 +20,29 @@ export interface PatternForecaster {
 interface AwaitedRise {
   readonly from: number;
   readonly to: number;
-  /** The highest root since the rise was first planned. */
+  /** The highest load, as a square root, since the rise was first expected. */
   readonly seen: number;
-  /** The last minute for which it was planned. */
+  /** The last minute for which the rise was expected. */
   readonly at: number;
 }
 
-/** A follower with its plan, which begins at minute `from`. */
+/** A pattern-aware forecaster, together with the jumps in load that it expects from minute `from` on. */
 export interface ForecasterWithPlan {
   readonly follower: PatternForecaster;
   readonly from: number;
   readonly plan: ExpectedLoadJumps;
 }
 
-/** A follower aims at this part of the allowed share, and leaves the rest for the days on which the pattern fails. */
+/**
+ * The pattern-aware forecaster aims at this fraction of the allowed share of minutes with too little capacity. The rest is left for
+ * days on which the pattern fails.
+ */
 const AIM = 0.8;
 
-/** Like `trainForecaster`, with the planned steps. `awaited` is the root that the last minute prepares for, or 0. */
+/**
+ * Like `trainForecaster`, but it also uses the expected jumps in load. `awaited` is the square root of the load that the last
+ * minute prepares for, or 0.
+ */
 export const trainPatternForecaster = (
   { follower: before, from: first, plan }: ForecasterWithPlan,
   goal: ForecastGoal,
@@ -85,8 +91,8 @@ const riseAfter = (
 };
 
 /**
- * Returns the load root that the size has to cover for a planned rise. A rise that is late keeps its instances for the tolerance:
- * launching them again would take a full boot.
+ * Returns the square root of the load that the size must cover for an expected rise. If the rise is late, its instances are kept
+ * for `STEP_TOLERANCE_MINUTES`, because launching them again would take a full boot.
  */
 const rootToCover = (rise: AwaitedRise | undefined, minute: number): number =>
   rise !== undefined && (rise.at === minute || rise.seen < (rise.from + rise.to) / 2) ? rise.to : 0;

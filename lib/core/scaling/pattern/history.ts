@@ -12,7 +12,7 @@ export interface LoadRootHistory {
 export const PATTERN_DAYS_COMPARED = 21;
 const MAX_HISTORY_MINUTES = (PATTERN_DAYS_COMPARED + 1) * MINUTES_PER_DAY;
 
-/** A stored root has 16 bits, in steps of one over this. */
+/** The square root of a load is stored as a 16-bit integer, multiplied by this factor. */
 const STEPS = 500;
 const UNKNOWN = 0xffff;
 
@@ -37,7 +37,10 @@ export const loadsFromRoots = (roots: Float32Array): MetricPoints => {
   return loads;
 };
 
-/** The loads of these minutes. A metric whose silence means zero seems idle before it existed, so a new history begins with a load. */
+/**
+ * Returns the load history of the minutes `from` to `through`. A new history skips leading minutes without load, because a metric
+ * for which missing data means zero looks idle before it existed.
+ */
 export const loadHistoryOf = (
   loadAt: (minute: number) => number | undefined,
   from: number,

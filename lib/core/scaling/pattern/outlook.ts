@@ -7,17 +7,17 @@ import type { PlannedScaleOut } from './next-growths.js';
 import { expectedLoadJumpsOf, type LoadProfile } from './profile.js';
 
 /**
- * The part of a source's profile that the group's status holds. The sweep and most passes need nothing else, so the profile's item is read and
- * written only about once an hour.
+ * The part of a load source's learned pattern that is stored in the group's status. The sweep and most passes need nothing else, so
+ * the large item with the full load history is read and written only about once an hour.
  */
 export interface LoadPatternSummary {
   /** The key of the source's model. */
   readonly key: string;
-  /** The last minute of `unsaved`, and of the follower. */
+  /** The last minute that `unsaved` and the pattern-aware forecaster include. */
   readonly through: number;
-  /** The roots that the profile does not have yet; `null` where the load is unknown. */
+  /** The square roots of the recent loads that the stored load history does not have yet; `null` where the load is unknown. */
   readonly unsaved: readonly (number | null)[];
-  /** The goal at the last renewal; absent before the first. */
+  /** The forecast's target share and horizon when this summary was last renewed; absent before the first renewal. */
   readonly goal?: ForecastGoal;
   /** Set while the pattern decides the size. */
   readonly used?: UsedPattern;
@@ -29,12 +29,18 @@ interface UsedPattern extends ForecasterWithPlan {
   readonly growths: readonly PlannedScaleOut[];
 }
 
-/** An outlook is due for renewal after this time. A pass comes at least once an hour, so it is renewed after at most 105 minutes. */
+/**
+ * The age at which the status's summary of a load pattern is due for renewal. A pass runs at least once an hour, so it is renewed
+ * after at most 105 minutes.
+ */
 export const PATTERN_SUMMARY_RENEWAL_MINUTES = 45;
-/** If renewals fail for this long, the plain forecaster decides again. */
+/**
+ * How far ahead the status's summary of a load pattern reaches. If it cannot be renewed for this long, the forecaster without a
+ * pattern decides again.
+ */
 export const PATTERN_SUMMARY_HORIZON_MINUTES = 180;
 
-/** The outlook from the end of a profile's history on. */
+/** Returns the summary of a load pattern for the status, covering the `minutes` after the end of the profile's history. */
 export const summarizeLoadPattern = (
   key: string,
   profile: LoadProfile,
@@ -51,8 +57,8 @@ export const summarizeLoadPattern = (
 };
 
 /**
- * Continues an outlook with the minutes that its model learns from. It has a forecast while its pattern is used, and its plan reaches
- * to `minute`, the current one.
+ * Updates the status's summary of a load pattern with new data points. It also returns a forecast, if the pattern is in use and its
+ * plan reaches the current `minute`.
  */
 export const advancePatternSummary = (
   outlook: LoadPatternSummary,
@@ -71,7 +77,7 @@ export const advancePatternSummary = (
   if (used === undefined || !isContinuous || minute > used.from + used.plan.length)
     return { outlook: { key, through, unsaved, goal } };
   const { follower, forecast, awaited } = trainPatternForecaster(used, goal, input);
-  // The plan follows the clock, also while points are late or missing.
+  // The expected load is looked up by the clock, so that it also applies while data points are late or missing.
   const load = Math.max(awaited, used.plan[minute - METRIC_LAG_MINUTES - used.from] ?? 0) ** 2;
   const { expected, minutes } = forecast;
   const { from, plan, saving, growths } = used;
@@ -102,7 +108,10 @@ export const plannedForecast = (outlook: LoadPatternSummary, minute: number): Lo
     minute,
   ).forecast;
 
-/** Whether a pass has to bring the source's profile up to date; `through` is the last minute that it will have learned. */
+/**
+ * Whether a reconcile pass must update the source's stored load history and pattern. `through` is the last minute that the pass
+ * will have learned.
+ */
 export const isPatternSummaryDue = (
   outlook: LoadPatternSummary | undefined,
   goal: ForecastGoal,
@@ -112,7 +121,7 @@ export const isPatternSummaryDue = (
   through - lastSavedMinute(outlook) >= PATTERN_SUMMARY_RENEWAL_MINUTES ||
   (outlook.goal !== undefined && (outlook.goal.ahead !== goal.ahead || outlook.goal.share !== goal.share));
 
-/** The last minute that the profile must have for `unsaved` to continue it. */
+/** Returns the last minute that the stored load history must contain for the `unsaved` minutes to follow without a gap. */
 export const lastSavedMinute = ({ through, unsaved }: LoadPatternSummary): number => through - unsaved.length;
 
 export const unsavedHistoryOf = ({ through, unsaved }: LoadPatternSummary): LoadRootHistory => ({

@@ -1,19 +1,22 @@
 import { firstHistoryMinute, type LoadRootHistory, loadRootAt, medianOf } from './history.js';
 import { type LoadJumpThreshold, loadJumpThresholdAt } from './noise.js';
 
-/** Steps on different days are the same step if they are at most this many minutes apart. */
+/** Jumps in the load on different days count as the same recurring jump if their times of day are at most this many minutes apart. */
 export const STEP_TOLERANCE_MINUTES = 10;
 
-/** The steps that followed within the horizon, for each minute of a period on an earlier day. */
+/** For each minute of a period on an earlier day: the jumps in load that followed within the forecast horizon. */
 export interface LoadJumpsOnPastDay {
   /**
-   * The square root of the load that a rise was about to reach; 0 without a rise. The list continues for the tolerance after the
-   * period.
+   * For each minute, the square root of the load that a rise was about to reach, or 0 without a rise. The list continues for
+   * `STEP_TOLERANCE_MINUTES` after the period.
    */
   readonly rises: readonly number[];
-  /** The highest of `rises` within the tolerance. */
+  /** For each minute, the highest of `rises` within `STEP_TOLERANCE_MINUTES`. */
   readonly risesNear: readonly number[];
-  /** The flags `LOAD_FALL_FLAG` and `METRIC_GAP_FLAG`, if a fall or a gap is within the tolerance. */
+  /**
+   * For each minute, the bits `LOAD_DROP_NEARBY_BIT` and `METRIC_GAP_NEARBY_BIT`, set if a drop in load or a gap in the metric is
+   * within `STEP_TOLERANCE_MINUTES`.
+   */
   readonly near: readonly number[];
 }
 
@@ -27,15 +30,15 @@ export interface PlanningPeriod {
   readonly leastStep: LoadJumpThreshold;
 }
 
-/** The minutes whose mean is the load before a step. */
+/** The number of minutes that are averaged to get the load before a jump. */
 const BASE_MINUTES = 3;
 /** This many minutes are skipped at once where the load is flat. */
 const BLOCK = 10;
 
-/** A period without a step or a gap, as most are. */
+/** The shared result for a period without a jump in load or a gap in the metric, which is the usual case. */
 export const DAY_WITHOUT_LOAD_JUMPS: LoadJumpsOnPastDay = { rises: [], risesNear: [], near: [] };
 
-/** The period as it was `back` minutes earlier; `undefined` if the history has no minute of that. */
+/** Returns the jumps in load during the same period `back` minutes earlier; `undefined` if the history does not reach that period. */
 export const findLoadJumpsOnPastDay = (
   history: LoadRootHistory,
   period: PlanningPeriod,
@@ -103,7 +106,7 @@ export const findLoadJumpsOnPastDay = (
   return day ?? DAY_WITHOUT_LOAD_JUMPS;
 };
 
-/** Whether all these minutes are known and lie within one step, as in most hours. */
+/** Whether the load of all these minutes is known, and varies by less than a jump, as in most hours. */
 const isFlat = (roots: Float32Array, from: number, until: number, leastStep: LoadJumpThreshold): boolean => {
   if (from < 0 || until > roots.length) return false;
   let top = 0;
@@ -120,7 +123,10 @@ const isFlat = (roots: Float32Array, from: number, until: number, leastStep: Loa
 const LEVEL_MINUTES = 120;
 const LEVEL_STRIDE = 7;
 
-/** The roots of the last two hours over those `back` minutes earlier. An added instance keeps a tiny load from giving a huge ratio. */
+/**
+ * Returns the square root of the median ratio of the last two hours' load to the load `back` minutes earlier. One instance is added
+ * to both, so that a tiny load gives no huge ratio.
+ */
 export const loadLevelRatio = (history: LoadRootHistory, back: number): number => {
   const ratios: number[] = [];
   for (let minute = history.through; minute > history.through - LEVEL_MINUTES; minute -= LEVEL_STRIDE) {

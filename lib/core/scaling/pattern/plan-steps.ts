@@ -13,20 +13,24 @@ import {
 import { DAYS_PER_WEEK, recursToday } from './recurs.js';
 
 /**
- * One value for each minute of a period, which applies when that minute has the newest point. A positive value is the root that the
- * load is expected to rise to within the horizon. 0 means that a rise or a fall is near, and `null` that no step is expected.
+ * The expected jumps in load: one value per minute, which applies when that minute has the newest data point. A positive value is
+ * the square root of the load expected within the forecast horizon. 0 means that a rise or a fall is near, and `null` that no jump
+ * is expected.
  */
 export type ExpectedLoadJumps = readonly (number | null)[];
 
-/** The days whose times and heights are used. Older days only show whether a step recurs. */
+/** The number of recent days from which the time and height of a rise are taken. Older days only show whether it recurs. */
 const SAMPLES = 7;
-/** Divided by the number of days that show a rise, it is planned this much earlier than on any of them. */
+/** A rise is planned earlier than it was ever seen, by this many minutes divided by the number of days that show it. */
 const EARLY_MINUTES = 5;
-/** So few days do not show how the height varies either, so its root gets a margin. */
+/** A rise seen on at most this many days gets a margin (`FEW_MARGIN`), because so few days do not show how its height varies. */
 const FEW = 2;
 const FEW_MARGIN = 0.02;
 
-/** Plans the steps that recur at the same time of day. While a clock change is suspected, a step is expected at both times. */
+/**
+ * Returns the jumps in load that are expected because they recur at the same time of day. While a daylight saving change is
+ * suspected, each is expected at both times.
+ */
 export const predictRecurringLoadJumps = (
   history: LoadRootHistory,
   period: PlanningPeriod,
@@ -40,7 +44,7 @@ export const predictRecurringLoadJumps = (
 
 interface Compared extends LoadJumpsOnPastDay {
   readonly daysBack: number;
-  /** Today's level over that day's. */
+  /** The ratio of today's load level to that of the compared day, in square roots. */
   readonly level: number;
 }
 
@@ -50,7 +54,8 @@ const addSteps = (
   period: PlanningPeriod,
   change: ClockChange | undefined,
 ): void => {
-  // Only the days with a step or a gap are compared. Those before the history are unknown throughout.
+  // Collect only the earlier days that have a jump in load or a gap. Days before the history begins are marked as unknown in
+  // `missing`.
   const days: Compared[] = [];
   let missing = 0;
   for (let daysBack = 1; daysBack <= PATTERN_DAYS_COMPARED; daysBack += 1) {
@@ -86,7 +91,10 @@ const addSteps = (
   }
 };
 
-/** Returns `recursToday` for days given as bits. Neighboring minutes mostly have the same days, so it remembers its last answer. */
+/**
+ * Returns a memoized `recursToday` that takes the earlier days as bit masks. Neighboring minutes mostly have the same masks, so it
+ * remembers its last answer.
+ */
 const memoizedRecurrence = (): ((came: number, unknown: number) => boolean) => {
   let last = { came: 0, unknown: 0, answer: false };
   return (came, unknown) => {
@@ -103,13 +111,14 @@ const memoizedRecurrence = (): ((came: number, unknown: number) => boolean) => {
 /** The earliest day gives the time of a rise. Its height is the second highest of the last days, or this weekday's if that is higher. */
 const heightAt = (risen: readonly Compared[], index: number): number => {
   const days = risen.filter(({ daysBack }, place) => place < SAMPLES || daysBack % DAYS_PER_WEEK === 0);
-  // A few days do not show how early a rise can be.
+  // Plan the rise earlier when only a few days show it, since they do not reveal how early it can come.
   const early = Math.floor(EARLY_MINUTES / days.length);
   const due = days.map(({ rises }) => Math.max(...rises.slice(index, index + early + 1)));
   if (!due.some(Boolean)) return 0;
   const plain = days.map(({ risesNear }) => risesNear[index] ?? 0);
   const levels = days.map(({ level }) => level);
-  // A job's size may not depend on the load before it. A level above that of every earlier day counts in any case.
+  // Scale the rise by today's load level only if that made past rises more alike, since a batch job's size may not depend on it. A
+  // level above that of every earlier day always counts.
   const followsLevel = spreadOf(plain.map((root, place) => root * (levels[place] ?? 1))) < spreadOf(plain);
   const least = Math.max(1, Math.min(...levels));
   const factors = levels.map((level) => {
@@ -126,7 +135,7 @@ const heightAt = (risen: readonly Compared[], index: number): number => {
 const secondHighest = (values: readonly number[]): number =>
   values.toSorted((a, b) => b - a)[values.length <= FEW ? 0 : 1] ?? 0;
 
-/** The mean distance from the mean, as a share of it. */
+/** Returns the mean absolute deviation of the values, relative to their mean. */
 const spreadOf = (values: readonly number[]): number => {
   const sum = values.reduce((all, value) => all + value, 0);
   return values.reduce((all, value) => all + Math.abs(value - sum / values.length), 0) / sum;

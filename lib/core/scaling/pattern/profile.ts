@@ -39,13 +39,16 @@ import { DAYS_PER_WEEK } from './recurs.js';
  * decides whenever there is no current plan.
  */
 
-/** The past of one load source, and a trial of its pattern. It is too large for the group's item. */
+/**
+ * The load history of one source, and a test of whether its daily and weekly pattern saves instances. It is too large for the
+ * group's item, and is stored separately.
+ */
 export interface LoadProfile {
   readonly history: LoadRootHistory;
   readonly trial: PatternTrial;
 }
 
-/** Two forecasters that have seen the same history, one of them with the plan. */
+/** A comparison of two forecasters on the same load history, only one of which knows the recurring jumps. */
 export interface PatternTrial extends ForecastGoal {
   readonly plain?: string;
   readonly follower: PatternForecaster;
@@ -54,21 +57,27 @@ export interface PatternTrial extends ForecastGoal {
   readonly with: ForecastTally;
   /** Whether the pattern decides the group's size. */
   readonly isUsed: boolean;
-  /** A clock change that is suspected, and not yet confirmed. */
+  /** A daylight saving change that the load suggests, but that is not confirmed yet. */
   readonly change?: ClockChange;
 }
 
-/** A trial renews its plan this often, as a running group does. */
+/** When the history is replayed, the expected jumps in load are recomputed this often, as they are for a running group. */
 export const PLAN_RENEWAL_MINUTES = 60;
 const SCORE_MINUTES = DAYS_PER_WEEK * MINUTES_PER_DAY;
-/** A pattern is used from this saving on, and until its saving falls below the second. */
+/** The share of instance-hours that a pattern must save to be put to use, and to stay in use. */
 const [SAVING_TO_START, SAVING_TO_GO_ON] = [0.03, 0.01];
-/** The share of short minutes varies around the allowed one, so a pattern in use is dropped only above this multiple. */
+/**
+ * A pattern in use is dropped only if its minutes with too little capacity exceed this multiple of the allowed number, because that
+ * count fluctuates.
+ */
 const SHORT_TO_GO_ON = 1.3;
 
 const NOTHING: ForecastTally = { minutes: 0, instances: 0, short: 0 };
 
-/** Adds newer minutes to a profile, or begins one. With another goal, the trial is repeated on the whole history. */
+/**
+ * Adds newer minutes to a load profile, or begins one. If the forecast's target share or horizon has changed, the pattern is tested
+ * again on the whole history.
+ */
 export const learnLoadProfile = (
   before: LoadProfile | undefined,
   goal: ForecastGoal,
@@ -89,7 +98,7 @@ export const learnLoadProfile = (
   return profile;
 };
 
-/** The plan for `count` minutes, by default those after the history. */
+/** Returns the expected jumps in load for `count` minutes, by default those that follow the history. */
 export const expectedLoadJumpsOf = (
   { history, trial }: LoadProfile,
   count: number,
@@ -139,7 +148,8 @@ const withClockChange = (
         : history,
       trial,
     };
-  // A step that fails to come suggests a later clock, until another one comes early.
+  // A newer suspicion replaces the old one only if its direction differs: a missing jump suggests a later clock, until another jump
+  // comes early.
   const found = suspectedClockChange(known, leastStep);
   const suspected = found === undefined || found.by === change?.by ? change : found;
   return { history, trial: suspected === undefined ? trial : { ...trial, change: suspected } };

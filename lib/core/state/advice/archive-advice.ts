@@ -15,8 +15,8 @@ const RESTORE = 'Flavor.Properties.Restore';
 const PAGE = 'docs/tasks/postgres-restore.md#restore-to-a-point-in-time';
 
 /**
- * Returns the steps that found the cluster again. Only the first founder creates or restores the database, so no replacement of an
- * instance repeats that.
+ * Returns the advice to destroy the cluster and create it again. Replacing an instance would not help, because only a new cluster's
+ * first member creates or restores the database.
  */
 const refoundArchiveSteps = (
   it: CauseWithAdviceContext<CauseKind>,
@@ -80,7 +80,7 @@ const restoreArchive = (it: AdviceContext, from: string): readonly AdviceStep[] 
 
 const OF_FOUNDING: readonly CauseKind[] = ['never-healthy', 'health-unknown', 'never-founded'];
 
-/** The steps for a cluster with an archive, where they differ from those of their cause. */
+/** Returns the advice for a cluster with a WAL archive, where that differs from the cause's usual advice; otherwise `undefined`. */
 export const adviceForClusterWithArchive = (
   it: CauseWithAdviceContext<CauseKind>,
 ): readonly AdviceStep[] | undefined => {

@@ -1,7 +1,10 @@
 import type { ControlPlaneFailureSeries } from '../failure.js';
 import type { AdviceStep } from './step.js';
 
-/** Finds the denied action in an error. It can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
+/**
+ * Extracts the denied IAM action from an error message. It can differ from the call that failed, as with `iam:PassRole` and
+ * `kms:Decrypt`.
+ */
 const DENIED_ACTION = /not authorized to perform:? ([a-z0-9-]{1,40}:\w{1,80})/;
 
 export const adviceToReadFunctionLog = (name: string): AdviceStep => ({

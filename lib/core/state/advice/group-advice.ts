@@ -50,8 +50,8 @@ const fixDrain = ({ agent, stuckOn, instance }: CauseWithAdviceContext<'rollout-
       );
 
 /**
- * Orders a cause's steps around the resume. A paused rollout tries nothing by itself. It needs a resume after a change in the
- * account, and none after a commit.
+ * Inserts the advice to resume the rollout among a cause's own steps. A paused rollout retries nothing by itself, so it needs a
+ * resume after a fix in the AWS account, but not after a new commit.
  */
 const aroundResume = (steps: readonly AdviceStep[], resume: AdviceStep): readonly AdviceStep[] => {
   const outside = steps.filter(({ kind }) => kind === 'inspect' || kind === 'account');

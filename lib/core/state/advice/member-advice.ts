@@ -50,7 +50,10 @@ const restoreChecks = ({ unreached, instance }: CauseWithAdviceContext<'health-u
         `restore the SSM agent, the instance profile or the network of the instances that do not answer (${unreached})`,
       );
 
-/** Names the protection that blocks a termination. Only stop protection has a key in documents. */
+/**
+ * Returns which EC2 protection blocks a termination. It is stop protection if the cause names a config key, because only that one
+ * can be set in a config.
+ */
 const protectionOf = ({ key }: CauseWithAdviceContext<'termination-refused'>) =>
   key === undefined ? 'termination' : 'stop';
 
@@ -89,8 +92,8 @@ const replaceEarly = ({
   );
 
 /**
- * Returns the rollback as a step that loses data. A rollback passes the breaker, so it terminates the pets and quorum members whose
- * repair the breaker blocks.
+ * Returns the advice to roll back, marked as risking data loss. A rollback ignores the open circuit breaker, so it terminates the
+ * pets and quorum members that the breaker protects.
  */
 const rollbackLosingDataStep = (it: AdviceContext) => {
   const step = adviceToRollBack(it);
@@ -252,7 +255,8 @@ export const MEMBER_ADVICE: AdviceByCause<MemberCauseKind> = {
   'target-group-missing': (it) => [
     adviceToEditConfig(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`),
   ],
-  // ELB API Reference, TargetHealth: `Target.NotInUse` has these two causes.
+  // The target state `Target.NotInUse` means that the zone is not enabled, or that no listener uses the target group (ELB API
+  // Reference, TargetHealth).
   'target-group-unused': (it) => [
     adviceOutsideHoldfast(
       'load-balancer',

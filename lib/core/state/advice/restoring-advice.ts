@@ -22,7 +22,10 @@ const SYMPTOMS: readonly ProblemName[] = [
   'diverged',
 ];
 
-/** Another recovery or restore is refused while a silent member may still be running one, so that member is stopped first. */
+/**
+ * Inserts the advice to stop a member that has gone silent during a recovery or restore. Holdfast refuses another recovery while
+ * that member may still be running one.
+ */
 const afterSilentRestorer = (
   steps: readonly AdviceStep[],
   where: GroupAdviceContext,

@@ -16,8 +16,9 @@ import {
 } from './step.js';
 
 /**
- * Returns the step that gives the shards somewhere to go. A stack that has removed a member's interface has also removed the
- * permission to launch on it, and cannot adopt it again.
+ * Returns the advice to add a member that can take over the shards. If a CloudFormation stack has removed the leaving member's
+ * network interface, that member cannot return: the stack has also removed the permission to launch on it, and cannot adopt it
+ * again.
  */
 const addShardCapacityStep = (it: AdviceContext & ShardMoveDetails): AdviceStep =>
   it.inStack && it.key !== undefined
@@ -91,8 +92,8 @@ export const SHARD_ADVICE: AdviceByCause<ShardCauseKind> = {
 const SHARD = ', which can include the last copy of a shard';
 
 /**
- * Adds the risk to shards to the steps of every cause: in a sharded store, the other members being healthy does not make a loss
- * harmless.
+ * Adds a warning about losing shards to each risky step, if the cluster is a sharded store. There, terminating a member can lose
+ * data even if all others are healthy.
  */
 export const addShardLossWarnings = (
   steps: readonly AdviceStep[],

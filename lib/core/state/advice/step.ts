@@ -5,11 +5,14 @@ import type { Problem } from '../../problem/problem.js';
 
 /** One thing that an operator can do about a problem. */
 export interface AdviceStep {
-  /** `wait` and `inspect` change nothing. `edit` changes the document, and `account` something outside Holdfast. */
+  /**
+   * What the operator does. `wait` and `inspect` change nothing, `edit` changes the group's config, and `account` changes a
+   * resource outside Holdfast.
+   */
   readonly kind: 'wait' | 'inspect' | 'command' | 'edit' | 'account';
   readonly does: string;
   readonly command?: string;
-  /** The key of an `edit`, or the thing that an `account` step changes. */
+  /** The config key that an `edit` step changes, or the resource that an `account` step changes. */
   readonly target?: string;
   /** The end of a `wait`, if it is known. */
   readonly until?: Instant;
@@ -33,18 +36,18 @@ export interface AdviceContext
   readonly inStack?: boolean | undefined;
   readonly now: Instant;
   readonly kept?: BlockedTerminationTexts | undefined;
-  /** The steps for the cause of a rollout's problem. */
+  /** The advice for the underlying cause of a rollout's problem. */
   readonly because?: readonly AdviceStep[] | undefined;
-  /** Earlier steps of the entry have to bring members back, so waiting may not be enough. */
+  /** Earlier steps of the same advice must first bring members back, so waiting alone may not be enough. */
   readonly isBlocked?: boolean;
 }
 
-/** An incident whose cause has one of these kinds, with the facts of that kind. */
+/** A problem's cause of one of these kinds, merged with the facts about its group that the advice needs. */
 export type CauseWithAdviceContext<Kind extends CauseKind> = {
   [Each in Kind]: { readonly kind: Each } & AdviceContext & CauseDetailsByKind[Each];
 }[Kind];
 
-/** The facts of an incident that are the same for all problems of a group. */
+/** The facts for advice that are the same for all problems of a group. */
 export type GroupAdviceContext = Pick<
   AdviceContext,
   'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'cluster' | 'inStack'
@@ -111,14 +114,20 @@ export const adviceToWaitForRetry = ({ retryAt, now }: AdviceContext): AdviceSte
     ),
   );
 
-/** Marks a step as one that can lose data. The risk is part of `does` too, for clients that show only the commands. */
+/**
+ * Returns the step marked as one that can lose data. The warning is also appended to its description, for clients that do not show
+ * `risk`.
+ */
 export const addDataLossWarning = (step: AdviceStep, precondition: string, loses: string): AdviceStep => ({
   ...step,
   does: `${step.does}. Do this only if ${precondition}. You lose ${loses}`,
   risk: { precondition, loses },
 });
 
-/** Marks a step with a risk that gives up no volume and no member's data. In an outage, it precedes the steps that do. */
+/**
+ * Returns the step marked as risky, but as keeping all volumes. In a cluster outage, such steps are advised before those that give
+ * up data.
+ */
 export const addWarningThatKeepsVolumes = (
   step: AdviceStep,
   precondition: string,
@@ -128,7 +137,10 @@ export const addWarningThatKeepsVolumes = (
   risk: { precondition, loses, keepsVolumes: true },
 });
 
-/** Marks a step that ends a freeze, a pause or the breaker as risky, if that blocks the termination of these members. */
+/**
+ * Returns a step that ends a freeze, a pause or the open circuit breaker, marked as risky if that lets Holdfast terminate
+ * `members`.
+ */
 const withTerminationRisk = (
   step: AdviceStep,
   members: string | undefined,

@@ -85,14 +85,14 @@ const REMEDIES: {
   ],
 };
 
-/** A later release may have stored an obstacle that this one does not know. */
+/** Returns the advice for a rollout's obstacle; none if a newer release has stored an obstacle that this one does not know. */
 const remediesFor = <On extends RolloutObstacleKind>(
   it: AdviceContext,
   obstacle: StuckRolloutObstacle<On>,
 ): OptionalAdviceSteps =>
   Object.hasOwn(REMEDIES, obstacle.stuckOn) ? REMEDIES[obstacle.stuckOn](it, obstacle) : [];
 
-/** Returns the steps for a stuck rollout. Those for its cause come first, since a rollback does not get the release out. */
+/** Returns the advice for a stuck rollout. Steps that fix the cause come before a rollback, since only they let the release finish. */
 export const adviceForStuckRollout = (it: CauseWithAdviceContext<'rollout-stuck'>): OptionalAdviceSteps => {
   const remedies = it.stuckOn === undefined ? [] : remediesFor<RolloutObstacleKind>(it, it);
   const steps = [...(it.because ?? []), ...remedies, adviceToDescribeGroup(it), adviceToRollBack(it)].flatMap(

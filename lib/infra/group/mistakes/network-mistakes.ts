@@ -30,7 +30,8 @@ export const checkMemberPortsAreOpen: MistakeCheck = ({ properties, cluster, sec
   ]);
   const rules = app.ingress([...ids])?.filter((it) => it.mayAdmitMembers);
   if (rules === undefined) return undefined;
-  // A cluster that leaves `Encryption` out is encrypted if it is new, and keeps its current setting otherwise.
+  // Without `Encryption`, the ports of both `required` and `none` are checked, because a new cluster is encrypted and an existing
+  // one keeps its setting.
   const [missing, ...otherwise] = (
     cluster.encryption ? [cluster.encryption] : (['required', 'none'] as const)
   ).map((step) =>
@@ -120,7 +121,7 @@ export const checkQuorumSpansZones: MistakeCheck = (facts) => {
     zones.length > 0
       ? Math.max(...zones.map((zone) => zones.filter((it) => it === zone).length))
       : Math.ceil(cluster.members / available.size);
-  // Four members in three zones have two in one of them, whatever the user does.
+  // Nothing is reported if three zones would not spread the members better, as with four members, of which two must share a zone.
   if (2 * most < cluster.members || most <= Math.ceil(cluster.members / 3)) return undefined;
   return `one zone has ${most} of the ${cluster.members} members, so its failure loses the quorum: use three zones, for which a new VPC needs a stack with env`;
 };

@@ -47,7 +47,8 @@ export const checkVolumeKeyIsAllowed: MistakeCheck = ({ properties, controlPlane
   const key = disks
     .map((it) => it?.Ebs?.KmsKeyId)
     .filter((it) => typeof it === 'string')
-    // An alias may name any of the allowed keys, and AWS's own key needs no grant.
+    // A key alias is reported only if `volumeKeys` is empty, because it may stand for any key listed there. AWS's own key needs no
+    // grant.
     .filter((it) => !it.includes('alias/') || (volumeKeys.length === 0 && !it.includes('alias/aws/')))
     .find((it) => volumeKeys.every(({ keyArn, keyId }) => app.differ(it, keyArn) && app.differ(it, keyId)));
   if (key === undefined) return undefined;

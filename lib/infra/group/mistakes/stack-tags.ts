@@ -2,8 +2,9 @@ import { Annotations, Stack, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 
 /**
- * Reports the keys of the stack's own tags that a group's instances lack, because CloudFormation sends those to no custom resource.
- * They are not merged: a tag with a commit's hash would make every deployment update every group, and so undo a rollback of the CLI.
+ * Reports the stack's own tags that a group's instances lack, because CloudFormation does not pass stack tags to a custom resource.
+ * They are not copied: a tag with a Git commit's hash would make every deployment update every group, and so undo a rollback made
+ * with the CLI.
  * @param takesAspects whether `Tags.of()` reaches the group.
  */
 export function reportStackTags(group: Construct, properties: unknown, { takesAspects = false }): void {

@@ -23,7 +23,7 @@ import { snapshotState } from './snapshots.js';
 import { currentVolumeVersion, type StoredVolume, volumeVersionAsOf } from './volume-item.js';
 import { validateVolumeSettings } from './volume-shape.js';
 
-/** The scope of volume tokens, which is separate from those of launches. */
+/** The scope of CreateVolume's client tokens, which keeps them apart from those of RunInstances. */
 const TOKENS = 'volumes';
 
 /** The assumed size of a snapshot that was not taken here. Such IDs are accepted, so that a document for AWS runs unchanged. */
@@ -133,7 +133,8 @@ export const attachVolume =
       throw refusal('VolumeInUse', `${facts.id} is already attached to an instance`);
     if (now.state !== 'available') throw refusal('IncorrectState', `${facts.id} is not 'available'.`);
     const others = currentInstanceVersion(instance.item).attached ?? [];
-    // The message is that of github.com/nanovms/ops, pull request 1189.
+    // Whether the device name is already in use on the instance. The error's wording is from github.com/nanovms/ops, pull request
+    // 1189.
     const isTaken =
       others.some((other) => other.device === device) ||
       instance.facts.volumes.some((other) => other.device === device);

@@ -56,7 +56,7 @@ export const describeVolumes =
     };
   };
 
-/** The paging positions reserved for the volumes of one instance. */
+/** The range of page token positions that each instance gets for its volumes. */
 const VOLUME_POSITIONS_PER_INSTANCE = 100;
 
 const placed = ({ state, volumes }: Ec2Context, time: Instant): readonly Placed[] => {
