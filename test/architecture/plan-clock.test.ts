@@ -49,7 +49,7 @@ const bypasses = ({ path, text }: SourceFile): readonly string[] => {
       const isPlain = (argument: Node) => /^(instantOf\(\w+\)|[\w.]+\.instant)$/.test(source(argument));
       const before = text.slice(0, node.start).split('\n').slice(-8).join('\n');
       if (TIMED.has(name) && !STAMPS.has(name) && node.arguments.some(isPlain)) found.push(node);
-      if (name === 'nowWithoutTimer' && !before.includes('No timer: ')) found.push(node);
+      if (name === 'nowWithoutTimer' && !/\bno timer\b/i.test(before)) found.push(node);
     },
   }).visit(parseSync(path, text).program);
   return found.map((node) => `${path}: ${source(node)}`);

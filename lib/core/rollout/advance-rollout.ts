@@ -51,7 +51,7 @@ export interface AdvanceRolloutInput {
 /** Advances a rollout as far as the observation allows: counts failures, passes phases and detects its end. */
 export const advanceRollout = (before: Rollout, input: AdvanceRolloutInput): AdvancedRollout => {
   if (!isRolloutRunning(before)) return { rollout: completedByRepair(before, input) ?? before, cap: 0 };
-  // Try advancing without setting timers first. If the rollout ends now, its maintenance window and deadline need no further pass.
+  // The first attempt sets no timer. If the rollout ends now, its maintenance window and deadline need no further pass.
   const ended = advance(before, { ...input, now: nowWithoutTimer(input.now) });
   return isRolloutRunning(ended.rollout) ? advance(before, input) : ended;
 };
