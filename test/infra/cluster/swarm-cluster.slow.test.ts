@@ -115,12 +115,12 @@ describe('a swarm in one construct', () => {
     for (const route of routes) expect(managers?.needs).toContain(route);
   });
 
-  it('leaves nothing behind that costs money', () => {
+  it('retains only the bucket and the key of secrets', () => {
     const template = Template.fromStack(swarm(FULL).stack);
     const kept = Object.values(template.toJSON().Resources as Record<string, Record<string, string>>)
       .filter(({ DeletionPolicy = 'Delete' }) => DeletionPolicy !== 'Delete')
       .map(({ Type }) => Type);
-    expect(kept).toEqual(['AWS::S3::Bucket']);
+    expect(kept).toEqual(['AWS::S3::Bucket', 'AWS::KMS::Key']);
   });
 
   it("may pass only its nodes' roles", () => {

@@ -31,6 +31,9 @@ export async function checkInvariants(world: World, exceptions: Exceptions = {})
   await world.advance(20);
   const planes = [world.plane, ...(world.neighbours ? [world.neighbours.plane] : [])];
   for (const plane of planes) if (await holdsLease(plane)) await world.advance(200);
+  // A cluster without a member list gets a pass each minute, which may just be running.
+  for (const plane of planes)
+    for (let seconds = 0; seconds < 15 && (await holdsLease(plane)); seconds += 1) await world.advance(1);
   expect(world.denials, 'calls that the synthesized policies deny').toEqual([]);
   for (const plane of planes) {
     for (const { id, lease } of await plane.store.list()) {
