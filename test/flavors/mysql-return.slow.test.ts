@@ -238,3 +238,13 @@ it('an unhealthy Galera member leaves without a free connection, but not without
   expect(drain('mariadb() { too_many; }', 'drain-unhealthy')).toEqual(['p/ids/10.0.0.2 c1 10', 0]);
   expect(drain('Majority=5', 'drain-unhealthy')).toEqual(['', 65]);
 });
+
+it.each([
+  [0, 'its disk is full'],
+  [500, 'its own data is incomplete'],
+])('with %i MB free and data that InnoDB cannot open, reports that %s', (free, words) => {
+  const run = `df() { printf 'Avail\\n ${free}\\n'; }; is_back; cat "$Waits"`;
+  expect(back({ grastate: 'uuid: c1\nseqno: -1', isInnodbBroken: true, run })).toBe(
+    `no member is healthy, and ${words}`,
+  );
+});

@@ -46,6 +46,7 @@ describeOnNodes(
     });
 
     it('copies again to a member whose host has failed during its copy, without room for a second one', async () => {
+      await write();
       await at(THIRD, `fallocate -l $(($(df -m --output=avail ${DATA} | tail -n 1) - 50))MiB ${FILLER}`);
       await at(THIRD, HALF_COPY);
       await replace(THIRD);
@@ -61,9 +62,10 @@ describeOnNodes(
       await onAll(`fallocate -l 2G ${FILLER}; cat /dev/zero >>${FILLER}; sync`);
       await Promise.all([at(FIRST, CRASH), replace(SECOND, THIRD)]);
       await at(FIRST, 'until [ ! -e /run/holdfast-mysql.allowed ]; do sleep 0.2; done');
-      await onAll(
-        'until grep -qsE "no member is healthy|has the newest data" /var/log/holdfast.log; do sleep 1; done',
-      );
+      // InnoDB's recovery either fails, or waits for space.
+      await onAll('until [ -s /run/holdfast-mysql.waits ] || pgrep -O 10 -x mariadbd; do sleep 1; done');
+      const { Survivors = [] } = await cluster.world.api('Flavor.Healthy', { ID });
+      expect(Survivors.map(({ Role }) => Role)).toEqual(['voter', 'voter', 'voter']);
       await onAll(`rm ${FILLER}`);
       await expectReturn('full volumes');
       expect(await recoveries()).toEqual([]);
