@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Template } from '../../lib/local/account/template-values.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Of this release, beside what a run hears AWS with. */
@@ -31,12 +32,6 @@ export interface Deployment {
 /** The control plane's template, once it was deployed. */
 export const templateIn = (folder: string, output: string): Template =>
   JSON.parse(readFileSync(join(folder, output, 'Plane.template.json'), 'utf8'));
-
-interface Template {
-  readonly Resources: Readonly<
-    Record<string, { readonly Properties?: Readonly<Record<string, unknown>> } | undefined>
-  >;
-}
 
 /** `npx cdk deploy`, as a user would. @throws with the end of its output, when it fails. */
 export async function deployApp(deployment: Deployment): Promise<void> {

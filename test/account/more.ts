@@ -1,12 +1,9 @@
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { paginateListStackResources } from '@aws-sdk/client-cloudformation';
 import { DescribeTargetHealthCommand } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { GetDocumentCommand } from '@aws-sdk/client-ssm';
-import type { Clients } from './clients.js';
 import { unlessDenied } from './denial.js';
 import { isDeployed } from './deploy-allowed.js';
 import { BEFORE_OUTPUT, deployApp, OWN_OUTPUT, templateIn } from './deploy-app.js';
+import { textsNotTaken } from './document-texts.js';
 import { type Ensemble, oneDocument, registryDocument } from './documents.js';
 import {
   commit,
@@ -120,7 +117,7 @@ async function playEnsemble(life: Life, subnet: string, addresses: readonly stri
 
 /** The release before is deployed over this one, and this one over it; each has to replace what is lost. */
 async function changeReleases(life: Life): Promise<void> {
-  const { stack, tags, folder, signal } = life;
+  const { clients, stack, tags, folder, signal } = life;
   const deployment = { stack, tags, folder, signal };
   await step(life, 'way back', 'the release before is deployed over this one', () =>
     deployApp({
@@ -128,33 +125,13 @@ async function changeReleases(life: Life): Promise<void> {
       context: { released: join(folder, 'released') },
     }),
   );
-  await ask(life, 'textsAfterWayBack', () => textsNotTaken(life, BEFORE_OUTPUT));
+  await ask(life, 'textsAfterWayBack', () =>
+    textsNotTaken(clients, stack, templateIn(folder, BEFORE_OUTPUT)),
+  );
   await step(life, 'loss after the way back', 'an instance is terminated', () => loseOne(life));
   await step(life, 'upgrade', 'this release is deployed over the one before', () =>
     deployApp({ ...deployment, app: join(folder, OWN_OUTPUT) }),
   );
-  await ask(life, 'textsAfterUpgrade', () => textsNotTaken(life, OWN_OUTPUT));
+  await ask(life, 'textsAfterUpgrade', () => textsNotTaken(clients, stack, templateIn(folder, OWN_OUTPUT)));
   await step(life, 'loss after the upgrade', 'an instance is terminated', () => loseOne(life));
-}
-
-/** How many documents of the stack have another text than the template says: in their newest version, and in their default. */
-async function textsNotTaken({ clients, stack, folder }: Life, output: string): Promise<string> {
-  const { Resources } = templateIn(folder, output);
-  let [newest, byDefault] = [0, 0];
-  const client = clients.cloudformation;
-  for await (const page of paginateListStackResources({ client }, { StackName: stack }))
-    for (const { LogicalResourceId, ResourceType, PhysicalResourceId } of page.StackResourceSummaries ?? []) {
-      if (ResourceType !== 'AWS::SSM::Document' || PhysicalResourceId === undefined) continue;
-      const wanted: unknown = Resources[LogicalResourceId ?? '']?.Properties?.Content;
-      const differs = async (version: string) =>
-        !isDeepStrictEqual(await textOf(clients, PhysicalResourceId, version), wanted);
-      if (await differs('$LATEST')) newest += 1;
-      if (await differs('$DEFAULT')) byDefault += 1;
-    }
-  return `newest ${newest}, default ${byDefault}`;
-}
-
-async function textOf({ ssm }: Clients, Name: string, DocumentVersion: string): Promise<unknown> {
-  const { Content = '{}' } = await ssm.send(new GetDocumentCommand({ Name, DocumentVersion }));
-  return JSON.parse(Content);
 }

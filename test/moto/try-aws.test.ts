@@ -12,6 +12,7 @@ interface Report {
   readonly findings: readonly {
     readonly name: string;
     readonly expected: unknown;
+    readonly seen?: unknown;
     readonly verdict: string;
   }[];
   readonly trail: { readonly failures: readonly object[] };
@@ -93,6 +94,12 @@ describeOnMoto('a trial of an account', (step, server) => {
     expect(
       differing.filter(({ name, expected }) => !isOfTime(expected) && !OF_THIS_MACHINE.has(name)),
     ).toMatchObject(OF_MODELS);
+    // Open questions have no verdict, so a question that measures nothing would pass.
+    expect(Object.fromEntries(findings.map(({ name, seen }) => [name, seen]))).toMatchObject({
+      'snapshot without the key': 'completed',
+      'pending snapshot of a deleted volume': expect.stringMatching(/^completed;.* was deleted$/),
+      'texts after the way back': 'newest 0, default 0',
+    });
     expect(all).toContain('as believed');
     expect(code).toBe(1);
     await nothingIsLeft();

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { LATEST_RELEASE } from '../released/releases.js';
@@ -6,73 +7,157 @@ import { describeOnMoto } from './support/describe-on-moto.js';
 import { apiDocument, type Network } from './support/documents.js';
 import { makeNetwork } from './support/network.js';
 import { releasedStack } from './support/released-stack.js';
+import { rolesTemplate, STATEFUL_SIZES, statefulDocument } from './support/stateful-groups.js';
 import { deployAsDocumented } from './support/without-cdk.js';
 
-describeOnMoto('an upgrade from the previous release, and a downgrade', (step, server) => {
+const STACK = 'Holdfast';
+const TEMPLATE = 'dist/holdfast.template.json';
+const SIZES: Readonly<Record<string, number>> = { api: 3, ...STATEFUL_SIZES };
+const GROUPS = Object.keys(SIZES);
+
+describeOnMoto('an upgrade from the previous release, its rollback, and a downgrade', (step, server) => {
   let account: Account;
   let network: Network;
   let before: string;
+  let roles: string;
+  /** The instances that must exist, and the volume at each pet's address. */
+  let instances: readonly string[];
+  let volumes: Readonly<Record<string, string>>;
 
-  const deploy = (template: string) => deployAsDocumented(account, template, 'Holdfast');
-  const members = () => account.members('Holdfast', 'api');
-  const healthy = async () => {
-    const said = await account.holdfast('Holdfast', 'group', 'wait', 'api', '--timeout', '600s');
-    expect(said).toContain('3 healthy');
+  const deploy = (template: string) =>
+    deployAsDocumented(account, template, STACK, [`NodeRoleArns=${roles}`]);
+  const query = async (expression: string, ...words: readonly string[]) =>
+    JSON.parse(await account.aws(...words, '--query', expression, '--output', 'json'));
+  const healthy = () => account.holdfast(STACK, 'group', 'wait', ...GROUPS, '--timeout', '600s');
+  const upload = async (name: string, text: string) =>
+    account.upload(await account.output(STACK, 'ConfigBucket'), name, text);
+  const attachedVolumes = async (): Promise<Readonly<Record<string, string>>> => {
+    const pairs =
+      "[PrivateIpAddress, BlockDeviceMappings[?starts_with(DeviceName, '/dev/sd') && DeviceName != '/dev/sda1'].Ebs.VolumeId | [0]]";
+    const running = `Reservations[].Instances[] | [?State.Name == 'running'].${pairs}`;
+    const found: [string, string | null][] = await query(running, 'ec2', 'describe-instances');
+    return Object.fromEntries(
+      found.flatMap(([address, volume]) => (volume === null ? [] : [[address, volume]])),
+    );
   };
-  const upload = async (word: string) => {
-    const bucket = await account.output('Holdfast', 'ConfigBucket');
-    return account.upload(bucket, 'api.json', apiDocument(network, 3, word));
+  const expectUntouched = async () => {
+    await healthy();
+    expect(await account.instances()).toEqual(instances);
   };
-  const repairs = async () => {
-    const [victim = ''] = await members();
-    await account.aws('ec2', 'terminate-instances', '--instance-ids', victim);
-    await eventually(300, async () => {
-      const now = await members();
-      expect(now).toHaveLength(3);
-      expect(now).not.toContain(victim);
+  /** Waits until these instances, and no others, have been replaced. */
+  const expectReplaced = async (victims: readonly string[]) => {
+    await eventually(600, async () => {
+      const now = await account.instances();
+      expect(now.filter((id) => victims.includes(id))).toEqual([]);
+      expect(now).toHaveLength(instances.length);
     });
     await healthy();
+    const now = await account.instances();
+    expect(now.filter((id) => instances.includes(id))).toEqual(
+      instances.filter((id) => !victims.includes(id)),
+    );
+    for (const [group, size] of Object.entries(SIZES))
+      expect(await account.instances(group), group).toHaveLength(size);
+    expect(await attachedVolumes()).toEqual(volumes);
+    instances = now;
+  };
+  /** Terminates the oldest instance of each group, so that each release repairs what the other has launched. */
+  const repairs = async () => {
+    const victims = await Promise.all(GROUPS.map(async (group) => (await account.instances(group))[0] ?? ''));
+    await account.aws('ec2', 'terminate-instances', '--instance-ids', ...victims);
+    await expectReplaced(victims);
   };
   const rolls = async (word: string) => {
-    const old = await members();
-    expect(await upload(word)).toContain('rolling update');
-    await eventually(600, async () => {
-      const now = await members();
-      expect(now).toHaveLength(3);
-      expect(now.filter((id) => old.includes(id))).toEqual([]);
-    });
-    await healthy();
+    const old = await account.instances('api');
+    expect(await upload('api.json', apiDocument(network, 3, word))).toContain('rolling update');
+    await expectReplaced(old);
   };
+  const snapshots = (): Promise<readonly string[]> =>
+    query(
+      'Snapshots[].SnapshotId',
+      'ec2',
+      'describe-snapshots',
+      '--filters',
+      `Name=volume-id,Values=${volumes['10.0.1.130']}`,
+    );
 
-  step('the previous release manages a group', async () => {
+  step('the previous release manages cattle, a swarm, etcd, PostgreSQL and a server', async () => {
     account = accountOn(server(), server().checkout('checkout'));
     await account.aws('s3', 'mb', 's3://code-of-ours');
+    const ofRoles = [
+      '--template-file',
+      account.write('roles.json', rolesTemplate(STACK)),
+      '--stack-name',
+      'Roles',
+    ];
+    await account.aws('cloudformation', 'deploy', ...ofRoles, '--capabilities', 'CAPABILITY_NAMED_IAM');
+    roles = await account.output('Roles', 'RoleArns');
     before = await releasedStack(LATEST_RELEASE, join(server().folder, 'released'));
     await deploy(before);
     network = await makeNetwork(account);
-    expect(await upload('hello')).toContain('committed');
+    expect(await upload('stateful.json', statefulDocument(network))).toContain('committed');
+    expect(await upload('api.json', apiDocument(network, 3, 'hello'))).toContain('committed');
     await healthy();
+    [instances, volumes] = [await account.instances(), await attachedVolumes()];
+    expect([instances.length, Object.keys(volumes).length]).toEqual([13, 6]);
   });
 
-  step('the upgrade touches no instance, and this release repairs and rolls the group', async () => {
-    const kept = await members();
-    await account.npx('tsx', 'test/moto/support/build-template.ts');
-    await deploy('dist/holdfast.template.json');
-    await healthy();
-    expect(await members()).toEqual(kept);
+  step(
+    'an upgrade that CloudFormation rolls back touches no instance, and every group is repaired',
+    async () => {
+      await account.npx('tsx', 'test/moto/support/build-template.ts');
+      const template = JSON.parse(readFileSync(join(account.checkout, TEMPLATE), 'utf8'));
+      template.Resources.Failing = {
+        Type: 'AWS::Lambda::Permission',
+        Properties: {
+          FunctionName: 'missing',
+          Action: 'lambda:InvokeFunction',
+          Principal: 'sns.amazonaws.com',
+        },
+        DependsOn: Object.keys(template.Resources).filter((id) => !template.Resources[id].Condition),
+      };
+      await expect(deploy(account.write('dist/failing.json', JSON.stringify(template)))).rejects.toThrow();
+      await eventually(300, async () => {
+        const status = await query(
+          'Stacks[0].[StackStatus]',
+          'cloudformation',
+          'describe-stacks',
+          '--stack-name',
+          STACK,
+        );
+        expect(status).toEqual(['UPDATE_ROLLBACK_COMPLETE']);
+      });
+      const failed = "StackEvents[?ends_with(ResourceStatus, 'FAILED')].LogicalResourceId";
+      expect(await query(failed, 'cloudformation', 'describe-stack-events', '--stack-name', STACK)).toEqual([
+        'Failing',
+      ]);
+      await expectUntouched();
+      await repairs();
+    },
+  );
+
+  step('the upgrade touches no instance, and this release repairs every group and rolls one', async () => {
+    await deploy(TEMPLATE);
+    await expectUntouched();
+    await eventually(600, async () => expect(await snapshots()).not.toEqual([]));
+    const refused = await account.tryHoldfast(STACK, 'flavor', 'rotate-tokens', 'managers');
+    expect([refused.code, refused.all]).toEqual([
+      1,
+      expect.stringMatching(/role Roles-workers\S* lacks kms:Decrypt/),
+    ]);
     await repairs();
     await rolls('good day');
   });
 
   step(
-    'after a downgrade, the previous release repairs and rolls the group that this one stored',
+    'after a downgrade, the previous release repairs and rolls the groups that this one stored',
     async () => {
-      const kept = await members();
+      const taken = await snapshots();
       await deploy(before);
-      await healthy();
-      expect(await members()).toEqual(kept);
+      await expectUntouched();
       await repairs();
       await rolls('hello again');
+      expect(await snapshots()).toEqual(expect.arrayContaining([...taken]));
     },
   );
 

@@ -12,6 +12,7 @@ import events, machines
 from makers import ACCOUNT
 
 PENDING, CHECKS, ENDING = 1.5, 3.0, 1.5  # seconds until an instance runs, its checks are ok, it is terminated
+IMAGE_GIB = 15  # the size with which moto describes every image
 RUNNING, ENDED = 16, (32, 48)
 TAGGABLE = ("instance", "volume", "network-interface", "spot-instances-request")
 tokens, lock = {}, threading.RLock()
@@ -142,7 +143,7 @@ def check(ask, backend):
 def validate_mapping(mapping):
     """moto refuses a root mapping without a size, and keeps its volume, where EC2 takes both values from the image."""
     if mapping.get("DeviceName") in ("/dev/xvda", "/dev/sda1") and "Ebs" in mapping:
-        mapping["Ebs"].setdefault("VolumeSize", 8)
+        mapping["Ebs"].setdefault("VolumeSize", IMAGE_GIB)
         mapping["Ebs"].setdefault("DeleteOnTermination", True)
     own["validate_mapping"](mapping)
 
