@@ -1,6 +1,10 @@
+import { CreateSnapshotCommand, CreateVolumeCommand, DeleteTagsCommand } from '@aws-sdk/client-ec2';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ApiMethod, SpecDocument } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
+import type { Json } from '../../lib/core/base/json.js';
+import { VOLUME_TAG } from '../../lib/core/member/tags.js';
+import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { run } from './world.js';
@@ -66,6 +70,31 @@ describe('a command whose group is changed during its prompt', () => {
     expect(ran.asked[1]).toMatch(/The\s+plan\s+is\s+now:\s+Performing\s+a\s+rolling\s+update/);
     expect(ran.exitCode).toBe(0);
     expect(await described()).toMatchObject({ Declared: 1, Images: ['ami-0abc'] });
+  });
+
+  it('does not forget a volume for an empty one, after the prompt has named a snapshot', async () => {
+    const db = (Ebs: Record<string, Json>) =>
+      pets('db', ['a'], { instance: { Volumes: { data: { Mount: '/data', Ebs } } } });
+    const { ec2 } = plane.cloud.clients('user');
+    const send = <T>(call: () => Promise<T>) => completed(plane.clock, call);
+    const { VolumeId } = await send(() =>
+      ec2.send(new CreateVolumeCommand({ AvailabilityZone: 'eu-west-1a', Size: 20 })),
+    );
+    await plane.clock.advance(60_000);
+    const { SnapshotId = '' } = await send(() => ec2.send(new CreateSnapshotCommand({ VolumeId })));
+    await plane.clock.advance(600_000);
+    await commit(db({ VolumeSize: 20, SnapshotId }));
+    await converged('db');
+    const listed = async () => (await plane.api('Volume.List', { ID: 'db' })).Volumes;
+    const lost = (await listed())[0]?.ID ?? '';
+    await send(() => ec2.send(new DeleteTagsCommand({ Resources: [lost], Tags: [{ Key: VOLUME_TAG }] })));
+    await plane.clock.advance(300_000);
+    const ran = await prompted(`volume forget db ${lost}`, ['y', 'n'], () => commit(db({ VolumeSize: 20 })));
+    expect(ran.asked.map((it) => it.replace(/\s+/g, ' '))).toEqual([
+      expect.stringContaining(`with the data of ${SnapshotId}`),
+      expect.stringContaining('a new, empty one'),
+    ]);
+    expect(await listed()).toMatchObject([{ ID: lost, State: 'missing' }]);
   });
 
   it('retires no member, and asks again', async () => {
