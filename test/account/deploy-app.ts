@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Template } from '../../lib/local/account/template-values.js';
+import type { CloudFormationTemplate } from '../../lib/local/account/template-values.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Of this release, beside what a run hears AWS with. */
@@ -30,7 +30,7 @@ export interface Deployment {
 }
 
 /** The control plane's template, once it was deployed. */
-export const templateIn = (folder: string, output: string): Template =>
+export const templateIn = (folder: string, output: string): CloudFormationTemplate =>
   JSON.parse(readFileSync(join(folder, output, 'Plane.template.json'), 'utf8'));
 
 /** `npx cdk deploy`, as a user would. @throws with the end of its output, when it fails. */

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { paginateListStackResources } from '@aws-sdk/client-cloudformation';
 import { GetDocumentCommand } from '@aws-sdk/client-ssm';
-import { type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import {
+  type CloudFormationTemplate,
+  TemplateValueResolver,
+} from '../../lib/local/account/template-values.js';
 import type { Clients } from './clients.js';
 
 /** Only CloudFormation knows the ARN of the key that some scripts name. */
@@ -12,10 +15,10 @@ const withoutKey = (text: string): unknown =>
 export async function textsNotTaken(
   { cloudformation: client, ssm }: Pick<Clients, 'cloudformation' | 'ssm'>,
   StackName: string,
-  template: Template,
+  template: CloudFormationTemplate,
 ): Promise<string> {
   // The template joins each script from passages in a mapping.
-  const values = new TemplateValues(template, { region: 'region', account: 'account' });
+  const values = new TemplateValueResolver(template, { region: 'region', account: 'account' });
   let [newest, byDefault] = [0, 0];
   for await (const page of paginateListStackResources({ client }, { StackName }))
     for (const {

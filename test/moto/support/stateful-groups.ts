@@ -33,12 +33,12 @@ export function rolesTemplate(stackTag: string): string {
 export function statefulDocument({ subnets, image }: Network): string {
   const addresses = (count: number, last: number) =>
     [1, 2, 3].slice(0, count).map((it) => `10.0.${it}.${last}`);
-  const Volumes = { data: { Mount: '/data', Ebs: { VolumeSize: 8 } } };
   const group = (id: keyof typeof STATEFUL_SIZES, Plugin: string, Properties: object, last?: number) => {
     const RunInstancesInput = {
       ...{ ImageId: image, InstanceType: 't3.small' },
       ...(id in ROLES && { IamInstanceProfile: { Name: id } }),
     };
+    const Volumes = { data: { Mount: id === 'etcd' ? '/var/lib/etcd' : '/data', Ebs: { VolumeSize: 8 } } };
     const isPets = last !== undefined;
     const size = STATEFUL_SIZES[id];
     const Instance = {
