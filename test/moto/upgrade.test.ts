@@ -31,6 +31,7 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
   const healthy = () => account.holdfast(STACK, 'group', 'wait', ...GROUPS, '--timeout', '600s');
   const upload = async (name: string, text: string) =>
     account.upload(await account.output(STACK, 'ConfigBucket'), name, text);
+  const cattle = (word: string) => apiDocument({ ...network, subnets: network.subnets.slice(1) }, 3, word);
   const attachedVolumes = async (): Promise<Readonly<Record<string, string>>> => {
     const pairs =
       "[PrivateIpAddress, BlockDeviceMappings[?starts_with(DeviceName, '/dev/sd') && DeviceName != '/dev/sda1'].Ebs.VolumeId | [0]]";
@@ -69,7 +70,7 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
   };
   const rolls = async (word: string) => {
     const old = await account.instances('api');
-    expect(await upload('api.json', apiDocument(network, 3, word))).toContain('rolling update');
+    expect(await upload('api.json', cattle(word))).toContain('rolling update');
     await expectReplaced(old);
   };
   const snapshots = (): Promise<readonly string[]> =>
@@ -96,7 +97,7 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
     await deploy(before);
     network = await makeNetwork(account);
     expect(await upload('stateful.json', statefulDocument(network))).toContain('committed');
-    expect(await upload('api.json', apiDocument(network, 3, 'hello'))).toContain('committed');
+    expect(await upload('api.json', cattle('hello'))).toContain('committed');
     await healthy();
     [instances, volumes] = [await account.instances(), await attachedVolumes()];
     expect([instances.length, Object.keys(volumes).length]).toEqual([13, 6]);

@@ -29,23 +29,27 @@ export function rolesTemplate(stackTag: string): string {
   );
 }
 
-/** A swarm, etcd, PostgreSQL and a single server, with only the keys of 0.12.0. */
+/** A swarm, etcd, PostgreSQL and a single server, with only the keys of 0.12.0. The first subnet is for pets only, because EC2 may give a free address to any launch. */
 export function statefulDocument({ subnets, image }: Network): string {
-  const addresses = (count: number, last: number) =>
-    [1, 2, 3].slice(0, count).map((it) => `10.0.${it}.${last}`);
-  const group = (id: keyof typeof STATEFUL_SIZES, Plugin: string, Properties: object, last?: number) => {
+  const addresses = (count: number, first: number) =>
+    Array.from({ length: count }, (_, at) => `10.0.1.${first + at}`);
+  const group = (id: keyof typeof STATEFUL_SIZES, Plugin: string, Properties: object, first?: number) => {
     const RunInstancesInput = {
       ...{ ImageId: image, InstanceType: 't3.small' },
       ...(id in ROLES && { IamInstanceProfile: { Name: id } }),
     };
     const Volumes = { data: { Mount: id === 'etcd' ? '/var/lib/etcd' : '/data', Ebs: { VolumeSize: 8 } } };
-    const isPets = last !== undefined;
+    const isPets = first !== undefined;
     const size = STATEFUL_SIZES[id];
     const Instance = {
       Plugin: 'aws/ec2-instance',
-      Properties: { Subnets: subnets.slice(0, size), RunInstancesInput, ...(isPets && { Volumes }) },
+      Properties: {
+        Subnets: isPets ? subnets.slice(0, 1) : subnets.slice(1),
+        RunInstancesInput,
+        ...(isPets && { Volumes }),
+      },
     };
-    const Allocation = isPets ? { LogicalIDs: addresses(size, last) } : { Size: size };
+    const Allocation = isPets ? { LogicalIDs: addresses(size, first) } : { Size: size };
     return [id, { Properties: { Allocation, Instance, Flavor: { Plugin, Properties } } }] as const;
   };
   const groups = [
