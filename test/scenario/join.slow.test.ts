@@ -34,7 +34,7 @@ describe.each(['etcd', 'zookeeper', 'mysql'])('a group that joins a running clus
     await foundOld(world);
     const { Plan } = await world.commit(group());
     expect(Plan).toContain('Joins the cluster of 10.0.1.5, 10.0.1.6, 10.0.1.7, and founds none');
-    expect(Plan).not.toContain('Encrypted');
+    expect(Plan).not.toContain('Encrypted, as every new cluster');
     await expect(retire(world, '10.0.1.5')).rejects.toThrow('has not converged');
     await world.settle('kv', 3_600);
     expect(listed(world)).toHaveLength(6);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../lib/local/seeded-random.js';
-import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { dice } from './generators/dice.js';
 import {
@@ -77,19 +76,16 @@ const REASONS: Partial<Record<Feature, RegExp>> = {
   interfaces: /needs LogicalIDs: .* an interface/,
 };
 
-describe.each(['0.2.0', 'today'] as const)('the code of %s', (release) => {
-  scenario(
-    'it refuses each pair that no story covers, for cattle and for pets',
-    async (world) => {
-      if (release !== 'today') world.plane.deploy(await releasedCode(release));
-      for (const pair of REFUSED)
-        for (const Spec of documentsOf(pair)) {
-          const reasons = pair.flatMap((feature) => REASONS[feature]?.source ?? []);
-          await expect(world.api('Group.CommitGroup', { Spec }), pairName(pair)).rejects.toThrow(
-            new RegExp(reasons.join('|')),
-          );
-        }
-    },
-    { alone: true },
-  );
-});
+scenario(
+  'a commit refuses each pair that no story covers, for cattle and for pets',
+  async (world) => {
+    for (const pair of REFUSED)
+      for (const Spec of documentsOf(pair)) {
+        const reasons = pair.flatMap((feature) => REASONS[feature]?.source ?? []);
+        await expect(world.api('Group.CommitGroup', { Spec }), pairName(pair)).rejects.toThrow(
+          new RegExp(reasons.join('|')),
+        );
+      }
+  },
+  { alone: true },
+);

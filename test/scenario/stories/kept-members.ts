@@ -9,6 +9,7 @@ import {
   told,
   watchMajority,
 } from '../../support/scenario/scenario-clusters.js';
+import { abandoning } from '../../support/scenario/scenario-losses.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
@@ -162,7 +163,7 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
         await world.settle(ID, 3_600);
         const wrong = watchMajority(world, name, PET_ADDRESSES.length);
         for (const hasDisks of [true, false, true]) {
-          await world.commit(spec('ami-0abc', hasDisks));
+          await world.commit(await abandoning(world, spec('ami-0abc', hasDisks)));
           await world.settle(ID, 7_200);
           await world.advance(180);
           expect(instancesIn(truth(world))).toEqual(idsOf(world, ID));
