@@ -14,7 +14,10 @@ it(
   async () => {
     // The seed decides the length of the wait.
     const steps = ['release', 'settle', 'release', 'wait', 'revert'] as const;
-    const { violations, lines } = await runStory({ by: 'stack', pets: true, pinned: true, steps }, 97004977);
+    const { violations, lines } = await runStory(
+      { by: 'stack', pets: true, declinesSnapshots: true, pinned: true, steps },
+      97004977,
+    );
     expect(violations).toEqual([]);
     expect(lines.join('\n')).toMatch(/rollback to revision 2.*\n.*1 ordered for/);
   },

@@ -74,7 +74,7 @@ class User {
   }
 
   #fileOf(release: Release, more = {}): SpecDocument {
-    const { pinned, pets: hasPets, surges } = this.#story;
+    const { pinned, pets: hasPets, surges, declinesSnapshots } = this.#story;
     const rest = {
       run: { ImageId: pinned ? release.image : ALIAS },
       flavor: { Tags: { version: `${release.version}` } },
@@ -86,6 +86,7 @@ class User {
           ...(surges && !hasPets && { MaxSurge: 1, MaxUnavailable: 0 }),
         },
         ...(!pinned && { Refresh: '30d' }),
+        ...(declinesSnapshots && { Backup: { Snapshots: false } }),
         ...(!hasPets && { Scaling: { Min: 1, Max: maxOf(release) } }),
         ...more,
       },

@@ -28,6 +28,8 @@ export type Step = keyof typeof WEIGHTS;
 export interface Story {
   readonly by: 'file' | 'stack';
   readonly pets?: boolean;
+  /** The pets are replaced without waiting for a snapshot. */
+  readonly declinesSnapshots?: boolean;
   /** The file names its image by an ID, and not by an alias. */
   readonly pinned?: boolean;
   /** A rollout launches each successor before it terminates a member. */
