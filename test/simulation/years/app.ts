@@ -10,6 +10,9 @@ import { ENV } from '../../support/stateful-app.js';
 import { fakeBundles } from '../../support/synthesized.js';
 import { testApp } from '../../support/test-app.js';
 
+/** The server's schedule. The story stops at each set, so the default of four a day would make a year ten times slower. */
+export const SNAPSHOTS = { everyDays: 7, keep: 3 } as const;
+
 /** The groups of the stack, with their sizes. */
 export const SIZES = { etcd: 3, postgres: 3, jenkins: 1, web: 2 } as const;
 export const IN_STACK = ['etcd', 'postgres', 'jenkins', 'web'] as const;
@@ -59,13 +62,14 @@ export const productionTemplates = (): ((release: Release) => CloudFormationTemp
     software: Software.postgres({ version: 17, etcd, database: 'shop' }),
   });
   const MaintenanceWindows = [{ Cron: '30 2 * * SUN', Duration: '2h', TimeZone: 'Europe/Berlin' }];
+  const Snapshots = { Every: `${SNAPSHOTS.everyDays}d`, Keep: SNAPSHOTS.keep };
   new StatefulGroup(prod, 'jenkins', {
     ...common,
     software: Software.service({ port: 8080 }),
     members: { main: '10.0.96.30' },
     volumes: { home: { mount: '/srv', size } },
     snapshotRetention: Duration.days(14),
-    properties: { Refresh, Tags, Updating: { MaintenanceWindows } },
+    properties: { Refresh, Tags, Updating: { MaintenanceWindows }, Backup: { Snapshots } },
   });
   const web = new InstanceGroup(prod, 'web', {
     ...common,

@@ -31,6 +31,14 @@ const MUTANTS: readonly (AnyMutant & { readonly rule: Rule })[] = [
     rule: 'silent refresh',
     seed: 1,
   },
+  {
+    name: 'let no snapshot expire in a year',
+    file: 'lib/app/pass/snapshots/take-snapshots.ts',
+    find: 'while (denials < MAX_DENIALS) {',
+    replace: 'while (false) {',
+    rule: 'snapshots',
+    seed: 1,
+  },
 ];
 
 export const years: Simulation = {

@@ -2,6 +2,7 @@ export const RULES = {
   service:
     'a cluster keeps two serving members and the web group both, and a failed host is repaired within 30 minutes',
   data: 'the clusters keep their identity, their members and their volumes, and their backups are recent',
+  snapshots: 'the server has a recent completed snapshot, keeps as many as declared, and older ones expire',
   calm: 'all work ends within two hours, no call is denied, no error is logged, and `status` says that all is well',
   images: 'members run a recent image, within their `Lifetime` and replaced only in their window',
   commands: 'deployments and rollbacks have the effect that the manual promises',

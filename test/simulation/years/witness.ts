@@ -5,7 +5,7 @@ import { DAY_MS } from '../../support/scenario/scenario-jumps.js';
 import { tableOf } from '../../support/scenario/scenario-table.js';
 import { raisedAlarms } from '../../support/scenario/scenario-topics.js';
 import type { World } from '../../support/world.js';
-import { CLUSTERS, IN_STACK, SIZES, STATEFUL } from './app.js';
+import { CLUSTERS, IN_STACK, SIZES, SNAPSHOTS, STATEFUL } from './app.js';
 import type { Pipeline } from './images.js';
 import { check } from './rules.js';
 
@@ -74,6 +74,7 @@ export class Witness {
     );
     check('growth', 0 < bytes && bytes < LARGEST_ITEM_BYTES, `a group's item has ${bytes} bytes`);
     await this.#checkStack();
+    this.#checkSnapshots();
     this.#checkRefreshes();
     const sent = this.#messages.slice(this.#judged).map(({ message }) => message);
     this.#judged = this.#messages.length;
@@ -101,6 +102,22 @@ export class Witness {
     }
     const isYoung = world.members('web').every((it) => world.now() - it.launchedAt < 30.1 * DAY_MS);
     check('images', isYoung, 'an instance of web has outlived its Lifetime');
+  }
+
+  #checkSnapshots(): void {
+    const world = this.#world;
+    const all = world.cloud.ec2.snapshots();
+    const scheduled = all.filter(
+      (it) => it.state === 'completed' && it.description?.startsWith('scheduled/'),
+    );
+    const daysOf = ({ at }: { readonly at: Instant }) => (world.now() - at) / DAY_MS;
+    const { everyDays, keep } = SNAPSHOTS;
+    const newest = Math.min(...scheduled.map(daysOf));
+    check('snapshots', newest < everyDays + 1, `the newest scheduled snapshot is ${newest} days old`);
+    check('snapshots', scheduled.length >= keep, `only ${scheduled.length} scheduled snapshots are kept`);
+    // A snapshot expires only when a later set completes.
+    const oldest = Math.max(...all.map(daysOf));
+    check('snapshots', oldest < (keep + 2) * everyDays, `a snapshot is ${oldest} days old`);
   }
 
   #checkRefreshes(): void {
