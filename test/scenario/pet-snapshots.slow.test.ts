@@ -307,6 +307,25 @@ describe('a deployment that waits for a snapshot', () => {
     },
     { allows: () => true },
   );
+
+  petStory(
+    'outlasts a short denial that begins late in the deployment',
+    async (pets) => {
+      const { clock, faults } = pets.world;
+      const two = { ...ROOT_ONLY, names: ['a', 'b'] };
+      const send = stackResource(pets.world, 'Prod/Db', petDocument(two), { Wait: 'true' });
+      await send('Create');
+      await pets.minutes(3);
+      // The first pet's set takes seven minutes, so the second pet meets the denial after that.
+      faults.add({ kind: 'slow-snapshot', ms: 7 * 60_000 });
+      void clock.sleep(60_000).then(() => faults.add(onEc2('deny', 'CreateSnapshots')));
+      void clock.sleep(12 * 60_000).then(() => faults.clear());
+      const spec = petDocument({ ...two, run: NEW_IMAGE });
+      expect(await send('Update', { spec, timeoutSeconds: 1_800 })).toMatchObject({ Status: 'SUCCESS' });
+      expect(JSON.stringify(await pets.told('snapshot.failed'))).toContain('UnauthorizedOperation');
+    },
+    { allows: () => true },
+  );
 });
 
 describe("the cleanup of a stack's update", () => {

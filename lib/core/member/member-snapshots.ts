@@ -29,8 +29,8 @@ export interface MemberSnapshots {
   readonly failure?: string;
   /** With `failure`: EC2 has throttled the call, or has not answered it. */
   readonly isTransient?: true;
-  /** With `failure`: a policy has denied the last call. */
-  readonly isDenied?: true;
+  /** With `failure`: a policy has denied each call since this time. */
+  readonly deniedSince?: Instant;
   /** When to retry the deletion of expired snapshots, after the call was denied, throttled or not answered. */
   readonly expiryAt?: Instant;
   /** The time of the newest manual snapshot request that was handled, and EC2's error if it failed. */

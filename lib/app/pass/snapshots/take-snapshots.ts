@@ -99,7 +99,7 @@ const takeSet = async (
     const { ids } = answer;
     await saveMemberSnapshotState(state, id, {
       pending: [...pending, { at, reason, ids }],
-      isDenied: undefined,
+      deniedSince: undefined,
       ...(request && { manual: { at: request.at } }),
     });
     if (reason !== 'scheduled')
@@ -110,11 +110,12 @@ const takeSet = async (
   }
   const failure = answer.reason;
   const isTransient = answer.kind === 'later' || undefined;
-  const isDenied = (!isTransient && wasDenied(state, 'ec2:CreateSnapshots')) || undefined;
+  const isDenied = !isTransient && wasDenied(state, 'ec2:CreateSnapshots');
+  const deniedSince = isDenied ? (member.snapshots?.deniedSince ?? at) : undefined;
   await saveMemberSnapshotState(
     state,
     id,
-    request ? { manual: { at: request.at, failure } } : { failure, isTransient, isDenied },
+    request ? { manual: { at: request.at, failure } } : { failure, isTransient, deniedSince },
   );
   if (request !== undefined || known === undefined)
     await publishPassEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {

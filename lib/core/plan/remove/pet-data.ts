@@ -33,7 +33,7 @@ export const pendingSnapshotBlocker = (
     readyAt = 0,
     failure,
     isTransient,
-    isDenied,
+    deniedSince,
     pending = [],
   } = member.snapshots ?? {};
   if (spec.snapshots === undefined || since === undefined || !losesData) return undefined;
@@ -53,7 +53,7 @@ export const pendingSnapshotBlocker = (
   const cause = {
     kind: 'snapshot-failing',
     instances: member.id,
-    ...(isDenied && { calls: 'ec2:CreateSnapshots' }),
+    ...(deniedSince !== undefined && { calls: 'ec2:CreateSnapshots', since: deniedSince }),
   } as const;
   return temporaryBlocker(
     'snapshot',
