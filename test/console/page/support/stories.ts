@@ -132,7 +132,7 @@ export const STORIES: Readonly<Record<string, { readonly scene: Scene; readonly 
           level: 'notice',
           name: 'evacuation',
           zone: 'local-1a',
-          cause: '<b>power</b> failure; 5 left',
+          cause: '<b>power</b> failure; 5 still in the zone',
           until: NOW + 3_600_000,
           next: [{ command: 'holdfast evacuate', does: 'lists the instances that are still in the zone' }],
         },
