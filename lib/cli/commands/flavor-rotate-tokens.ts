@@ -1,6 +1,8 @@
 import type { Command, CommandContext } from '../command.js';
 import { askForConfirmation } from '../confirm.js';
+import { CommandFailure } from '../failure.js';
 import { callAwsAndTranslateErrors } from '../target/on-aws.js';
+import { NoAnswerError } from '../target/target.js';
 
 const LOCKED_OUT = 'new nodes cannot join unless their role may use the key that encrypts the new tokens';
 
@@ -32,15 +34,22 @@ async function risksFor(
     const choice = choices[index];
     const group = name.startsWith(`${label}/`) ? name.slice(label.length + 1) : name;
     if (choice?.kind !== 'stack' || accountClients === undefined || group.includes('/')) continue;
-    const documents = (await target.call('Group.InspectGroups', {})).Groups.map(({ Spec }) => Spec);
     const { profile, region } = choice;
-    const clients = await callAwsAndTranslateErrors(
-      () => accountClients({ ...(profile && { profile }), ...(region && { region }) }),
-      io.signal,
-    );
-    // Loaded only here: the SDK is slow to load.
-    const { findTokenRotationRisks } = await import('../doctor/rotation-risks.js');
-    risks.push(...(await findTokenRotationRisks(clients, { choice, group, documents })));
+    try {
+      const documents = (await target.call('Group.InspectGroups', {})).Groups.map(({ Spec }) => Spec);
+      const clients = await callAwsAndTranslateErrors(
+        () => accountClients({ ...(profile && { profile }), ...(region && { region }) }),
+        io.signal,
+      );
+      // Loaded only here: the SDK is slow to load.
+      const { findTokenRotationRisks } = await import('../doctor/rotation-risks.js');
+      risks.push(...(await findTokenRotationRisks(clients, { choice, group, documents })));
+    } catch (error) {
+      // A failed check must not prevent the rotation of a leaked token.
+      if (io.signal?.aborted || !(error instanceof CommandFailure || error instanceof NoAnswerError))
+        throw error;
+      risks.push(`stack ${choice.stack}: not checked: ${error.message}`);
+    }
   }
   return risks;
 }

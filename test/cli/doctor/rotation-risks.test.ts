@@ -5,6 +5,7 @@ import { GetFunctionConfigurationCommand } from '@aws-sdk/client-lambda';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { accountClients } from '../../../lib/cli/doctor/account.js';
+import { CommandFailure } from '../../../lib/cli/failure.js';
 import { ENVIRONMENT_VARIABLES } from '../../../lib/core/deployment.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import { groupLine } from '../views.js';
@@ -53,14 +54,16 @@ beforeEach(() => {
   lacksKms('workers');
 });
 
+const ANSWERS: Given['answers'] = {
+  'Group.List': () => ({ Groups: GROUPS.map(({ ID }) => groupLine({ ID })) }),
+  'Group.InspectGroups': () => ({ Groups: GROUPS.map((Spec) => ({ ID: Spec.ID, Revision: 1, Spec })) }),
+  'Flavor.RotateTokens': ({ ID }) => ({ ID }),
+};
+
 async function rotate(words: string, given: Given = {}, stack = 'Shop') {
   const { sent, err, asked, exitCode } = await run(`--stack ${stack} flavor rotate-tokens ${words}`, {
     accountClients: async () => clients,
-    answers: {
-      'Group.List': () => ({ Groups: GROUPS.map(({ ID }) => groupLine({ ID })) }),
-      'Group.InspectGroups': () => ({ Groups: GROUPS.map((Spec) => ({ ID: Spec.ID, Revision: 1, Spec })) }),
-      'Flavor.RotateTokens': ({ ID }) => ({ ID }),
-    },
+    answers: ANSWERS,
     ...given,
   });
   const isRotated = sent.some(({ method }) => method === 'Flavor.RotateTokens');
@@ -101,6 +104,18 @@ describe('holdfast flavor rotate-tokens on a stack', () => {
     const ran = await rotate('masters');
     expect(ran).toMatchObject(REFUSED);
     expect(ran.err).toMatch(/not checked: AccessDeniedException.*iam:SimulatePrincipalPolicy.*--yes/);
+  });
+
+  it('asks if the documents cannot be read, and rotates with consent', async () => {
+    const throttled = () => {
+      throw new CommandFailure('TooManyRequestsException', 'Rate exceeded');
+    };
+    const given = { answers: { ...ANSWERS, 'Group.InspectGroups': throttled } };
+    expect(await rotate('managers', given)).toMatchObject({
+      ...REFUSED,
+      err: expect.stringMatching(/not checked: Rate exceeded.*--yes/),
+    });
+    expect(await rotate('managers --yes', given)).toMatchObject(ROTATED);
   });
 
   it('invalidates a leaked token all the same if the user consents', async () => {
