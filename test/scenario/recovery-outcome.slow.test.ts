@@ -123,6 +123,18 @@ describe('a recovery', () => {
     expect((await recover(world, two)).exitCode).toBe(0);
   });
 
+  story('is not given up by status while Systems Manager can ask nobody', async (world) => {
+    const [one] = await loseQuorum(world, (id) => void world.others.terminate(id));
+    slowRecoveries(world, 3_000);
+    await world.api('Flavor.Recover', request(one));
+    await world.advance(120);
+    world.faults.add({ kind: 'outage', service: 'SSM' });
+    await world.advance(600);
+    const { out } = await holdfast(world, 'status');
+    expect(out).toContain('call failing');
+    expect(out).not.toContain(`stop ${one}`);
+  });
+
   story('runs on only one of two survivors that are named at once', async (world) => {
     const survivors = await loseQuorum(world);
     const nodes = slowRecoveries(world, 20);

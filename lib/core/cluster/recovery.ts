@@ -65,15 +65,20 @@ export const findRestoringMember = (
     .find(({ until }) => until > now);
 };
 
-/** Returns the running member whose recovery or restore has no result yet, if it has not answered its health check. */
+/**
+ * Returns the running member whose recovery or restore has no result yet, if others have answered their health check and it has
+ * not. If nobody answers, Systems Manager may have failed, and no other member could take over.
+ */
 export const unresponsiveRestoringMember = (
   records: readonly InstanceRecord[],
   refounding: ClusterRecoveryOrRestore | undefined,
   answers: ReadonlyMap<InstanceId, unknown>,
-): InstanceId | undefined =>
-  records.find(
-    ({ id, state }) => id === refounding?.open?.instance && state === 'running' && !answers.has(id),
-  )?.id;
+): InstanceId | undefined => {
+  const restorer = records.find(({ id }) => id === refounding?.open?.instance);
+  return restorer?.state === 'running' && answers.size > 0 && !answers.has(restorer.id)
+    ? restorer.id
+    : undefined;
+};
 
 export const MANUAL_RECOVERY_RUNBOOK = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
 
