@@ -29,9 +29,14 @@ export async function findApiFunction(
     signal,
   );
   const { Outputs = [], StackStatus: status } = Stacks?.[0] ?? {};
+  const state = `stack "${StackName}" is ${status}`;
+  if (status === 'ROLLBACK_COMPLETE')
+    throw new CommandFailure(
+      'NotFound',
+      `${state}: its first deployment failed, so it has no control plane. Read its events in CloudFormation, fix the cause, delete the stack, and deploy it again`,
+    );
   if (Outputs.length > 0 || status === undefined || status.endsWith('_COMPLETE'))
     return apiFunctionFromOutputs(Outputs, choice);
-  const state = `stack "${StackName}" is ${status}`;
   const resources = await callAwsAndTranslateErrors(() => existingResources(client, StackName), signal).catch(
     (cause) => {
       if (!(cause instanceof CommandFailure) || !cause.code.startsWith('AccessDenied')) throw cause;

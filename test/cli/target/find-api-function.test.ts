@@ -83,6 +83,12 @@ describe('findApiFunction', () => {
     );
   });
 
+  it('says that the first deployment has failed, and does not doubt the app', async () => {
+    await expect(find('ROLLBACK_COMPLETE', 'denied')).rejects.toThrow(
+      'stack "Prod" is ROLLBACK_COMPLETE: its first deployment failed, so it has no control plane. Read its events in CloudFormation',
+    );
+  });
+
   it('never takes another control plane for the named one', async () => {
     await expect(find(UPDATING, [api('Blue', 'blue'), marker('Green', 'Two')], 'Green')).rejects.toThrow(
       'has no control plane "Green" while it is UPDATE_IN_PROGRESS; it has Blue',
