@@ -173,5 +173,7 @@ export const snapshotsOverdueAt = (
 ): Instant | undefined => {
   if (since === undefined) return undefined;
   if (good !== undefined) return Math.max(good.at, since) + 2 * everySeconds * 1000 + 15 * MINUTE_MS;
-  return since + (pending !== undefined && failure === undefined ? 24 : 1) * HOUR_MS;
+  // The first set may be pending for a day. That counts from its request, because `since` outlasts a rollback of the control plane.
+  const [first] = failure === undefined ? (pending ?? []) : [];
+  return first === undefined ? since + HOUR_MS : Math.max(since, first.at) + 24 * HOUR_MS;
 };

@@ -99,7 +99,8 @@ const takeSet = async (
     const { ids } = answer;
     await saveMemberSnapshotState(state, id, {
       pending: [...pending, { at, reason, ids }],
-      deniedSince: undefined,
+      // An accepted call ends a denial. Any other failure stays until a set has completed.
+      ...(member.snapshots?.deniedSince !== undefined && { deniedSince: undefined, failure: undefined }),
       ...(request && { manual: { at: request.at } }),
     });
     if (reason !== 'scheduled')
