@@ -202,6 +202,7 @@ describeOnMoto('the lifecycle that the README describes', (step, server) => {
     ];
     expect(await account.aws('cloudwatch', 'describe-alarms', ...alarms)).toBe('holdfast:Holdfast:api');
     const first = join(server().folder, 'first');
+    const key = ['--key-id', await account.output('Holdfast', 'SecretsKey')];
     await Promise.all([first, beside].map((app) => account.npx('cdk', 'destroy', '--force', '-a', app)));
     expect(await server().left()).toEqual({
       dynamodb: 2,
@@ -209,6 +210,8 @@ describeOnMoto('the lifecycle that the README describes', (step, server) => {
       'iam roles': 2,
       s3: 2,
     });
+    const state = ['--query', 'KeyMetadata.KeyState', '--output', 'text'];
+    expect(await account.aws('kms', 'describe-key', ...key, ...state)).toBe('Enabled');
     const tables = [
       'list-tables',
       '--query',

@@ -1,11 +1,11 @@
-import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { FILE_BELIEFS } from '../account/pet.js';
-import { type Account, accountOn, eventually } from './support/account.js';
+import { type Account, accountOn } from './support/account.js';
 import { describeOnMoto } from './support/describe-on-moto.js';
 import { type Ran, run } from './support/programs.js';
+import { expectNothingLeft, stackNames, trialArguments } from './support/trial.js';
 
 /** What is read of a run's report. */
 interface Report {
@@ -39,31 +39,11 @@ const OF_MODELS = [
 
 describeOnMoto('a trial of an account', (step, server) => {
   let account: Account;
-  const words = (...options: readonly string[]) => [
-    '--import',
-    'tsx',
-    'test/account/main.ts',
-    '--idle-minutes=0',
-    ...options,
-  ];
   const tryAws = (...options: readonly string[]): Promise<Ran> =>
-    run(process.execPath, words(...options), {
+    run(process.execPath, trialArguments(...options), {
       cwd: account.checkout,
       env: { ...server().env, CDK_VALIDATION: 'true' },
     });
-  const stacks = async () => {
-    const names = ['--query', 'Stacks[].StackName', '--output', 'text'];
-    return (await account.aws('cloudformation', 'describe-stacks', ...names)).split(/\s+/).filter(Boolean);
-  };
-  const nothingIsLeft = async () => {
-    expect(await stacks()).toEqual(['CDKToolkit']);
-    expect(await server().left()).toEqual({});
-    expect(await account.instances()).toEqual([]);
-    const tagged = ['--filters', 'Name=tag-key,Values=holdfast.stack', '--query', 'Snapshots[].SnapshotId'];
-    expect(JSON.parse(await account.aws('ec2', 'describe-snapshots', ...tagged, '--output', 'json'))).toEqual(
-      [],
-    );
-  };
 
   step('it prints its plan and cost, and changes nothing', async () => {
     account = accountOn(server(), server().checkout('checkout'));
@@ -77,7 +57,7 @@ describeOnMoto('a trial of an account', (step, server) => {
     expect(all).toContain('Account 123456789012, region us-east-1');
     expect(all).toContain('--yes-this-costs-money');
     expect(code).toBe(0);
-    expect(await stacks()).toEqual(['CDKToolkit']);
+    expect(await stackNames(account)).toEqual(['CDKToolkit']);
   });
 
   step('it runs a group, checks every assumption about AWS, and leaves nothing behind', async () => {
@@ -102,77 +82,7 @@ describeOnMoto('a trial of an account', (step, server) => {
     });
     expect(all).toContain('as believed');
     expect(code).toBe(1);
-    await nothingIsLeft();
-  });
-
-  step('a run that is stopped while it founds a cluster deletes what it created', async () => {
-    const child = spawn(process.execPath, words('--yes-this-costs-money', '--full'), {
-      cwd: account.checkout,
-      env: server().env,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    const said: string[] = [];
-    child.stdout.setEncoding('utf8').on('data', (some: string) => void said.push(some));
-    const ended = new Promise<number | null>((resolve) => child.on('exit', resolve));
-    await Promise.race([
-      eventually(1000, async () => expect(await account.instances('registry')).not.toEqual([])),
-      ended.then(() => expect.fail(said.join(''))),
-    ]);
-    child.kill('SIGTERM');
-    expect(await ended).toBe(130);
-    expect(said.join('')).toContain('stopping');
-    await nothingIsLeft();
-  });
-
-  step('--clean removes what a killed run left, and nothing else', async () => {
-    const template = account.write(
-      'left.json',
-      JSON.stringify({ Resources: { Config: { Type: 'AWS::S3::Bucket' } } }),
-    );
-    const stack = (name: string, ...tags: readonly string[]) =>
-      account.aws(
-        ...['cloudformation', 'create-stack', '--stack-name', name, '--template-body', `file://${template}`],
-        ...tags,
-      );
-    await stack('HoldfastTry-left', '--tags', 'Key=holdfast-try-run,Value=elsewhere/1');
-    await stack('HoldfastTry-other');
-    const bucket = await eventually(60, async () => {
-      const found = await account.aws(
-        ...['cloudformation', 'describe-stack-resources', '--stack-name', 'HoldfastTry-left'],
-        ...['--query', 'StackResources[0].PhysicalResourceId', '--output', 'text'],
-      );
-      expect(found).toContain('holdfasttry-left');
-      return found;
-    });
-    await account.aws('s3', 'cp', template, `s3://${bucket}/groups/web.json`);
-    const name = 'Name=name,Values=amzn2-ami-hvm-2.0.*-x86_64-gp2';
-    const images = [
-      '--owners',
-      'amazon',
-      '--filters',
-      name,
-      '--query',
-      'Images[0].ImageId',
-      '--output',
-      'text',
-    ];
-    const image = await account.aws('ec2', 'describe-images', ...images);
-    const launch = async (...tags: readonly string[]) => {
-      const tagged = tags.map((tag) => `{Key=${tag},Value=HoldfastTry-left}`).join(',');
-      return account.aws(
-        ...['ec2', 'run-instances', '--image-id', image, '--query', 'Instances[0].InstanceId'],
-        ...['--output', 'text', '--tag-specifications', `ResourceType=instance,Tags=[${tagged}]`],
-      );
-    };
-    const ours = await launch('holdfast.stack', 'holdfast-try');
-    await account.aws('ec2', 'modify-instance-attribute', '--instance-id', ours, '--disable-api-stop');
-    const another = await launch('holdfast.stack');
-    const { code, all } = await tryAws('--clean', '--name', 'left');
-    expect(all).toContain(`left by an earlier run: stack HoldfastTry-left, ${ours}`);
-    expect(code).toBe(0);
-    expect(await account.instances()).toEqual([another]);
-    expect((await tryAws('--clean', '--name', 'other')).all).toContain('was not made by try:aws');
-    expect(await stacks()).toEqual(['CDKToolkit', 'HoldfastTry-other']);
+    await expectNothingLeft(server(), account);
   });
 
   step('AWS would have denied none of the calls', async () => {

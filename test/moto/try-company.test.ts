@@ -5,16 +5,14 @@ import { type Account, accountOn, eventually } from './support/account.js';
 import { describeOnMoto } from './support/describe-on-moto.js';
 import { makeNetwork } from './support/network.js';
 import { run } from './support/programs.js';
+import { expectNothingLeft, trialArguments } from './support/trial.js';
 
 describeOnMoto("a trial of a company's account", (step, server) => {
   let account: Account;
   let subnets: readonly string[];
   let key: string;
   const tryAws = (...options: readonly string[]) =>
-    run(process.execPath, ['--import', 'tsx', 'test/account/main.ts', '--idle-minutes=0', ...options], {
-      cwd: account.checkout,
-      env: server().env,
-    });
+    run(process.execPath, trialArguments(...options), { cwd: account.checkout, env: server().env });
   const aws = (line: string, query = '@') =>
     account.aws(...line.split(' '), '--query', query, '--output', 'text');
   const words = async (line: string, query: string) => (await aws(line, query)).split(/\s+/).filter(Boolean);
@@ -72,8 +70,7 @@ describeOnMoto("a trial of a company's account", (step, server) => {
       'default',
       'default',
     ]);
-    expect(await account.instances()).toEqual([]);
-    expect(await server().left()).toEqual({});
+    await expectNothingLeft(server(), account);
   });
 
   step('AWS would have denied none of the calls', async () => {

@@ -15,6 +15,15 @@ const TEMPLATE = 'dist/holdfast.template.json';
 const SIZES: Readonly<Record<string, number>> = { api: 3, ...STATEFUL_SIZES };
 const GROUPS = Object.keys(SIZES);
 
+/**
+ * CloudFormation restores a role before its function, and waits for no invocation. So this release's pass can run under the previous
+ * release's policies, which lack these two actions. `test/scenario/way-back.slow.test.ts` follows such a denial for longer.
+ */
+const SNAPSHOT_DENIAL =
+  /^\S+ReconcileHandlerRole\S+ is not authorized to perform: ec2:(?:Create|Describe)Snapshots /;
+/** The timeout of the function that runs a pass. */
+const LONGEST_PASS_MS = 60_000;
+
 describeOnMoto('an upgrade from the previous release, its rollback, and a downgrade', (step, server) => {
   let account: Account;
   let network: Network;
@@ -23,6 +32,8 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
   /** The instances that must exist, and the volume at each pet's address. */
   let instances: readonly string[];
   let volumes: Readonly<Record<string, string>>;
+  /** The periods in which CloudFormation has restored the previous release. */
+  const restorations: { readonly from: number; readonly to: number }[] = [];
 
   const deploy = (template: string) =>
     deployAsDocumented(account, template, STACK, [`NodeRoleArns=${roles}`]);
@@ -132,15 +143,19 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
       expect(await query(failed, 'cloudformation', 'describe-stack-events', '--stack-name', STACK)).toEqual([
         'Failing',
       ]);
+      const began = "StackEvents[?ResourceStatus == 'UPDATE_ROLLBACK_IN_PROGRESS'].Timestamp";
+      const [from] = await query(began, 'cloudformation', 'describe-stack-events', '--stack-name', STACK);
+      restorations.push({ from: Date.parse(from), to: Date.now() });
       await expectUntouched();
       await repairs();
     },
   );
 
   step('the upgrade touches no instance, and this release repairs every group and rolls one', async () => {
+    const earlier = await snapshots();
     await deploy(TEMPLATE);
     await expectUntouched();
-    await eventually(600, async () => expect(await snapshots()).not.toEqual([]));
+    await eventually(600, async () => expect((await snapshots()).length).toBeGreaterThan(earlier.length));
     const refused = await account.tryHoldfast(STACK, 'flavor', 'rotate-tokens', 'managers');
     expect([refused.code, refused.all]).toEqual([
       1,
@@ -154,7 +169,9 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
     'after a downgrade, the previous release repairs and rolls the groups that this one stored',
     async () => {
       const taken = await snapshots();
+      const from = Date.now();
       await deploy(before);
+      restorations.push({ from, to: Date.now() });
       await expectUntouched();
       await repairs();
       await rolls('hello again');
@@ -162,9 +179,15 @@ describeOnMoto('an upgrade from the previous release, its rollback, and a downgr
     },
   );
 
-  step('AWS would have denied none of the calls', async () => {
-    expect(await server().denials()).toEqual([]);
+  step('AWS would have denied only snapshots, and only while the previous release was restored', async () => {
+    const denials = await server().denials();
+    const excused = denials.filter(
+      ({ at, words }) =>
+        SNAPSHOT_DENIAL.test(words) &&
+        restorations.some(({ from, to }) => from <= at && at <= to + LONGEST_PASS_MS),
+    );
+    expect(denials).toEqual(excused);
     expect(await server().seen('mistakes')).toEqual([]);
-    expect(server().complaints()).toEqual([]);
+    expect(server().complaints()).toEqual([...new Set(excused.map(({ words }) => `IAM: ${words}`))]);
   });
 });
