@@ -30,8 +30,8 @@ output "alarm_topic_arn" {
 }
 
 output "secrets_key_arn" {
-  description = "ARN of the KMS key that encrypts the secrets of clusters. It outlives the stack."
-  value       = aws_cloudformation_stack.this.outputs["SecretsKey"]
+  description = "ARN of the KMS key that encrypts the secrets of clusters. It outlives the stack, and is null until an older stack is upgraded."
+  value       = try(aws_cloudformation_stack.this.outputs["SecretsKey"], null)
 }
 
 output "config_bucket" {
