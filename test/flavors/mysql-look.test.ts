@@ -4,7 +4,10 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 import { runFunctions } from './run-functions.js';
 
 const file = (name: string) => shellFile(import.meta.url, `../../lib/flavors/mysql/${name}.sh`);
-const LOOK = `${/^has_uuid.*$/m.exec(file('galera'))?.[0]}\n${file('look')}`;
+const CHECKS = file('galera')
+  .match(/^(?:has_uuid|is_on_full_disk)\(.*$/gm)
+  ?.join('\n');
+const LOOK = `${CHECKS}\n${file('look')}`;
 
 /** Whom a member lists whose status has two addresses, and whose table has three. */
 const listed = (size: number, state: string) => {
@@ -47,6 +50,23 @@ it('reports the position of data without a UUID, and none for half a copy', () =
     ).stderr.split('\n')[0];
   expect(dataOf('; its data goes up to write 12, but has no UUID')).toBe('holdfast: data voter seqno=12');
   expect(dataOf(', and its own data is incomplete')).toBe('holdfast: data none');
+});
+
+it.each([
+  ['voter', 'on a full disk', 0, ''],
+  ['none', 'on a disk with space', 500, ''],
+  ['none', 'that is half a copy on a full disk', 0, 'echo 10 >belongs.start'],
+  ['none', 'that is from before a recovery', 0, "echo 'its data is from before a recovery' >waits"],
+  ['none', 'that has no state file on a full disk', 0, 'rm grastate.dat'],
+])('reports the role %s for unopened data without a UUID %s', (role, _, free, change) => {
+  const { stderr } = runFunctions(
+    `Data=. Waits=waits Belongs=belongs; echo 'uuid: 00000000-0000' >grastate.dat; ${change}
+    for name in tell_ends report_disk report_restore lookup server_error pgrep; do eval "$name() { :; }"; done
+    df() { printf 'Avail\\n ${free}\\n'; }
+    sql() { false; }`,
+    LOOK,
+  );
+  expect(stderr.split('\n')[0]).toBe(`holdfast: data ${role}`);
 });
 
 it('lists a member that joined while this one was copying its data', () => {

@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 
 const script = (name: string) => shellFile(import.meta.url, `../../lib/flavors/mysql/${name}.sh`);
-const RETURN = `${/^has_uuid.*$/m.exec(script('galera'))?.[0]}\n${script('history')}${script('return')}`;
+const CHECKS = script('galera')
+  .match(/^(?:has_uuid|is_on_full_disk)\(.*$/gm)
+  ?.join('\n');
+const RETURN = `${CHECKS}\n${script('history')}${script('return')}`;
 
 interface Found {
   /** What the first and the third member have told. */
@@ -239,12 +242,39 @@ it('an unhealthy Galera member leaves without a free connection, but not without
   expect(drain('Majority=5', 'drain-unhealthy')).toEqual(['', 65]);
 });
 
+const withFree = (megabytes: number) => `df() { printf 'Avail\\n ${megabytes}\\n'; }`;
+
 it.each([
-  [0, 'its disk is full'],
-  [500, 'its own data is incomplete'],
-])('with %i MB free and data that InnoDB cannot open, reports that %s', (free, words) => {
-  const run = `df() { printf 'Avail\\n ${free}\\n'; }; is_back; cat "$Waits"`;
-  expect(back({ grastate: 'uuid: c1\nseqno: -1', isInnodbBroken: true, run })).toBe(
-    `no member is healthy, and ${words}`,
-  );
+  [0, 'with a UUID', 'its disk is full', 'uuid: c1\nseqno: -1'],
+  [0, 'without a UUID', 'its disk is full', NO_UUID],
+  [500, 'with a UUID', 'its own data is incomplete', 'uuid: c1\nseqno: -1'],
+  [500, 'without a UUID', 'its own data is incomplete', NO_UUID],
+])('with %i MB free and data %s that InnoDB cannot open, reports that %s', (free, _, words, grastate) => {
+  const run = `${withFree(free)}; is_back; cat "$Waits"`;
+  expect(back({ grastate, isInnodbBroken: true, run })).toBe(`no member is healthy, and ${words}`);
+});
+
+it('reports the position of data without a UUID that InnoDB opens on a full disk', () => {
+  expect(back({ grastate: NO_UUID, run: `${withFree(0)}; is_back; cat "$Waits"` })).toContain('write 12,');
+});
+
+it('starts no cluster while the position of a member on a full disk is unknown', () => {
+  const found = { grastate: 'uuid: c1\nseqno: -1', told: ['c1 1', 'c1 1'], isInnodbBroken: true } as const;
+  expect(back({ ...found, run: `${withFree(0)}; ${PUBLISH}` })).toBe('nothing');
+});
+
+const RENAMES = 'renames';
+
+it.each([
+  ['refuses a stopped server on a full disk, and keeps the name of the cluster', 0, '', 'false', 'refuses'],
+  ['accepts a full disk whose position is known', 0, 'its data goes up to write 12,', 'false', RENAMES],
+  ['accepts a running server on a full disk', 0, '', 'true', RENAMES],
+  ['accepts a stopped server with space', 500, '', 'false', RENAMES],
+])('a recovery of Galera %s', (_, free, waits, server, expected) => {
+  const run = `${withFree(free)}; echo '${waits}' >"$Waits"
+    for name in metadata refuse_second note_wait; do eval "$name() { :; }"; done
+    is_primary() { false; }; retry() { "\${@:2}"; }; undisturbed() { "$@"; }
+    refuse() { echo refuses; exit; }; publish_cluster() { echo ${RENAMES}; exit; }
+    ${script('recover')}`;
+  expect(back({ server, run })).toBe(expected);
 });

@@ -16,12 +16,15 @@
 # A pass waits ten seconds for this script.
 SqlSeconds=5
 
+# may_be_complete: data without a UUID can have the last writes, unless it is half a copy (return.sh). A full disk hides its position.
+may_be_complete() { has_uuid || { is_on_full_disk && ! grep -qs . "$Belongs.start"; }; }
+
 tell_ends
 report_disk "$Data"
 report_restore
 values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   code=$?
-  if grep -qs ' up to write ' "$Waits" || { has_uuid && ! grep -qsE 'is incomplete|before a recovery' "$Waits"; }; then
+  if grep -qs ' up to write ' "$Waits" || { may_be_complete && ! grep -qsE 'is incomplete|before a recovery' "$Waits"; }; then
     say "data voter$(sed -n 's/.* up to write \([0-9]*\),.*/ seqno=\1/p' "$Waits" 2>/dev/null)"
   else
     say 'data none'

@@ -34,6 +34,9 @@ go_on_alone() {
 }
 
 refuse_second
+# A start that fails after the renaming would leave the other members out, and they would no longer report their positions.
+! is_on_full_disk || grep -qs ' up to write ' "$Waits" || sql 'SELECT 1' >/dev/null ||
+  refuse 'its disk is full: free space or raise its VolumeSize. Then recover again, unless the cluster returns by itself'
 note_wait
 Cluster=$(lookup "$Path/cluster")
 [ $? != 1 ] || { say "cannot read $Path/cluster"; exit 66; }
