@@ -89,14 +89,14 @@ describeOnNodes('PostgreSQL through its first year', () => {
   });
 
   it('requires TLS, and rotates its password and its CA without a restart', async () => {
-    const { cloud } = cluster.world();
+    const { cloud, plane } = cluster.world();
     const put = async (values: Record<string, string>) => {
       for (const [name, Value] of Object.entries(values))
         await cloud.clients('user').ssm.send(
           new PutParameterCommand({
             Name: `${SECRETS}/${name}`,
             Value,
-            Type: name === 'ca.crt' ? 'String' : 'SecureString',
+            ...(name === 'ca.crt' ? { Type: 'String' } : { Type: 'SecureString', KeyId: plane.secretsKey }),
             Overwrite: true,
           }),
         );

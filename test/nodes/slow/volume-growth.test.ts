@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pets } from '../../support/scenario/scenario-specs.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
+import { NO_SNAPSHOTS } from '../support/machine-events.js';
 import { nodeProfile } from '../support/node-profile.js';
 import { type RealWorld, startRealWorld } from '../support/real-world.js';
 import { ADDRESSES } from '../support/software.js';
@@ -37,7 +38,11 @@ describeOnNodes('a volume with MaxVolumeSize', () => {
     const onPet = onNodeOf('pet');
     const flavor = { Init: ['#!/bin/sh', 'true'], HealthCheck: { Command: 'true' } };
     await world.commit(
-      pets('pet', [PET], { flavor, instance: { Volumes: { data: { Mount: '/data', Ebs } } } }),
+      pets('pet', [PET], {
+        flavor,
+        instance: { Volumes: { data: { Mount: '/data', Ebs } } },
+        properties: NO_SNAPSHOTS,
+      }),
     );
     await world.settle('pet', 240);
     const [before] = world.members('pet');

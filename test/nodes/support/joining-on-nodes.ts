@@ -28,7 +28,8 @@ export const joiningOnNodes = (
       const members = (at: readonly string[]) => cluster.lines(software.members(at, 'clear'));
       const join = async () => {
         const Name = `/holdfast/${STACK}/${ID}/manager-token`;
-        const password = new PutParameterCommand({ Name, Value: PASSWORD, Type: 'SecureString' });
+        const KeyId = cluster.world.plane.secretsKey;
+        const password = new PutParameterCommand({ Name, Value: PASSWORD, Type: 'SecureString', KeyId });
         if (software === ZOOKEEPER) await cluster.world.cloud.clients('user').ssm.send(password);
         await cluster.declare('joined', { flavor: { Join: OLD } });
         expect(await members(OLD)).toHaveLength(6);

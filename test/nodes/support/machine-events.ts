@@ -57,6 +57,11 @@ export type MachineEvent =
 /** No member is replaced for being slow on a busy host. */
 export const PATIENT = { Repair: { Grace: '20m' }, Updating: { HealthTimeout: '20m' } };
 
+/**
+ * A pet gets its first snapshot as soon as it is healthy. On real nodes, a snapshot freezes the file system and holds its mount. That
+ * would sync the writes that a power cut should lose, and can make an unmount fail.
+ */
+export const NO_SNAPSHOTS = { Backup: { Snapshots: false } };
 /** How systemd reports a unit or a mount that did not stop in order. */
 const UNCLEAN = /Failed with result|timed out|Killing process|remains running|Failed unmounting/;
 
@@ -108,7 +113,8 @@ export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]):
         await cluster.world.commit(subject.managers);
         await cluster.world.settle('managers', 300);
       }
-      await cluster.declare('formed', { disks: hasVolume, properties: PATIENT });
+      const properties = unit === undefined ? { ...PATIENT, ...NO_SNAPSHOTS } : PATIENT;
+      await cluster.declare('formed', { disks: hasVolume, properties });
       if (way === 'encrypted') await fetchCertificate(cluster.world, cluster.client, ID);
       await cluster.setUp(cluster.world.members('managers')[0]?.id ?? first());
     });

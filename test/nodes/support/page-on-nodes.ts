@@ -76,8 +76,10 @@ export const pageOnNodes = (
     aws: awsCli(world.cloud, folder, (ms) => pass(world, ms)),
     sleep: (seconds: number) => pass(world, seconds * 1000),
   };
+  // The pages tell their reader to set `KEY` to the stack's output `SecretsKey`.
+  const ownValues = `KEY=${world.plane.secretsKey}\n`;
   return async (script: string): Promise<void> =>
-    expect(await pasteInShell(script.replaceAll('/Shop/', `/${STACK}/`), { folder, call }, programs)).toBe(
-      '',
-    );
+    expect(
+      await pasteInShell(ownValues + script.replaceAll('/Shop/', `/${STACK}/`), { folder, call }, programs),
+    ).toBe('');
 };
