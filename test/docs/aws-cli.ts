@@ -25,6 +25,7 @@ export const awsCli =
             Type: option('--type') as ParameterType,
             Value,
             Overwrite: words.includes('--overwrite'),
+            ...(words.includes('--key-id') && { KeyId: option('--key-id') }),
           }),
         );
       },
