@@ -19,7 +19,72 @@ const pendingIds = ({ world }: Pets) =>
     .filter(({ tags, state }) => tags['holdfast.restored'] === 'pending' && state === 'available')
     .map(({ id }) => id);
 
+/** Loses the pet's instance and the table, and commits the group again. @returns the commit's plan. */
+const planAfterLoss = async (pets: Pets) => {
+  for (const { id } of pets.running()) pets.world.others.terminate(id);
+  await pets.world.loseTable();
+  await pets.minutes(6);
+  const { Plan } = await pets.commit(TWO);
+  await pets.minutes(7);
+  return Plan;
+};
+
+/** Restores both volumes, and then deletes the restored volume "wal". @returns its ID. */
+const deleteRestoredWal = async (pets: Pets, { keepsReplaced }: { keepsReplaced: boolean }) => {
+  const snapshot = await withBadData(pets, TWO);
+  const replaced = pets.inUse();
+  await restore(pets, snapshot);
+  const wal = pets.inUse()[1]?.id ?? '';
+  pets.world.others.terminate(pets.instance());
+  for (const id of [wal, ...(keepsReplaced ? [] : replaced.map((it) => it.id))])
+    pets.world.others.deleteVolume(id);
+  await pets.minutes(8);
+  return wal;
+};
+
 describe('a pet without records', () => {
+  for (const [successor, keepsReplaced] of [
+    ['empty', false],
+    ['bad', true],
+  ] as const)
+    petStory(`starts with the ${successor} successor of a forgotten volume of its restore`, async (pets) => {
+      await pets.holdfast(`volume forget ${ID} ${await deleteRestoredWal(pets, { keepsReplaced })} --yes`);
+      await pets.world.settle(ID, 1_800);
+      expect(pets.served().sort()).toEqual([successor, 'good']);
+      expect(await planAfterLoss(pets)).toContain('Adopting 2 volumes');
+      expect(pets.served().sort()).toEqual([successor, 'good']);
+    });
+
+  petStory('starts after a volume is forgotten while EC2 denies tags', async (pets) => {
+    const wal = await deleteRestoredWal(pets, { keepsReplaced: true });
+    pets.world.faults.add(onEc2('deny', 'CreateTags'));
+    await pets.holdfast(`volume forget ${ID} ${wal} --yes`);
+    await pets.minutes(5);
+    expect(pets.served().sort()).toEqual(['bad', 'good']);
+    pets.world.faults.clear();
+  });
+
+  petStory('is promised no volume while it lacks a restored one, and status ends its wait', async (pets) => {
+    await deleteRestoredWal(pets, { keepsReplaced: false });
+    expect(await planAfterLoss(pets)).not.toMatch(/Creating|Adopting/);
+    expect(pets.running().length).toBe(0);
+    const [command = ''] = /volume restore \w+ vol-\w+ --only/.exec(await status(pets)) ?? [];
+    expect(await pets.holdfast(`${command} --yes`)).toMatchObject({ exitCode: 0 });
+    expect(pets.served()).toEqual(['good', 'empty']);
+    await planAfterLoss(pets);
+    expect(pets.served()).toEqual(['good', 'empty']);
+  });
+
+  petStory('is told by the plan that its snapshots may keep a volume from being created', async (pets) => {
+    await withBadData(pets, TWO);
+    const wal = pets.inUse()[1]?.id ?? '';
+    pets.world.others.terminate(pets.instance());
+    pets.world.others.deleteVolume(wal);
+    expect(await planAfterLoss(pets)).toMatch(/main gets no new volume "wal" if its snapshots show/);
+    await pets.holdfast(`volume forget ${ID} ${wal} --yes`);
+    await pets.world.settle(ID, 1_800);
+  });
+
   petStory('does not start on half of a failed restore, and a restore ends its wait', async (pets) => {
     const snapshot = await withBadData(pets, TWO);
     denySecondVolume(pets);

@@ -1,14 +1,10 @@
 import type { LogicalId } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';
-import {
-  findPartialRestore,
-  highestRankedVolumes,
-  isPendingVolume,
-  restoreInProgressOf,
-} from '../../../core/volumes/pet-restore.js';
+import { volumesClaimedByPet } from '../../../core/volumes/claimed-volumes.js';
+import { findPartialRestore, restoreInProgressOf } from '../../../core/volumes/pet-restore.js';
 import { isSeedVolume } from '../../../core/volumes/restore.js';
 import { type SnapshotDescription, volumesSnapshottedTogether } from '../../../core/volumes/snapshots.js';
-import { isTaggedBlank, type VolumeRecord, volumesTaggedFor } from '../../../core/volumes/volume.js';
+import { isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
 import { publishEvents } from '../../publish-events.js';
 import { type PassState, saveGroupRecord } from '../pass-state.js';
 import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
@@ -24,7 +20,7 @@ export const adoptTaggedVolumes = async (state: PassState): Promise<void> => {
   const names = [...new Set(needed.map(({ name }) => name))];
   const pets = allocation.logicalIds
     .filter((slot) => !restoreInProgressOf(group, slot) && !findPartialRestore(group, revision, seen, slot))
-    .map((slot) => ({ slot, ...claimedBy(state, slot, names) }))
+    .map((slot) => ({ slot, ...volumesClaimedByPet(state, slot, names) }))
     .filter(({ claimed }) => claimed.length > 0);
   const doubtful = pets.filter(({ lacking }) => lacking.length > 0).map(({ slot }) => slot);
   const snapshots = doubtful.length === 0 ? [] : await snapshotsOf(state, doubtful);
@@ -56,29 +52,6 @@ export const adoptTaggedVolumes = async (state: PassState): Promise<void> => {
       groupEvent(now, 'volume.adopted', group.id, `${id} is volume "${name}" of ${slot}`, { what: id }),
     ),
   );
-};
-
-/**
- * Returns the tagged volumes that a pet can adopt, and the names of those that it may have lost along with the group's record. A
- * cluster's member has none of the latter, because its peers refill an empty volume.
- */
-const claimedBy = (
-  { group, revision, volumes: seen = [] }: PassState,
-  slot: LogicalId,
-  names: readonly string[],
-) => {
-  const known = [...(group.volumes ?? []), ...(group.volumeOrders ?? [])].filter((it) => it.slot === slot);
-  const claims = names
-    .filter((name) => !known.some((it) => it.name === name))
-    .map((name) => ({ name, highest: highestRankedVolumes(volumesTaggedFor(seen, slot, name)) }));
-  const mayHaveLost = known.length === 0 && revision.quorum === undefined;
-  return {
-    // A volume in the state `creating` is not adopted, because the read may be stale, and EC2 may have deleted it since.
-    claimed: claims.flatMap(({ name, highest: [volume, tie] }) =>
-      !volume || tie || volume.state === 'creating' || isPendingVolume(volume) ? [] : { name, volume },
-    ),
-    lacking: claims.flatMap(({ name, highest }) => (mayHaveLost && highest.length === 0 ? name : [])),
-  };
 };
 
 /**
