@@ -59,7 +59,10 @@ export interface GroupCauseDetails {
     readonly key: string;
   };
   'differs-from-file': NoCauseDetails;
-  'differs-from-stack': NoCauseDetails;
+  'differs-from-stack': {
+    /** The config key `NetworkInterfaceIds`, if the rollback has kept the interfaces of pets that have names and form no cluster. */
+    readonly key?: string;
+  };
   'destroy-skipped': {
     /** The config key `Protect`, if that setting is why the group was not destroyed. */
     readonly key?: string;

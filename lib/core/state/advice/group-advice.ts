@@ -67,6 +67,10 @@ const keepGroup = ({ group }: AdviceContext) =>
     'keeps the group as it is and clears this notice, like any commit',
   );
 
+/** A stack gives up on a resource that it cannot delete (CloudFormation User Guide, "Resource removed from stack but not deleted"). */
+const ABANDONED_INTERFACE_NOTE =
+  'If the failed deployment gave a member a new address, that member cannot be launched again: its network interface has left the stack, and still holds the address. Keep the name of the member, and give it another free address of the same subnet: it is replaced, and keeps its volumes. Then delete the old interface';
+
 export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
   frozen: ({ group, kept }) => [adviceToEndFreeze(group, kept?.freeze)],
   'fleet-frozen': ({ kept }) => [adviceToEndFreeze(undefined, kept?.freeze)],
@@ -188,10 +192,13 @@ export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
       'copy them into the file, or add "Allow": ["overwrite"] to discard them; then upload it, or commit it with --changed',
     ),
   ],
-  'differs-from-stack': ({ group }) => [
+  'differs-from-stack': ({ group, key }) => [
     adviceToInspect(`group events ${group}`, 'says why, under group.not-restored'),
     adviceToInspect(`group inspect ${group}`, 'shows the live values'),
-    adviceOutsideHoldfast('stack', 'put them into the app, or other values that work, and deploy it'),
+    adviceOutsideHoldfast(
+      'stack',
+      `put them into the app, or other values that work, and deploy it${key === undefined ? '' : `. ${ABANDONED_INTERFACE_NOTE}`}`,
+    ),
   ],
   'destroy-skipped': (it) => [
     keepGroup(it),
