@@ -235,6 +235,38 @@ describe('a pet that a restore has moved', () => {
     expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
   });
 
+  /** Moves the pet to another zone, where its instances crash for a while. */
+  const moveAndCrash = async (pets: Pets, declared: Parameters<Pets['commit']>[0]) => {
+    await restore(pets, `${await withBadData(pets, { ...declared, run: {} })} --zone eu-west-1b`);
+    const stop = pets.world.before(() => {
+      for (const { id } of pets.running()) pets.world.others.crash(id, 'instance');
+    });
+    await pets.commit({ ...declared, subnets: ['subnet-2'] });
+    await pets.minutes(45);
+    stop();
+  };
+
+  petStory('returns by itself with the old image after its automatic rollback has failed', async (pets) => {
+    await moveAndCrash(pets, { properties: { Updating: { OnFailure: 'rollback' } }, run: NEW_IMAGE });
+    const { text } = await pets.holdfast('status');
+    await pets.minutes(40);
+    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
+    expect([text.includes('the rollback failed'), text.includes('add a subnet')]).toEqual([true, false]);
+    pets.world.others.terminate(pets.instance());
+    await pets.minutes(8);
+    expect(pets.served()).toEqual(['good']);
+  });
+
+  petStory('gets no instance of a paused release, and returns by the first step of status', async (pets) => {
+    await moveAndCrash(pets, { properties: { Updating: { OnFailure: 'pause' } }, run: NEW_IMAGE });
+    await pets.minutes(15);
+    const { text } = await pets.holdfast('status');
+    expect([pets.running().length, text]).toEqual([0, expect.not.stringContaining('add a subnet')]);
+    await pets.holdfast(`${/1\. holdfast (.*)/.exec(text)?.[1]} --yes`);
+    await pets.world.settle(ID, 1_800);
+    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
+  });
+
   petStory('keeps the subnet of its zone in a rollback of the group', async (pets) => {
     await restore(pets, `${await withBadData(pets)} --zone eu-west-1b`);
     await pets.start({ subnets: ['subnet-2'], run: NEW_IMAGE });
