@@ -21,6 +21,19 @@ const atTerminations = ({ world, snapshots }: Pets) => {
 };
 
 describe("a pet's schedule", () => {
+  petStory('raises no alarm for a slow first set whose first call was throttled', async (pets) => {
+    const { world } = pets;
+    world.faults.add(onEc2('throttle', 'CreateSnapshots'));
+    await world.commit(petDocument());
+    await world.settle(ID, 1_800);
+    await pets.minutes(2);
+    expect(await pets.told('snapshot.failed')).toHaveLength(1);
+    world.faults.clear();
+    world.faults.add({ kind: 'slow-snapshot', ms: 100 * 60_000 });
+    await pets.minutes(80);
+    expect([pets.taken(), pets.alarms()]).toEqual([['scheduled:pending'], []]);
+  });
+
   petStory('goes on in a freeze, deletes nothing there, and expires after the thaw', async (pets) => {
     await pets.start({ properties: every10m(1) });
     const foreign = pets.world.others.snapshotVolume(pets.inUse()[0]?.id ?? '');

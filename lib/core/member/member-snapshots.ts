@@ -25,7 +25,7 @@ export interface MemberSnapshots {
   readonly scheduledAt?: Instant;
   /** When the snapshots that must precede the member's removal were seen to be complete. */
   readonly readyAt?: Instant;
-  /** Why the last set has failed. A completed set clears it. */
+  /** Why the last set has failed. A completed set clears it, and with `isTransient` or `deniedSince` an accepted call does. */
   readonly failure?: string;
   /** With `failure`: EC2 has throttled the call, or has not answered it. */
   readonly isTransient?: true;

@@ -97,10 +97,11 @@ const takeSet = async (
   const answer = await requestSnapshotSet(state, member, reason, request?.set);
   if (answer.kind === 'taken') {
     const { ids } = answer;
+    const hadCallFailed = member.snapshots?.deniedSince !== undefined || member.snapshots?.isTransient;
     await saveMemberSnapshotState(state, id, {
       pending: [...pending, { at, reason, ids }],
-      // An accepted call ends a denial. Any other failure stays until a set has completed.
-      ...(member.snapshots?.deniedSince !== undefined && { deniedSince: undefined, failure: undefined }),
+      // An accepted call ends a denial, a throttle or a silence. Any other failure stays until a set has completed.
+      ...(hadCallFailed && { failure: undefined, isTransient: undefined, deniedSince: undefined }),
       ...(request && { manual: { at: request.at } }),
     });
     if (reason !== 'scheduled')
