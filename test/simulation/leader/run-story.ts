@@ -89,6 +89,7 @@ const replace = async ({ members, luck, facts, ask }: UnderTest, id?: string): P
 const operate = async (it: UnderTest, operation: keyof typeof OPERATIONS): Promise<void> => {
   const { wanted, luck, world } = it;
   if (operation === 'none') return;
+  const before = wanted.places;
   if (operation === 'roll') wanted.version += 1;
   if (operation === 'resize') {
     const places = [31, 32, 33, 34, 35].filter(() => luck.chance(0.6));
@@ -96,7 +97,10 @@ const operate = async (it: UnderTest, operation: keyof typeof OPERATIONS): Promi
   }
   if (operation === 'idle Leave') wanted.Leave = luck.one(['exit 0', 'exit 1']);
   if (operation === 'slow copy') world.faults.add({ kind: 'slow-join', ms: 420_000, times: 1 });
-  await it.commit();
+  const isRefused = (await it.commit()) === undefined;
+  // Only a document with `Abandon` may leave all volumes behind. Any other refusal keeps the story from converging.
+  if (isRefused && it.facts.hasVolumes && !wanted.places.some((place) => before.includes(place)))
+    wanted.places = before;
   if (operation === 'idle Leave') await replace(it, it.leader());
   if (operation === 'replace' || operation === 'slow copy') await replace(it);
 };
