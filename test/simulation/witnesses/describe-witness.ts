@@ -69,6 +69,15 @@ const checkState = ({ cloud, truth, now, view }: Described, listed: InstanceView
   say((Bucket === 'healthy') === truth.isAvailable(ID), () => `${ID} is called ${Bucket}: ${listed.Reason}`);
 };
 
+/**
+ * For how long today's failures have kept a group short; without limit if it lacks an instance. Descriptions alone would join two
+ * failures if the group was whole between them for less than their period.
+ */
+const shortFor = ({ truth, members, view }: Described): number => {
+  const ages = members.filter(({ id }) => !truth.isAvailable(id)).map(({ id }) => truth.unchangedFor(id));
+  return ages.sort((a, b) => b - a)[members.length - view.Declared] ?? Number.POSITIVE_INFINITY;
+};
+
 const checkCounts = (described: Described, say: Say): void => {
   const { truth, plane, group, view, members, now, isQuiet, lasted } = described;
   const waiting = truth.waiting(plane.stack, group.id);
@@ -81,8 +90,9 @@ const checkCounts = (described: Described, say: Say): void => {
   const isSilent = !view.Converged && view.Reasons.length + view.OpenOrders.length === 0;
   say(lasted('silent', isSilent) < NOTICED_MS, () => 'it is not converged, and gives no reason');
   const inService = members.filter(({ id }) => truth.isAvailable(id)).length;
+  const calledConvergedFor = lasted('called converged', view.Converged && inService < view.Declared);
   say(
-    lasted('called converged', view.Converged && inService < view.Declared) < NOTICED_MS,
+    Math.min(calledConvergedFor, shortFor(described)) < NOTICED_MS,
     () => `it is called converged with ${inService} of ${view.Declared} in service`,
   );
   if (!isQuiet || view.OpenOrders.length > 0) return;
