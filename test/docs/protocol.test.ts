@@ -27,7 +27,7 @@ const testFiles = (): readonly string[] =>
 
 /** The first argument of a call of a test function, also of `each`, on its own line or not. */
 const TITLE =
-  /\b(?:it|test|scenario|story)\b(?:\.\w+)*(?:<[^()]*>)?(?:\([\s\S]{0,900}?\))?\(\s*(?:'((?:\\.|[^'\\])*)'|"((?:\\.|[^"\\])*)"|`((?:\\.|[^`\\])*)`)/g;
+  /\b(?:it|test|scenario|story)\b(?:\.\w+)*(?:<[^()]*>)?(?:\([\s\S]{0,900}?\))??\(\s*(?:'((?:\\.|[^'\\])*)'|"((?:\\.|[^"\\])*)"|`((?:\\.|[^`\\])*)`)/g;
 
 /** What a template puts in is `…` in the page. */
 const readable = (title: string): string =>

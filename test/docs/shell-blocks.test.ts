@@ -76,6 +76,8 @@ const wrongWith = (line: string): string | undefined => {
     const script = first === 'run' ? words.slice(1).find((word) => !word.startsWith('-')) : first;
     return Object.hasOwn(SCRIPTS, script ?? '') ? undefined : `no script ${script}`;
   }
+  // A setting of npm, which `npm config set` refuses in versions that do not know it.
+  if (line === 'echo allow-git=root >> .npmrc') return undefined;
   if (program === 'aws') return AWS.includes(`${first} ${second}`) ? undefined : 'no known command of aws';
   // Played with these very options by the suite of real nodes.
   if (program === 'etcdctl') return undefined;
