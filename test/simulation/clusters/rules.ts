@@ -15,6 +15,7 @@ const skips = (why: string): Outcome => ({ kind: 'does not apply', why });
 
 const rolls = ({ operation }: Cell) => ['roll', 'rollback', 'restart', 'encrypt'].includes(operation);
 const losesInstance = ({ fault }: Cell) => fault === 'follower-lost' || fault === 'leader-lost';
+const losesFounder = ({ operation, fault }: Cell) => operation === 'found' && fault === 'leader-lost';
 
 /**
  * The fault takes one of the two members that are listed while the third is replaced. A member of etcd or ZooKeeper that has a
@@ -47,8 +48,10 @@ const RULES: readonly (readonly [(cell: Cell) => boolean, Outcome])[] = [
     (it) => it.operation === 'evacuate' && it.flavor !== 'swarm' && it.fault !== 'all-rebooted',
     waits('zone evacuated'),
   ],
+  // ZooKeeper's other members report the lost majority, so the young cluster's founder returns on its volume.
+  [(it) => losesFounder(it) && it.flavor === 'zookeeper' && it.disk === 'volumes', { kind: 'completes' }],
   // The founder had the only copy of the cluster. Its volume counts as blank until a member has been healthy with it.
-  [(it) => it.operation === 'found' && it.fault === 'leader-lost', waits('quorum lost')],
+  [losesFounder, waits('quorum lost')],
   // The member that has restored had the only copy of the backup's data.
   [
     (it) =>
