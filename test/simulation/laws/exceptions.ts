@@ -25,6 +25,14 @@ export const isAtRest = ({ plan, now, group }: PlanWithInput, stored: GroupRecor
   stored.revision === group.revision &&
   stored.watch === group.watch;
 
+/**
+ * TIMER: a member whose start is on order counts as launched now. A simulated launch can take no time, so its instance is then just
+ * as old, and their order changes a millisecond later.
+ */
+export const hasAgeTie = ({ observed, now }: PlanWithInput, { orders }: GroupRecord): boolean =>
+  orders.some(({ kind }) => kind === 'start') &&
+  observed.members.some(({ launchedAt }) => launchedAt === now);
+
 /** The members as the pass left them. The table lacks their latest health reasons, and may have hooks that began without the lease. */
 export const membersAfter = ({ observed, plan }: PlanWithInput): readonly InstanceRecord[] =>
   marked(observed.members, plan);

@@ -73,7 +73,7 @@ export const breaksTimer = (
   timer: Instant,
   isWoken: (at: Instant) => boolean = () => false,
 ): string | undefined => {
-  const last = Math.min(timer - 1, now + HORIZON_MS);
+  const last = Math.max(now, Math.min(timer - 1, now + HORIZON_MS));
   // A window may open and close again before the last moment.
   for (const at of [now + Math.floor((last - now) / 7), last]) {
     if (isWoken(at)) return undefined;

@@ -2,7 +2,7 @@ import type { PlanWithInput } from '../../../lib/app/runtime.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { Checks } from '../witnesses/checks.js';
-import { isAtRest, isWokenForLoad, membersAfter } from './exceptions.js';
+import { hasAgeTie, isAtRest, isWokenForLoad, membersAfter } from './exceptions.js';
 import { breaksAccount, breaksFixedPoint, breaksTimer, observedLater } from './plan-laws.js';
 
 /** Checks the laws of a plan when its pass has stored the result. */
@@ -24,7 +24,8 @@ export const watchPasses = ({ check, skip }: Checks) => {
     const next = { ...observed, ...steady, members };
     const stored = { group: record, revision, observedAt: observedLater(revision, next) };
     holds('fixpoint', breaksFixedPoint(stored, plan, now));
-    holds('timer', breaksTimer(stored, plan, now, record.lookAgainAt, isWokenForLoad(planned, record)));
+    if (hasAgeTie(planned, record)) skip('timer');
+    else holds('timer', breaksTimer(stored, plan, now, record.lookAgainAt, isWokenForLoad(planned, record)));
   };
   return {
     onPlan: (planned: PlanWithInput): void =>
