@@ -31,7 +31,7 @@ export const isAtRest = ({ plan, now, group }: PlanWithInput, stored: GroupRecor
  */
 export const hasAgeTie = ({ observed, now }: PlanWithInput, { orders }: GroupRecord): boolean =>
   orders.some(({ kind }) => kind === 'start') &&
-  observed.members.some(({ launchedAt }) => launchedAt === now);
+  observed.members.some(({ launchedAt, warm }) => launchedAt === now && warm === undefined);
 
 /** The members as the pass left them. The table lacks their latest health reasons, and may have hooks that began without the lease. */
 export const membersAfter = ({ observed, plan }: PlanWithInput): readonly InstanceRecord[] =>
