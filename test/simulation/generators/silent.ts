@@ -12,8 +12,8 @@ export const silentIn = (seed: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 4001 + 29));
   const wanted: Wanted = { kind: luck.one(['pets', 'pets', 'cattle']), size: 5, version: 0 };
-  // The group's first health checks are valid for about 240 seconds. Only afterwards does a pass find the named members silent.
-  const at = luck.from(200, 400) * 1000;
+  // In one story of four, the group's first checks may still be valid. In the others, a pass checks again before it removes a member.
+  const at = (luck.from(200, 300) + (seed % (4 * ONE_IN) === REST ? 0 : 200)) * 1000;
   const members = [0, 0.2, 0.4].slice(0, luck.one([2, 2, 3])).map((share) => ({ ...OF, luck: share }));
   // The last member is named first, so that the others keep their position in the list.
   return [
