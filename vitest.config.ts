@@ -21,13 +21,19 @@ const SLOW = 'test/**/*.slow.test.ts';
 /** CI leaves these slow files to `npm run test:slow`. */
 const LONG = [
   'test/advice/operator.slow.test.ts',
-  'test/app/load/replay-pattern.slow.test.ts',
+  'test/app/{api/races,load/replay-pattern}.slow.test.ts',
+  'test/ci/parts.slow.test.ts',
   'test/config/any-document.slow.test.ts',
+  'test/core/plan/stand-ins/healing.slow.test.ts',
   'test/docs/write-an-instance-plugin.slow.test.ts',
-  'test/examples/{aws-timings,examples}.slow.test.ts',
+  'test/examples/{aws-timings,encrypt-again,examples}.slow.test.ts',
   'test/infra/cluster/swarm-cluster.slow.test.ts',
-  'test/scenario/{cluster-of-one,cluster-shards,outage-worst-cases,rebalance,rollback-launches}.slow.test.ts',
-  'test/scenario/{bad-document-cost,crashes,encryption,join,kept-*,interleavings*}.slow.test.ts',
+  'test/scenario/{cluster-down,cluster-leader,cluster-of-one,cluster-shards,cluster-stale}.slow.test.ts',
+  'test/scenario/{destroy-parameters,destroy-voters,flavors-cluster,join,leader-targets,postgres}.slow.test.ts',
+  'test/scenario/{certainly-down,dead-pets,down-pets,only-member-release,outage-worst-cases}.slow.test.ts',
+  'test/scenario/{encryption,kept-*,late-volumes,restore-upsets,stateful-group,volume-growth}.slow.test.ts',
+  'test/scenario/{rebalance,refused-drain,rollback-launches,stack-waits,turns,waived-checks,way-back}.slow.test.ts',
+  'test/scenario/{bad-document-cost,crashes,housekeeping,instance-plugin-faults,interleavings*,one-state}.slow.test.ts',
   'test/simulation/**/{every-edit,pairs,reach,regressions,rollbacks}.slow.test.ts',
 ];
 
