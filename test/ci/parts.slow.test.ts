@@ -88,7 +88,7 @@ describe.runIf(process.platform === 'linux')('the slow suites', () => {
     expect(inputs.filter((path) => path === unread || path.startsWith('lib/console/'))).toEqual([]);
   });
 
-  it.each(['thorough', 'fixed-seeds', 'bench'])('make %s due for any file of lib', (part) => {
+  it.each(['scenarios', 'thorough', 'fixed-seeds', 'bench'])('make %s due for any file of lib', (part) => {
     const inputs = shellIn(ROOT)(`bash .ci/slow --inputs ${part}`).stdout.split('\n');
     expect(inputs).toEqual(
       expect.arrayContaining(sourceFiles(['lib'], /\.(?:ts|sh)$/).map(({ path }) => path)),
