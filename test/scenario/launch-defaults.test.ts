@@ -82,7 +82,7 @@ const refresh = (world: World, id: string) =>
     await age(world, id, 2);
   });
 
-scenario(
+scenario.slow(
   'a new cluster has one hop and encrypted roots, keeps them, and is repaired by 0.12.0',
   async (world) => {
     likeAmazonLinux(world);
@@ -135,7 +135,7 @@ scenario(
   MODELS,
 );
 
-scenario(
+scenario.slow(
   "the containers of a running swarm keep their node's role until a commit states a limit",
   async (world) => {
     const workers = swarm('worker', { ImageId: ALIAS }, { Refresh: '1d' });
@@ -166,7 +166,7 @@ scenario(
   MODELS,
 );
 
-scenario(
+scenario.slow(
   'a running Kubernetes group must state its limit, and etcd takes the default',
   async (world) => {
     const kubernetes = (run: Fields = {}) =>
@@ -179,7 +179,7 @@ scenario(
   MODELS,
 );
 
-scenario(
+scenario.slow(
   "a stack's rollback returns a swarm to its hops",
   async (world) => {
     await startEarlier(world, swarm('manager'), swarm('worker'));
@@ -218,7 +218,7 @@ scenario(
   ALONE,
 );
 
-scenario(
+scenario.slow(
   'while images cannot be described, only a new config with another image is refused',
   async (world) => {
     await apply(world, cattle('web', 1));

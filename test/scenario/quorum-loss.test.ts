@@ -16,7 +16,7 @@ const formed = async (world: World): Promise<readonly string[]> => {
 };
 
 describe('a cluster that reports no quorum', () => {
-  scenario(
+  scenario.slow(
     'it has no event and no problem for an election, and launches nothing during it',
     async (world) => {
       await formed(world);

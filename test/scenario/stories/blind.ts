@@ -26,7 +26,7 @@ export const blind = () =>
       },
     );
 
-    scenario('it is not converged either when no sweep has ever seen the fleet', async (world) => {
+    scenario.slow('it is not converged either when no sweep has ever seen the fleet', async (world) => {
       world.faults.add({
         kind: 'throttle',
         service: 'EC2',

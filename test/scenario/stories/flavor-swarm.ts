@@ -210,7 +210,7 @@ export const swarmScenarios = () =>
       { models: true, alone: true },
     );
 
-    scenario(
+    scenario.slow(
       'it heals though one command in four is lost',
       async (world) => {
         await formed(world);

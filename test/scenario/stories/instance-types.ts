@@ -32,7 +32,7 @@ const failures = async (world: World, id: string): Promise<number> =>
 
 export const instanceTypes = () =>
   describe('any type that fits', () => {
-    scenario(
+    scenario.slow(
       'it lists the types that fit, and launches each with the image of its architecture',
       async (world) => {
         const { Plan } = await world.commit(

@@ -57,7 +57,7 @@ const issueOf = async (committing: Promise<unknown>): Promise<string> => {
 
 export const interfaces = () =>
   describe('a network interface that belongs to a pet', () => {
-    scenario(
+    scenario.slow(
       'its pet can be updated in a subnet that another account shares',
       async (world) => {
         await addAccountResource(world.cloud, 'subnets', 'subnet-1', { owner: '210987654321' });

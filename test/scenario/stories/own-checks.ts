@@ -76,7 +76,7 @@ export const ownChecks = () =>
       { models: true },
     );
 
-    scenario(
+    scenario.slow(
       'it keeps the last working instance when a fix outdates one that never passed its check',
       async (world) => {
         await settled(world, web(2, { flavor: { HealthCheck } }));

@@ -42,7 +42,7 @@ export const rolloutAlarms = () =>
       QUICK,
     );
 
-    scenario(
+    scenario.slow(
       'it is refused while the alarm fires, as an upload and as a command, and succeeds afterwards',
       async (world) => {
         world.cloud.cloudwatch.setAlarm('web-errors', 'OK');
