@@ -195,7 +195,7 @@ scenario.slow(
   MODELS,
 );
 
-scenario(
+scenario.slow(
   'with a default EBS key that is not usable, a reverted file brings a pet back',
   async (world) => {
     const pet = (run: Fields = {}) =>
