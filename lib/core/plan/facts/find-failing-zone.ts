@@ -8,7 +8,7 @@ import { countsTowardsGroupSize, runningSince, wasStartedAgain } from '../../mem
  * unknown, so two more sweeps must confirm it.
  */
 const SILENT_MS = 120_000;
-/** A failure still counts for this long after repair has terminated its member, as for the breaker. */
+/** A failure still counts for this long after Holdfast has terminated its member, as for the breaker. */
 const REPAIRED_MS = 600_000;
 /** Instances that are launched within this time count as launched together, since the orders of one plan are sent within it. */
 const TOGETHER_MS = 60_000;
@@ -39,7 +39,8 @@ export const findFailingZone = (
   now: ClockOrInstant,
 ): { readonly zone: string; readonly failed: readonly ClassifiedMember[] } | undefined => {
   const suspects = members.filter(
-    (entry) => (isFailingUnexplained(entry) && didHealthCheckRun(entry)) || wasRepaired(entry),
+    (entry) =>
+      (isFailingUnexplained(entry) && didHealthCheckRun(entry)) || wasTerminatedWhileFailing(entry, known),
   );
   if (suspects.length < 2) return undefined;
   const live = suspects.filter(countsTowardsGroupSize);
@@ -68,14 +69,21 @@ export const findFailingZone = (
   return { zone, failed };
 };
 
-const wasRepaired = (entry: ClassifiedMember): boolean =>
+/**
+ * Whether Holdfast terminated the member while it was failing. An unknown member counts only in the zone that is known to fail,
+ * because it may have missed just one health check.
+ */
+const wasTerminatedWhileFailing = (entry: ClassifiedMember, known: string | undefined): boolean =>
   ['leaving', 'ending', 'gone'].includes(entry.bucket) &&
   (entry.member.destroyedByUs || entry.bucket === 'leaving') &&
-  entry.member.health === 'unhealthy' &&
+  (entry.member.health === 'unhealthy' || (known !== undefined && isSilentIn(known, entry))) &&
   entry.member.everHealthy &&
   entry.member.leavingBy?.kind !== 'interruption' &&
   !entry.finished &&
   !isExplained(entry);
+
+const isSilentIn = (zone: string, entry: ClassifiedMember): boolean =>
+  entry.member.zone === zone && entry.member.health === 'unknown' && didHealthCheckRun(entry);
 
 /**
  * Whether a healthy member in another zone has the same config as this failed member, which rules the config out as the cause. That

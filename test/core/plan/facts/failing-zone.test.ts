@@ -7,6 +7,7 @@ import type { Revision } from '../../../../lib/core/spec/group-spec.js';
 import { marked } from '../../../support/planner/planner-orders.js';
 import {
   destroyed,
+  destroyOrder,
   groupOf,
   healthy,
   MINUTE,
@@ -45,6 +46,32 @@ describe('planGroup, when two members of one zone fail', () => {
     const { actions, problems } = plan(bound, [...failed, ...others]);
     expect(actions).toMatchObject([{ kind: 'launch', count: 1, standIn: 'probe' }]);
     expect(problems).toMatchObject([{ name: 'zone failing', cause: { resource: 'a', count: 0 } }]);
+  });
+});
+
+describe('planGroup, when one of two silent members of a failing zone is terminated', () => {
+  const planAfter = (ended: readonly string[], revision: Revision, members: readonly InstanceRecord[]) =>
+    planGroup(
+      groupOf({
+        status: { ...groupOf().status, zoneFailure: { zone: 'a' } },
+        orders: ended.map((id) => destroyOrder(id, { at: NOON })),
+      }),
+      revision,
+      { members, foreign: [], freshId: rolloutId('fresh') },
+      NOON,
+    );
+  const members = [...silentFor(11 * MINUTE), ...others];
+
+  it('orders nothing more for the scale-in that terminated it', () => {
+    const one = revisionOf({ size: 1, pools: ZONES });
+    const ended = destroyed(plan(one, members));
+    expect(ended).toContain('i-2');
+    expect(planAfter(ended, one, members).actions).toEqual([]);
+  });
+
+  it('still launches elsewhere', () => {
+    const { actions } = planAfter(['i-2'], revisionOf({ size: 6, pools: ZONES }), members);
+    expect(new Set(actions.map((it) => it.kind === 'launch' && it.zone))).toEqual(new Set(['b', 'c']));
   });
 });
 

@@ -10,6 +10,7 @@ import {
   revisionOf,
   terminated,
   unhealthy,
+  unknown,
 } from '../../../support/planner/planner-samples.js';
 
 it('counts a repaired member against its zone for ten minutes', () => {
@@ -27,6 +28,26 @@ it('counts a repaired member against its zone for ten minutes', () => {
     return findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), undefined, NOON)?.zone;
   };
   expect([9, 10].map(zoneAfter)).toEqual(['a', undefined]);
+});
+
+it('counts a terminated silent member for ten minutes, and only against a known zone', () => {
+  const zoneAfter = (minutes: number, known: string | undefined, fields = {}) => {
+    const members = [
+      healthy('i-1', { zone: 'b' }),
+      unknown('i-2', 21 * MINUTE, { zone: 'a' }),
+      terminated('i-3', minutes * MINUTE, {
+        zone: 'a',
+        health: 'unknown',
+        healthSince: NOON - 21 * MINUTE,
+        destroyedByUs: true,
+        ...fields,
+      }),
+    ];
+    return findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), known, NOON)?.zone;
+  };
+  expect([zoneAfter(9, 'a'), zoneAfter(10, 'a')]).toEqual(['a', undefined]);
+  expect([zoneAfter(9, undefined), zoneAfter(9, 'b')]).toEqual([undefined, undefined]);
+  expect(zoneAfter(9, 'a', { unasked: 'throttled' })).toBeUndefined();
 });
 
 it('keeps a known zone while its last healthy peer leaves', () => {
