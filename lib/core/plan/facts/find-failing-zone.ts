@@ -64,9 +64,12 @@ export const findFailingZone = (
   );
   if (candidates.length < 2) return undefined;
   const failed = candidates.filter((entry) => countsAsZoneFailure(entry, now));
-  if (failed.length < 2 || suspects.some((entry) => !isThere(entry) && countsAsZoneFailure(entry, now)))
-    return undefined;
-  return { zone, failed };
+  // A terminated unknown member only keeps its own zone failing. It must not hide the next zone that fails.
+  const failsElsewhere = (entry: ClassifiedMember) =>
+    !isThere(entry) &&
+    (isFailingUnexplained(entry) || entry.member.health === 'unhealthy') &&
+    countsAsZoneFailure(entry, now);
+  return failed.length < 2 || suspects.some(failsElsewhere) ? undefined : { zone, failed };
 };
 
 /**

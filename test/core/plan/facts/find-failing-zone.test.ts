@@ -50,6 +50,15 @@ it('counts a terminated silent member for ten minutes, and only against a known 
   expect(zoneAfter(9, 'a', { unasked: 'throttled' })).toBeUndefined();
 });
 
+it('finds the next failing zone in spite of a terminated silent member of the known one', () => {
+  const members = [
+    healthy('i-1', { zone: 'a' }),
+    terminated('i-2', MINUTE, { zone: 'a', health: 'unknown', destroyedByUs: true }),
+    ...['i-3', 'i-4'].map((id) => unhealthy(id, MINUTE, { zone: 'b' })),
+  ];
+  expect(findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), 'a', NOON)?.zone).toBe('b');
+});
+
 it('keeps a known zone while its last healthy peer leaves', () => {
   const failed = ['i-2', 'i-3'].map((id) => unhealthy(id, MINUTE, { zone: 'a' }));
   const group = groupOf({ orders: [destroyOrder('i-1')] });
