@@ -59,6 +59,13 @@ it('finds the next failing zone in spite of a terminated silent member of the kn
   expect(findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), 'a', NOON)?.zone).toBe('b');
 });
 
+it('blames no zone while a repaired member of another one still counts', () => {
+  const repaired = terminated('i-2', MINUTE, { zone: 'a', health: 'unhealthy', destroyedByUs: true });
+  const failed = ['i-3', 'i-4'].map((id) => unhealthy(id, MINUTE, { zone: 'b' }));
+  const members = [healthy('i-1', { zone: 'a' }), repaired, ...failed];
+  expect(findFailingZone(classifyMembers(members, groupOf(), revisionOf(), NOON), 'a', NOON)).toBeUndefined();
+});
+
 it('keeps a known zone while its last healthy peer leaves', () => {
   const failed = ['i-2', 'i-3'].map((id) => unhealthy(id, MINUTE, { zone: 'a' }));
   const group = groupOf({ orders: [destroyOrder('i-1')] });
