@@ -3,7 +3,7 @@ import { toEachNew } from '../advice/churn-stories.js';
 import { start } from '../advice/story.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { metricValues } from '../support/scenario/scenario-rollouts.js';
-import { cattle } from '../support/scenario/scenario-specs.js';
+import { cattle, spreadCattle } from '../support/scenario/scenario-specs.js';
 
 scenario(
   'a churning group raises the alarm GroupsDivergent while it is converged, until a rollout succeeds',
@@ -19,6 +19,25 @@ scenario(
     await start(world, cattle('web', 1, { run: { ImageId: 'ami-0def' } }));
     await world.advance(120);
     expect(metricValues(world, 'GroupsDivergent').at(-1)).toBe(0);
+  },
+  { alone: true },
+);
+
+scenario(
+  'the alarm GroupsDivergent stays raised when a divergent group begins to churn',
+  async (world) => {
+    const Allocation = { LogicalIDs: ['10.0.1.40', '10.0.2.40'] };
+    world.faults.add({ kind: 'no-capacity', subnet: 'subnet-1' });
+    await world.commit(spreadCattle('db', 0, { properties: { Allocation } }));
+    await world.advance(25 * 60);
+    const ages = () => metricValues(world, 'OldestDivergenceSeconds');
+    expect(ages().at(-1)).toBeGreaterThan(15 * 60);
+    for (let failures = 0; failures < 4; failures += 1) {
+      for (const { id } of world.members('db')) world.others.terminate(id);
+      await world.advance(3 * 60);
+    }
+    expect((await world.events('db')).map(({ event }) => event)).toContain('group.churning');
+    expect(ages()).toEqual(ages().toSorted((a, b) => a - b));
   },
   { alone: true },
 );

@@ -54,7 +54,9 @@ export const addAlarmStartTime = (group: GroupRecord, status: GroupStatus, now: 
     ...(status.problems ?? []).flatMap(({ name, cause }) => (TIMED.includes(name) && cause?.since) || []),
   );
   // Store no `alarmingSince` if it equals the start of the divergence, which is stored already and becomes a problem by time alone.
-  return alarmingSince === divergenceAlarmStartTime(status) ? status : { ...status, alarmingSince };
+  // A churning group always stores it, because a missing value is read as the start of the churn.
+  const isImplied = status.churn === undefined && alarmingSince === divergenceAlarmStartTime(status);
+  return isImplied ? status : { ...status, alarmingSince };
 };
 
 const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean =>
