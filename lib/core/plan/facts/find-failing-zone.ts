@@ -66,9 +66,7 @@ export const findFailingZone = (
   const failed = candidates.filter((entry) => countsAsZoneFailure(entry, now));
   // A terminated unknown member only keeps its own zone failing. It must not hide the next zone that fails.
   const failsElsewhere = (entry: ClassifiedMember) =>
-    !isThere(entry) &&
-    (isFailingUnexplained(entry) || entry.member.health === 'unhealthy') &&
-    countsAsZoneFailure(entry, now);
+    !isThere(entry) && entry.member.health === 'unhealthy' && countsAsZoneFailure(entry, now);
   return failed.length < 2 || suspects.some(failsElsewhere) ? undefined : { zone, failed };
 };
 
