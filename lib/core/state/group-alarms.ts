@@ -55,7 +55,7 @@ export const addAlarmStartTime = (group: GroupRecord, status: GroupStatus, now: 
   );
   // Store no `alarmingSince` if it equals the start of the divergence, which is stored already and becomes a problem by time alone.
   // A churning group always stores it, because a missing value is read as the start of the churn.
-  const isImplied = status.churn === undefined && alarmingSince === divergenceAlarmStartTime(status);
+  const isImplied = status.churn?.since === undefined && alarmingSince === divergenceAlarmStartTime(status);
   return isImplied ? status : { ...status, alarmingSince };
 };
 
