@@ -7,13 +7,17 @@ import { testFolder } from '../support/test-folder.js';
 
 const MINUTE = 60;
 
-/** Only `sleep` advances the clock, by 20 seconds. Parameter Store is the file `cluster`, and `df` reports the MiB in the files `size` and `free`. */
+/**
+ * Only `sleep` advances the clock, by 20 seconds. Parameter Store is the file `cluster`, and `df` reports the MiB in the files `size` and `free`.
+ * `idle_server FILE` creates FILE only after its `exec`, because a subshell of Bash can lose a SIGTERM that arrives just before one.
+ */
 const NODE = `
   unset EPOCHSECONDS SECONDS; EPOCHSECONDS=0 SECONDS=0 Path=/kv From=s3://backups/kv
   sleep() { EPOCHSECONDS=$((EPOCHSECONDS + 20)) SECONDS=$((SECONDS + 20)); echo "$SECONDS" >"$Here/seconds"; }
   timeout() { while [[ $1 == -* || $1 == [0-9]* ]]; do shift; done; "$@"; }
   df() { echo 1M-blocks; if [[ $* == *avail* ]]; then echo "$(<"$Here/size") $(<"$Here/free") /data"; else cat "$Here/size"; fi; }
   chown() { :; }; sync() { :; }; systemctl() { :; }
+  idle_server() { exec sh -c 'touch "$0"; exec sleep 600' "$1"; }
   curl() { echo "no stub answers curl $*" >&2; return 7; }`;
 /** These follow the scripts' own definitions. */
 const SERVICES = `
@@ -65,7 +69,7 @@ describe('etcd', () => {
   const STUBS = `
     Start=0
     meanwhile() { :; }
-    etcd() { touch "$Here/started-$BASHPID"; exec sleep 600; }
+    etcd() { idle_server "$Here/started-$BASHPID"; }
     ip() { :; }; unshare() { rescue "\${@: -1}"; }; members() { :; }; has_port() { false; }; keys() { echo 7; }
     etcdctl() { cp "\${4%/*}/old/member/db" "$4"; }
     download() { echo backup >"$1"; }
@@ -394,7 +398,7 @@ describe('Galera', () => {
   const RESTORES = `
     is_synced() { :; }; tables() { echo 0; }; sql() { echo 0; }; mariadb-dump() { :; }
     download() { tar -czf "$1" -T /dev/null; }
-    mariadbd() { touch "$Here/started"; exec sleep 600; }
+    mariadbd() { idle_server "$Here/started"; }
     flock() { [ $1 != 9 ] || until [ -e "$Here/started" ]; do command sleep 0.01; done; }
     mariadb() { [[ $* != *schemata* ]] || echo t; ((SECONDS >= Start)); }`;
 
