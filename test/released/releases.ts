@@ -12,8 +12,9 @@ export const RELEASES = [
   '0.10.0',
   '0.11.0',
   '0.12.0',
+  '0.13.0',
 ] as const;
 
 export type ReleaseName = (typeof RELEASES)[number];
 
-export const LATEST_RELEASE: ReleaseName = '0.12.0';
+export const LATEST_RELEASE: ReleaseName = '0.13.0';
