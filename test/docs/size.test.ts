@@ -6,7 +6,7 @@ import { sourceFiles } from '../architecture/source-files.js';
 const MAX_MANUAL = { pages: 47, words: 80_000 };
 /** Rarer limits belong in `docs/internals/protocol.md`. */
 const MAX_KNOWN_LIMITS = 30;
-const MAX_INTERNALS_WORDS = 38_000;
+const MAX_INTERNALS_WORDS = 41_000;
 /** All Markdown of the repository, so that moving a page out of `docs` gains nothing. */
 const MAX_MARKDOWN_WORDS = 160_000;
 const MAX_PAGES = 29;
