@@ -17,7 +17,8 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   'lib/config': { layers: ['lib/core', 'lib/ports'], packages: ['zod', 'yaml', 'node:crypto'] },
   // Its scripts are files that are read once, and put into every bundle.
   'lib/flavors': { layers: ['lib/core', 'lib/ports'], packages: ['zod', 'node:fs'] },
-  'lib/app': { layers: ['lib/core', 'lib/ports'], packages: ['croner'] },
+  // The types of the API's parameters come from their schemas.
+  'lib/app': { layers: ['lib/core', 'lib/ports', 'lib/config/requests/api-params.ts'], packages: ['croner'] },
   'lib/aws': {
     layers: ['lib/core', 'lib/ports'],
     packages: [
