@@ -1,4 +1,4 @@
-import { Duration, NestedStack, Tags } from 'aws-cdk-lib';
+import { NestedStack, Tags } from 'aws-cdk-lib';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import { expect, it } from 'vitest';
 import { Group, Software, type StatefulGroupProps } from '../../lib/index.js';
@@ -44,7 +44,7 @@ it('has an info for PostgreSQL without a bucket, snapshots or a restore', () => 
     });
   postgres(20);
   postgres(21, { backupBucket: new Bucket(stack, 'Backups') });
-  postgres(22, { snapshotRetention: Duration.days(7) });
+  postgres(22, { properties: { Backup: { Snapshots: { Every: '1d', Keep: 7 } } } });
   postgres(23, { software: Software.postgres({ version: 17, etcd, restore: { from: 's3://backups/db' } }) });
   expect(messagesOf(stack, 'info')).toEqual([
     expect.stringMatching(/^db20 has no backup.*holdfast:noBackup/),

@@ -213,40 +213,13 @@ describe('a StatefulGroup', () => {
     );
   });
 
-  it("takes backups and snapshots, and reports failed snapshots to the control plane's topic", () => {
-    const { stack, controlPlane, group } = statefulApp();
+  it('takes backups', () => {
+    const { stack, group } = statefulApp();
     const backupBucket = Bucket.fromBucketName(stack, 'Backups', 'backups');
-    group('etcd', { backupBucket, snapshotRetention: Duration.days(14) });
-    const { Backup, Tags } = specsOf(stack).etcd;
+    group('etcd', { backupBucket });
+    const { Backup } = specsOf(stack).etcd;
     expect(Backup).toEqual({ Every: '6h', Keep: 28, Bucket: 'backups' });
     expect(JSON.stringify(resourcesOf(stack, 'Role', 'etcdRole'))).toContain('backups/holdfast/Prod/etcd/*');
-    expect(Tags.Snapshots).toBe('Prod/etcd');
-    expect(resourcesOf(stack, 'LifecyclePolicy')[0].PolicyDetails).toMatchObject({
-      TargetTags: [{ Key: 'Snapshots', Value: 'Prod/etcd' }],
-      Schedules: [{ CreateRule: { Interval: 6 }, RetainRule: { Interval: 14, IntervalUnit: 'DAYS' } }],
-    });
-    expect(resourcesOf(stack, 'Alarm', 'etcd')).toMatchObject([
-      {
-        Namespace: 'AWS/EBS',
-        MetricName: 'SnapshotsCreateFailed',
-        Dimensions: [{ Name: 'DLMPolicyId', Value: { Ref: expect.stringMatching(/^etcdSnapshotsPolicy/) } }],
-        Statistic: 'Sum',
-        Threshold: 1,
-        AlarmActions: [stack.resolve(controlPlane.topic.topicArn)],
-        AlarmDescription: expect.stringMatching(/runbooks\.md#snapshotsfailed$/),
-      },
-    ]);
-    expect(resourcesOf(stack, 'Alarm', 'etcd')[0].OKActions).toBeUndefined();
-    expect(resourcesOf(stack, 'Rule', 'etcdSnapshots')).toMatchObject([
-      {
-        EventPattern: {
-          source: ['aws.dlm'],
-          'detail-type': ['DLM Policy State Change'],
-          resources: [{ 'Fn::GetAtt': [expect.stringMatching(/^etcdSnapshotsPolicy/), 'Arn'] }],
-        },
-        Targets: [{ Arn: stack.resolve(controlPlane.topic.topicArn) }],
-      },
-    ]);
   });
 
   it('deregisters a leader or a single member in 10 s, unless the user set a delay', () => {
@@ -548,15 +521,12 @@ describe('synth', () => {
       '"a_b" cannot be part of a DNS name',
       { groupId: 'a_b', hostedZone: new HostedZone(stack, 'Z', { zoneName: 'z' }) },
     ],
-    ['whole days, not 12 hours', { snapshotRetention: Duration.hours(12) }],
-    ['must be a Duration such as Duration.days(14), not 14', { snapshotRetention: 14 }],
+    [
+      'snapshotRetention was removed: use properties.Backup.Snapshots',
+      { snapshotRetention: Duration.days(14) },
+    ],
     ['hostedZone must be a zone', { hostedZone: 'prod.internal' }],
     ['backupBucket must be a bucket', { backupBucket: 'backups' }],
-    ['snapshotRetention needs volumes', { snapshotRetention: Duration.days(1), volumes: {} }],
-    [
-      'cannot set the tag Snapshots',
-      { snapshotRetention: Duration.days(1), properties: { Tags: { Snapshots: 'x' } } },
-    ],
   ])('refuses: %s', (message, props) => {
     expect(() => declare(props)).toThrow(message);
   });

@@ -1,8 +1,5 @@
-import type { Duration } from 'aws-cdk-lib';
 import { isDnsLabel } from '../../flavors/node/dns-names.js';
-import { DLM_POLICY_TAG } from './snapshots.js';
 import type { StatefulGroupProps } from './stateful-group-props.js';
-import { hasVolumes } from './stateful-properties.js';
 
 const REQUIRED = ['controlPlane', 'vpc', 'software', 'members', 'volumes'] as const;
 
@@ -14,8 +11,6 @@ const DERIVED = {
   securityGroup: 'securityGroups',
 } as const;
 
-const DAY_MS = 86_400_000;
-
 const OWN_BACKUP = "the software's own backup";
 
 /**
@@ -25,14 +20,6 @@ const OWN_BACKUP = "the software's own backup";
 const canRestoreSnapshots = ({ software: { facts } }: StatefulGroupProps): boolean =>
   facts.quorum === undefined || facts.quorum === 'leader';
 
-/** Returns a warning, keyed by its ID, if the group takes snapshots that no procedure can restore. */
-export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<string, string>> =>
-  props.snapshotRetention === undefined || canRestoreSnapshots(props)
-    ? {}
-    : {
-        'holdfast:snapshots': `snapshotRetention is no backup of this cluster, because only a service or a cluster with a leader can be restored from snapshots: use ${props.software.facts.backups ? 'backupBucket' : OWN_BACKUP}`,
-      };
-
 /**
  * Returns an info message, keyed by its ID, for a database that has no backups. A restored database without a backup bucket is
  * assumed to be a test of the restore, and gets no message.
@@ -41,11 +28,10 @@ export const missingBackupInfos = (
   props: StatefulGroupProps,
   groupId: string,
 ): Readonly<Record<string, string>> => {
-  const { software, backupBucket, snapshotRetention, properties } = props;
+  const { software, backupBucket, properties } = props;
   const isDrill = software.facts.outlastsDeployment || Object(properties?.Flavor?.Properties).Restore;
   return software.facts.plugin !== 'postgres' ||
     backupBucket ||
-    snapshotRetention ||
     properties?.Backup?.Bucket ||
     properties?.Backup?.Snapshots ||
     isDrill
@@ -59,7 +45,7 @@ export const missingBackupInfos = (
 export function statefulPropsMistakes(props: StatefulGroupProps, groupId: string): readonly string[] {
   const missing = REQUIRED.filter((key) => !props[key]);
   if (missing.length > 0) return missing.map((key) => `${key} is required`);
-  const { software, volumes, properties = {}, snapshotRetention } = props;
+  const { software, volumes, properties = {} } = props;
   if (software.facts === undefined) return ['software must come from Software, such as Software.etcd()'];
   const { backups, mount } = software.facts;
   return [
@@ -89,22 +75,8 @@ export function statefulPropsMistakes(props: StatefulGroupProps, groupId: string
     props.hostedZone !== undefined &&
       !isDnsLabel(groupId.toLowerCase()) &&
       `hostedZone: "${groupId}" cannot be part of a DNS name: set a groupId of up to 63 letters, digits and "-"`,
-    ...(snapshotRetention ? snapshotMistakes(props, snapshotRetention) : []),
+    // An unknown prop gets only a warning, and this one would lose its snapshots unnoticed.
+    Object(props).snapshotRetention !== undefined &&
+      `snapshotRetention was removed: use properties.Backup.Snapshots, such as { Every: '6h', Keep: 56 } for 14 days. Its snapshots stay, and no longer expire`,
   ].filter((it) => it !== false);
-}
-
-function snapshotMistakes(props: StatefulGroupProps, retention: Duration) {
-  if (retention.toMilliseconds === undefined)
-    return [
-      `snapshotRetention: must be a Duration such as Duration.days(14), not ${JSON.stringify(retention)}`,
-    ];
-  const { Tags, Instance } = props.properties ?? {};
-  const days = retention.isUnresolved() ? 1 : retention.toMilliseconds() / DAY_MS;
-  return [
-    (days < 1 || !Number.isInteger(days)) &&
-      `snapshotRetention: must be one or more whole days, not ${retention.toHumanString()}`,
-    !hasVolumes(props) && 'snapshotRetention needs volumes, because snapshots leave out the root volume',
-    [Tags, Instance?.Properties?.Tags].some((it) => it?.[DLM_POLICY_TAG] !== undefined) &&
-      `properties cannot set the tag ${DLM_POLICY_TAG}, because snapshotRetention selects the instances by it`,
-  ];
 }

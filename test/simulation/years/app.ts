@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { Duration, Size, Stack } from 'aws-cdk-lib';
+import { Size, Stack } from 'aws-cdk-lib';
 import { InstanceType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
@@ -68,7 +68,6 @@ export const productionTemplates = (): ((release: Release) => CloudFormationTemp
     software: Software.service({ port: 8080 }),
     members: { main: '10.0.96.30' },
     volumes: { home: { mount: '/srv', size } },
-    snapshotRetention: Duration.days(14),
     properties: { Refresh, Tags, Updating: { MaintenanceWindows }, Backup: { Snapshots } },
   });
   const web = new InstanceGroup(prod, 'web', {
