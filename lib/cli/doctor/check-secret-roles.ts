@@ -102,18 +102,15 @@ async function judgeRole(
   const arnOf = (service: string, resource: string) =>
     `arn:${partition}:${service}:${account.region}:${owner}:${resource}`;
   const key = await plane.secretsKey();
-  const policy = key === undefined ? undefined : await policyOf(account, key);
+  const policy = await policyOf(account, key);
   const viaService = `ssm.${account.region}.${VIA_SERVICE_SUFFIX}`;
   const lacking = new Map<string, readonly string[]>();
   for (const name of use.reads) {
     const needed = ['kms:Decrypt', ...(use.writes.includes(name) ? ['kms:Encrypt'] : [])];
-    const actions = needed.filter((it) => policy === undefined || !keyPolicyAllows(policy, role, it));
+    const actions = needed.filter((it) => !keyPolicyAllows(policy, role, it));
     if (actions.length === 0) continue;
     // A role's IAM policies grant access to a key only if the key's policy allows the role's account.
-    if (
-      policy !== undefined &&
-      !actions.every((it) => keyPolicyAllows(policy, `arn:${partition}:iam::${owner}:root`, it))
-    )
+    if (!actions.every((it) => keyPolicyAllows(policy, `arn:${partition}:iam::${owner}:root`, it)))
       return keyPolicyAllows(policy, '*', 'kms:Decrypt')
         ? notCheckedVerdict(
             `the policy of key ${key} admits every principal, under conditions that are not evaluated here`,
@@ -125,13 +122,7 @@ async function judgeRole(
       'kms:ViaService': viaService,
       'kms:EncryptionContext:PARAMETER_ARN': arnOf('ssm', `parameter${name}`),
     };
-    const denied = await deniedActions(
-      account,
-      role,
-      actions,
-      key ?? arnOf('kms', `key/${FUTURE_KEY}`),
-      context,
-    );
+    const denied = await deniedActions(account, role, actions, key, context);
     if (denied.length > 0) lacking.set(name, denied);
   }
   if (lacking.size === 0) return okVerdict(`role ${RoleName} may use the key of its cluster's secrets`);
@@ -153,9 +144,6 @@ async function judgeRole(
     `role ${RoleName} lacks ${lacks.join(', ')} for its cluster's secrets. Deploy its NodeRole with this release, or allow this in the role and its permissions boundary: ${JSON.stringify(statement)}`,
   );
 }
-
-/** A placeholder for the key of a control plane that has yet to be upgraded, so that its roles can be checked first. */
-const FUTURE_KEY = '00000000-0000-0000-0000-000000000000';
 
 const policyOf = ({ kms, once }: DoctorAccount, KeyId: string): Promise<string> =>
   once(`policy of ${KeyId}`, async () => {

@@ -10,7 +10,6 @@ import {
   okVerdict,
   runDoctorCheck,
   undefinedOnAwsError,
-  warningVerdict,
 } from './finding.js';
 import type { DeployedControlPlane } from './read-stack.js';
 
@@ -66,8 +65,8 @@ export async function checkSecrets(
   let details: Pick<SecretsFinding, 'key' | 'open'> = {};
   const finding = await runDoctorCheck('secrets', 'secrets of clusters', async () => {
     const key = await plane.secretsKey();
-    const state = key && (await stateOfKey(account, key));
-    if (key !== undefined && state !== 'Enabled')
+    const state = await stateOfKey(account, key);
+    if (state !== 'Enabled')
       return failedVerdict(
         `their key ${key} is ${state}, so no node can join a cluster; cancel its deletion, and enable it`,
       );
@@ -82,13 +81,9 @@ export async function checkSecrets(
       );
     const problem = `any role that may read parameters can read ${open.join(', ')}, because the key aws/ssm encrypts a version of each`;
     const step = `bash node_modules/holdfast/examples/encrypt-again.sh ${plane.name} --region ${account.region}`;
-    // Without a key of its own, the control plane gets only a warning, because a failure would stop the pipeline that deploys that
-    // key.
-    return key === undefined
-      ? warningVerdict(`${problem}. Deploy this release, and then run: ${step}`)
-      : failedVerdict(
-          `${problem}. Let your clients' roles decrypt them, restart older managers of Kubernetes, and run: ${step}`,
-        );
+    return failedVerdict(
+      `${problem}. Let your clients' roles decrypt them, restart older managers of Kubernetes, and run: ${step}`,
+    );
   });
   return { ...finding, ...details };
 }
@@ -103,7 +98,7 @@ const stateOfKey = async ({ kms }: DoctorAccount, KeyId: string): Promise<string
 async function unreadableSecrets(
   account: DoctorAccount,
   secrets: readonly StoredSecret[],
-  ownKey: string | undefined,
+  ownKey: string,
 ): Promise<DoctorVerdict | undefined> {
   for (const key of new Set(secrets.map((it) => it.key))) {
     if (key === undefined || key === ownKey) continue;

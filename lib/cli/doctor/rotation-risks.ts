@@ -46,7 +46,6 @@ async function checkRoles(
   const account = addReadCacheToClients(clients);
   const { plane, verdict } = await readControlPlaneStack(account, choice);
   if (plane?.stackTag === undefined) throw new InconclusiveError(verdict.message);
-  if ((await plane.secretsKey()) === undefined) return [];
   const ofCluster = specs.filter((spec) => workerTokenOf(spec) === token);
   return checkSecretRoles(account, ofCluster, specs, plane, plane.stackTag);
 }

@@ -24,7 +24,7 @@ type Keys = Record<string, Json>;
 const KEY = 'arn:aws:kms:eu-west-1:000000000000:key/0b1c';
 const AWS_KEY = 'alias/aws/ssm';
 const ROLE = 'arn:aws:iam::000000000000:role/nodes';
-const planeWith = (key: string | undefined): DeployedControlPlane => ({
+const planeWith = (key: string): DeployedControlPlane => ({
   name: 'Shop',
   stackTag: 'Shop',
   usesCdk: true,
@@ -133,14 +133,6 @@ describe("the check of a control plane's secrets", () => {
     });
   });
 
-  it('only warns before the upgrade, so that a pipeline can deploy the key', async () => {
-    store({ '/holdfast/Shop/kv/ids/ca.key': [AWS_KEY] });
-    expect(await check(planeWith(undefined))).toMatchObject({
-      status: 'warning',
-      message: expect.stringContaining('Deploy this release'),
-    });
-  });
-
   it('fails if the key is about to be deleted', async () => {
     keyIs('PendingDeletion');
     expect(await check()).toMatchObject({
@@ -229,7 +221,6 @@ describe("the check of a cluster's role", () => {
         nodeStatements(() => ({ cluster: { controlPlane: { stackTag: 'Shop' }, name: 'c', role }, ...more })),
       );
       expect(await check(document)).toMatchObject([{ status: 'ok' }]);
-      expect(await check(document, { plane: planeWith(undefined) })).toMatchObject([{ status: 'ok' }]);
     },
   );
 
@@ -242,8 +233,8 @@ describe("the check of a cluster's role", () => {
     ]);
   });
 
-  it('advises a worker only to decrypt, also before the upgrade', async () => {
-    const found = await check(nodes('swarm/worker'), { plane: planeWith(undefined) });
+  it('advises a worker only to decrypt', async () => {
+    const found = await check(nodes('swarm/worker'));
     expect(found).toMatchObject([
       {
         subject: 'default (g)',
