@@ -17,9 +17,14 @@ const KEYS = [DOCUMENT_PREFIX_KEY, ...CFN_NAMED_DOCUMENTS];
 
 type DocumentNames = Readonly<Record<string, string>>;
 
-/** Joins the deployed names of the SSM documents without their keys, for a Lambda environment that has no space for JSON. */
+/** Joins the deployed names of the SSM documents without their keys, because a Lambda environment has only 4 KB. */
 export const packDocumentNames = (names: DocumentNames): string =>
   KEYS.map((key) => names[key] ?? '').join(',');
 
-export const unpackDocumentNames = (text: string): DocumentNames =>
-  Object.fromEntries(text.split(',').flatMap((name, index) => (name === '' ? [] : [[KEYS[index], name]])));
+/** Reads packed names, or the JSON that the local cloud writes, and that a function still has while its stack changes from or to 0.13.0. */
+export const unpackDocumentNames = (text = ''): DocumentNames =>
+  text.startsWith('{')
+    ? JSON.parse(text)
+    : Object.fromEntries(
+        text.split(',').flatMap((name, index) => (name === '' ? [] : [[KEYS[index], name]])),
+      );

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { deployedDocumentName } from '../../lib/aws/ssm-node-shell.js';
 import type { FunctionName } from '../../lib/core/deployment.js';
 import { FUNCTION_NAMES } from '../../lib/core/deployment.js';
+import { unpackDocumentNames } from '../../lib/core/document-names.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
 import type { IamWorld, PolicyEvaluator } from '../support/policy-evaluator.js';
 import { type Synthesized, synthesized } from '../support/synthesized.js';
@@ -28,7 +29,7 @@ const call = (principal: FunctionName, service: string, operation: string, input
 
 describe('access to Systems Manager', () => {
   const documents = (): Readonly<Record<string, string>> =>
-    JSON.parse(stack.environmentOf('reconcile').HOLDFAST_DOCUMENTS ?? '{}');
+    unpackDocumentNames(stack.environmentOf('reconcile').HOLDFAST_DOCUMENTS);
   const send = (name: FunctionName, document: string, id = 'i-ours') =>
     call(name, 'SSM', 'SendCommand', {
       DocumentName: deployedDocumentName(documents(), document),

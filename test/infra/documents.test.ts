@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { builtDocuments } from '../../bin/build/built-documents.js';
 import { deployedDocumentName } from '../../lib/aws/ssm-node-shell.js';
 import { FUNCTION_NAMES, type FunctionName } from '../../lib/core/deployment.js';
+import { unpackDocumentNames } from '../../lib/core/document-names.js';
 import { nodeDocuments } from '../../lib/flavors/index.js';
 import { readBuiltDocuments as readDocuments } from '../../lib/infra/bundles.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
@@ -16,7 +17,7 @@ import { testFolder } from '../support/test-folder.js';
 const all = [...nodeDocuments, ...TEST_DOCUMENTS];
 const namesOf = (some: typeof all) => some.map(({ name }) => name).sort();
 const known = (name: FunctionName): Readonly<Record<string, string>> =>
-  JSON.parse(synthesized().environmentOf(name).HOLDFAST_DOCUMENTS ?? '{}');
+  unpackDocumentNames(synthesized().environmentOf(name).HOLDFAST_DOCUMENTS);
 /** Of the path of the only control plane in our stack. */
 const PLANE = '149a85';
 const made = () =>

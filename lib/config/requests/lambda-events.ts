@@ -120,9 +120,6 @@ export const rpcSchema = z.object({
 /** Calls per second, by action. */
 export const callRatesSchema = z.record(z.string(), z.number().positive());
 
-/** The schema of the map from Holdfast's names for its SSM documents to their deployed names. */
-export const documentNamesSchema = z.record(z.string(), z.string());
-
 /** The function ARNs of flavor plugins, by flavor name. */
 export const pluginFunctionsSchema = z.record(z.string(), z.string());
 

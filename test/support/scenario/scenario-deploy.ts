@@ -8,6 +8,7 @@ import {
   STATE_MACHINES,
   type StateMachineName,
 } from '../../../lib/core/deployment.js';
+import { unpackDocumentNames } from '../../../lib/core/document-names.js';
 import { flavorRegistry, nodeDocuments } from '../../../lib/flavors/index.js';
 import type { LocalSdkClients } from '../../../lib/local/clients.js';
 import { parseEmbeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
@@ -138,7 +139,10 @@ function putDocuments(cloud: LocalCloud, template: PlaneTemplate, release: Relea
 
 const nameOfDocument = (template: PlaneTemplate, name: string): string => {
   const { Variables } = Object(properties(template, template.functions.reconcile).Environment);
-  return deployedDocumentName(JSON.parse(text(field(Variables, ENVIRONMENT_VARIABLES.documents))), name);
+  return deployedDocumentName(
+    unpackDocumentNames(text(field(Variables, ENVIRONMENT_VARIABLES.documents))),
+    name,
+  );
 };
 
 const properties = (template: PlaneTemplate, id: string): Readonly<Record<string, unknown>> =>
