@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
+import { shellQuoted } from '../../lib/core/text/plain-text.js';
 
 /** Quotes a word for `sh`. Systems Manager replaces `{{ssm:NAME}}` in a parameter, so two braces never stand together. */
-const quotedWord = (word: string): string => `'${word.replaceAll("'", "'\\''").replace(/\{(?=\{)/g, "{''")}'`;
+const quotedWord = (word: string): string => shellQuoted(word).replace(/\{(?=\{)/g, "{''");
 
 /**
  * The script that runs a command in a session, whose terminal merges the two outputs, changes line ends and carries only UTF-8, and

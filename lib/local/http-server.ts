@@ -24,3 +24,18 @@ export const httpServer = (
       else refuse(500, error instanceof Error ? error.message : String(error));
     }
   });
+
+/** Reads a request's body. @returns `undefined` as soon as it exceeds `maxBytes`. */
+export const readLimitedBody = async (
+  request: IncomingMessage,
+  maxBytes: number,
+): Promise<Buffer | undefined> => {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of request) {
+    size += chunk.length;
+    if (size > maxBytes) return undefined;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+};

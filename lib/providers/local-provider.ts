@@ -61,5 +61,3 @@ export function serialTaskRunner(): <T>(task: () => Promise<T>) => Promise<T> {
     return result;
   };
 }
-
-export const shellQuoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

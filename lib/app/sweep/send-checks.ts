@@ -1,10 +1,11 @@
+import { memoizedByKey } from '../../core/base/bounded-cache.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import { splitIntoChunks } from '../../core/base/in-flight.js';
 import { createCallPacer } from '../health/call-pacer.js';
 import { type CommandProbe, MAX_QUERIED_NODES } from '../health/run-probe.js';
 import { MAX_COMMAND_TARGETS, type StartedCommand, startNodeCommand } from '../health/start-command.js';
 import { commandProbeBatchKey, type GroupNodeHealthCheck, nodeCommandPartsOfProbe } from './group-probe.js';
-import { memoizedByKey, type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
+import { type SweepRun, sweepThrottleBackoffOptions } from './sweep-run.js';
 
 /** A group whose next health check on its nodes is due. */
 export interface DueNodeCheck extends GroupNodeHealthCheck {

@@ -1,8 +1,9 @@
+import { memoizedByKey } from '../../core/base/bounded-cache.js';
 import type { LoadAndAlarmReading, LoadTrackingState } from '../../core/scaling/load-changed.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import { readFleetLoads } from '../load/read-forecasts.js';
 import { readRuleAlarms } from '../load/read-load.js';
-import { isIntervalDue, memoizedByKey, runIsolatedStep, type SweepRun } from './sweep-run.js';
+import { isIntervalDue, runIsolatedStep, type SweepRun } from './sweep-run.js';
 
 export const trackedLoadOfGroup = ({ watch, status }: GroupSummary): LoadTrackingState | undefined =>
   watch === 'watched' ? status.load : undefined;

@@ -88,15 +88,3 @@ export const isIntervalDue = (seconds: number, now: Instant): boolean =>
 
 export const isHealthCheckSweep = ({ runtime, now }: SweepRun): boolean =>
   isIntervalDue(runtime.probeIntervalSeconds, now);
-
-/** Computes each key's value once. */
-export const memoizedByKey = <Key, Value extends object>(
-  compute: (key: Key) => Value,
-): ((key: Key) => Value) => {
-  const known = new Map<Key, Value>();
-  return (key) => {
-    const value = known.get(key) ?? compute(key);
-    known.set(key, value);
-    return value;
-  };
-};

@@ -1,3 +1,4 @@
+import { memoizedByKey } from '../../core/base/bounded-cache.js';
 import { ThrottledError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupSummary } from '../../ports/group-store.js';
@@ -7,7 +8,6 @@ import { readTargetGroup, type TargetGroupReadings } from '../health/read-target
 import {
   awaitWithinSweepDeadline,
   isHealthCheckSweep,
-  memoizedByKey,
   type SweepReadResult,
   type SweepRun,
   sweepThrottleBackoffOptions,

@@ -1,3 +1,4 @@
+import { memoizedByKey } from '../../core/base/bounded-cache.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { OrphanedInstances, SweepCheckLog } from '../../core/group/check-log.js';
 import { type CheckedGroup, hasStaleHealth, nextCheckLog } from '../../core/group/health-age.js';
@@ -13,7 +14,6 @@ import { groupStateOfSummary, publishFleetMetrics } from './sweep-metrics.js';
 import { isHealthCheckedInstance, type ProviderSweepReads, startProviderReads } from './sweep-provider.js';
 import {
   awaitWithinSweepDeadline,
-  memoizedByKey,
   reportSweepError,
   runIsolatedStep,
   type SweepRun,

@@ -1,3 +1,4 @@
+import { shellQuoted } from '../../core/text/plain-text.js';
 import {
   type ArgumentCandidates,
   CONTROL_PLANE_SELECTION_FLAGS,
@@ -7,19 +8,16 @@ import {
   NAME_LISTING_COMMANDS,
 } from './completion-model.js';
 
-/** Quotes a text for zsh, where nothing is special inside single quotes except the quote itself. */
-const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-
 /** Formats candidates for `_describe`, as `word:description`. */
 const listOf = (candidates: readonly CompletionCandidate[]): string =>
-  candidates.map(({ word, help }) => quoted(`${word.replaceAll(':', '\\:')}:${help}`)).join(' ');
+  candidates.map(({ word, help }) => shellQuoted(`${word.replaceAll(':', '\\:')}:${help}`)).join(' ');
 
 const slotText = (slot: ArgumentCandidates): string => {
   if (slot === 'file') return 'files=1';
   if (slot === 'unknown') return ':';
   return slot === 'group' || slot === 'instance'
     ? `list=(${NAME_LISTING_COMMANDS[slot]})`
-    : `candidates=(${slot.map(quoted).join(' ')})`;
+    : `candidates=(${slot.map(shellQuoted).join(' ')})`;
 };
 
 const slotsText = ({ slots, several }: CommandCompletions): readonly string[] => {
@@ -30,7 +28,7 @@ const slotsText = ({ slots, several }: CommandCompletions): readonly string[] =>
 };
 
 const caseOf = (place: CommandCompletions): readonly string[] => [
-  `    ${place.paths.map(quoted).join(' | ')})`,
+  `    ${place.paths.map(shellQuoted).join(' | ')})`,
   `      flags=(${listOf(place.flags)})`,
   ...(place.words.length === 0 ? [] : [`      candidates=(${listOf(place.words)})`]),
   ...slotsText(place),

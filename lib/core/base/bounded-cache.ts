@@ -41,3 +41,20 @@ export const boundedCache = <Value>(limits: CacheLimits): BoundedCache<Value> =>
     },
   };
 };
+
+/**
+ * Calls `compute` once for each key, and keeps every result, so use it only within one invocation. A promise is shared while it is
+ * pending. The key is the argument itself, unless `keyOf` derives one.
+ */
+export const memoizedByKey = <Argument, Value extends object>(
+  compute: (argument: Argument) => Value,
+  keyOf: (argument: Argument) => unknown = (argument) => argument,
+): ((argument: Argument) => Value) => {
+  const known = new Map<unknown, Value>();
+  return (argument) => {
+    const key = keyOf(argument);
+    const value = known.get(key) ?? compute(argument);
+    known.set(key, value);
+    return value;
+  };
+};

@@ -12,3 +12,6 @@ export const sanitizedLine = (text: string): string =>
       .trim(),
     MAX_PLAIN_TEXT_LENGTH,
   );
+
+/** Quotes a text as one word of `sh` or zsh, where nothing is special inside single quotes except the quote itself. */
+export const shellQuoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

@@ -14,6 +14,7 @@ import {
   type PutParameterCommandInput,
   type SSMClient,
 } from '@aws-sdk/client-ssm';
+import { readLimitedBody } from '../http-server.js';
 import { LOCAL_REGION } from '../place.js';
 import { credentialsUsedBy, type InstanceMetadata, remoteAddressOf } from './metadata-service.js';
 
@@ -48,7 +49,9 @@ export function parameterEndpointForNodes(parts: {
       return refusal('UnrecognizedClientException', 'the security token included in the request is invalid');
     }
     const operation = String(request.headers['x-amz-target']).replace(/^AmazonSSM\./, '');
-    return answerParameterCall(parts.clientOf(instance.id), operation, await bodyOf(request));
+    const body = await readLimitedBody(request, MAX_PARAMETER_BODY_BYTES);
+    if (body === undefined) throw new Error('the body is too long');
+    return answerParameterCall(parts.clientOf(instance.id), operation, body.toString('utf8'));
   };
   return (request, response) => {
     answerOf(request).then(
@@ -103,17 +106,6 @@ const isSignedBy = (instance: InstanceMetadata, request: IncomingMessage): boole
       `^AWS4-HMAC-SHA256 Credential=${keys.accessKeyId}/\\d{8}/${LOCAL_REGION}/ssm/aws4_request,`,
     ).test(request.headers.authorization ?? '')
   );
-};
-
-const bodyOf = async (request: IncomingMessage): Promise<string> => {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of request) {
-    chunks.push(Buffer.from(chunk));
-    length += chunk.length;
-    if (length > MAX_PARAMETER_BODY_BYTES) throw new Error('the body is too long');
-  }
-  return Buffer.concat(chunks).toString('utf8');
 };
 
 const parsed = (text: string): unknown => {

@@ -1,5 +1,9 @@
 import type { JsonObject } from '../../core/base/json.js';
 import { commandStartDeadline } from '../../core/command-deadline.js';
+import { shellQuoted } from '../../core/text/plain-text.js';
+
+// The providers may import the kit, but not the core.
+export { shellQuoted };
 
 export interface NodeScript {
   readonly acts: boolean;
@@ -36,7 +40,7 @@ export async function nodeScript(
     const value = values[key];
     if (typeof value !== 'string' || value.length > MAX_VALUE_LENGTH || !new RegExp(pattern).test(value))
       throw new Error(`the parameter ${key} of ${name} must be a string that matches ${pattern}`);
-    return `${key}='${value.replaceAll("'", "'\\''")}'`;
+    return `${key}=${shellQuoted(value)}`;
   });
   if (document.expires) variables.push(`Deadline='${commandStartDeadline(Date.now(), deliverySeconds)}'`);
   return {

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
+import { shellQuoted } from '../../plugin/instances/node-script.js';
 import type { GuestExec } from '../guest/guest-process.js';
-import { shellQuoted } from '../local-provider.js';
 
 export type VagrantUpState =
   | { readonly kind: 'waiting' | 'running' | 'done' }

@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
+import { shellQuoted } from '../../../lib/core/text/plain-text.js';
 import { startNamespaceHost } from '../../../lib/local/real/real-host.js';
 import { type ProgramResult, runProgram } from '../../../lib/local/real/run-program.js';
-import { shellQuoted } from '../../../lib/providers/local-provider.js';
 import { builtCli } from '../../support/built-cli.js';
 import { testFolder } from '../../support/test-folder.js';
 
