@@ -74,6 +74,7 @@ export const judgeUserHealthCheck = (
   return {
     health: wasNotHealthy ? 'unknown' : 'healthy',
     reason: `the health check failed ${times(failures)}${why}`,
+    belowThreshold: true,
   };
 };
 
