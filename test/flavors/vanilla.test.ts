@@ -145,7 +145,6 @@ describe('vanillaFlavor', () => {
 
   it.each([
     ['passes 0 ', 'healthy', 'the health check passes'],
-    ['passes 1 port 80 answers 503', 'healthy', 'the health check failed once: port 80 answers 503'],
     [
       'fails 2 port 80 answers 503',
       'unhealthy',
@@ -154,6 +153,14 @@ describe('vanillaFlavor', () => {
     ['waits 9 exit code 1 ', 'unknown', 'the health check has not passed yet: exit code 1'],
   ])('it reports "check %s" as %s', (verdict, health, reason) => {
     expect(judged(said(verdict))).toEqual({ health, reason });
+  });
+
+  it('it keeps an instance healthy after a failure below the threshold, and marks that failure', () => {
+    expect(judged(said('passes 1 port 80 answers 503'))).toEqual({
+      health: 'healthy',
+      reason: 'the health check failed once: port 80 answers 503',
+      belowThreshold: true,
+    });
   });
 
   it('it marks a check without a result as unanswered, which never terminates an instance', () => {

@@ -1,6 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { CertificateReports } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
+import type { FailuresBelowThreshold } from '../../core/member/unchecked.js';
 import type { HealthCheckStderrByNode } from './node-notes.js';
 
 /**
@@ -9,6 +10,7 @@ import type { HealthCheckStderrByNode } from './node-notes.js';
  */
 export interface HealthFindings {
   readonly undecided: ReadonlySet<InstanceId>;
+  readonly belowThreshold: FailuresBelowThreshold;
   /** The cluster as its members have reported it. */
   readonly cluster: ClusterView | undefined;
   readonly certificates: CertificateReports;

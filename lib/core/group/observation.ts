@@ -4,7 +4,7 @@ import type { ClusterIdentity } from '../cluster/identity.js';
 import type { QuorumHistory } from '../cluster/quorum-history.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { DuplicateInstances } from '../member/plugin-absence.js';
-import type { UncheckedMembers } from '../member/unchecked.js';
+import type { FailuresBelowThreshold, UncheckedMembers } from '../member/unchecked.js';
 import type { Cause } from '../problem/cause.js';
 import type { AlarmState, AlarmStates } from '../scaling/follow-rules.js';
 import type { RecentLoad } from '../scaling/load-source.js';
@@ -55,6 +55,8 @@ export interface Observation {
   readonly terminatedMembers?: readonly string[];
   readonly untidied?: MemberRemovalFailure;
   readonly unchecked?: UncheckedMembers;
+  /** Absent until this pass has checked the members' health. */
+  readonly belowThreshold?: FailuresBelowThreshold;
   /** Members whose drain has just been refused, and why. */
   readonly kept?: ReadonlyMap<InstanceId, string>;
   /** Whether voluntary disruption is allowed now; absent: always. */

@@ -230,7 +230,9 @@ const verdict = (reports: readonly HealthReport[], isQuorum: boolean): HealthRep
   }
   const reason = [...new Set(reports.map((report) => report.reason))].join('; ');
   const waived = reports.some((report) => report.waived);
-  return leading({ health: 'healthy', reason, ...printed, ...(waived && { waived }) }, reports);
+  const belowThreshold = reports.some((report) => report.belowThreshold);
+  const flags = { ...(waived && { waived }), ...(belowThreshold && { belowThreshold }) };
+  return leading({ health: 'healthy', reason, ...printed, ...flags }, reports);
 };
 
 const leading = (report: HealthReport, reports: readonly HealthReport[]): HealthReport =>

@@ -62,6 +62,7 @@ export const buildObservation = async (state: PassState): Promise<Observation> =
       .map(({ name, instance, address }) => `${name} (${instance ?? address})`),
     ...(state.untidied === undefined ? {} : { untidied: state.untidied }),
     ...(state.unchecked === undefined ? {} : { unchecked: state.unchecked }),
+    ...(state.probed && { belowThreshold: state.probed.belowThreshold }),
     ...(staying.size === 0 ? {} : { kept: staying }),
     ...(state.volumes === undefined ? {} : { volumes: state.volumes }),
     ...(state.shortages === undefined ? {} : { shortages: state.shortages }),
