@@ -30,7 +30,9 @@ const failChecks = (world: World, { nodes }: Pets, fails: (id: string, earlier: 
       if (!document.endsWith('vanilla-look')) return result;
       const earlier = counts.get(id) ?? 0;
       counts.set(id, earlier + 1);
-      return fails(id, earlier) ? { ...result, stdout: 'check passes 1 port 80 answers 503\nend 1\n' } : result;
+      return fails(id, earlier)
+        ? { ...result, stdout: 'check passes 1 port 80 answers 503\nend 1\n' }
+        : result;
     },
   });
 };
