@@ -26,7 +26,10 @@ export interface MemberCauseDetails {
    * The repair circuit breaker is open. If the cause has `retryAt`, new instances are healthy, and the next repair is allowed at
    * that time.
    */
-  'many-failures': SharedFailureDetails;
+  'many-failures': SharedFailureDetails & {
+    /** Every member is healthy again, so only past failures keep the breaker open. It is derived when the status is read. */
+    readonly hasRecovered?: true;
+  };
   /** Members fail only in one zone. If the cause has `since`, the repair circuit breaker has been open since that time. */
   'zone-failing': {
     /** The name of the failing availability zone. */

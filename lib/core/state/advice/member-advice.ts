@@ -108,19 +108,25 @@ const rollbackLosingDataStep = (it: AdviceContext) => {
   );
 };
 
+const openBreakerSteps = (it: CauseWithAdviceContext<'many-failures'>) => [
+  !it.canRollBack && adviceToFixTargetGroupCheck(it),
+  adviceToListUnhealthy(it),
+  it.kept?.breaker === undefined && adviceToRollBack(it),
+  it.retryAt !== undefined &&
+    it.retryAt > it.now &&
+    adviceToWait('repair continues by itself if the stand-ins stay healthy', it.retryAt),
+  fixCommonCause,
+  rollbackLosingDataStep(it),
+  adviceToOverrideBreaker(it),
+];
+
+const waitForBreakerToClose = adviceToWait(
+  'every member is healthy again, and the breaker closes by itself within ten minutes',
+);
+
 export const MEMBER_ADVICE: AdviceByCause<MemberCauseKind> = {
   'members-failing': (it) => [adviceToFixTargetGroupCheck(it), adviceToCheckMembers(it), fixCommonCause],
-  'many-failures': (it) => [
-    !it.canRollBack && adviceToFixTargetGroupCheck(it),
-    adviceToListUnhealthy(it),
-    it.kept?.breaker === undefined && adviceToRollBack(it),
-    it.retryAt !== undefined &&
-      it.retryAt > it.now &&
-      adviceToWait('repair continues by itself if the stand-ins stay healthy', it.retryAt),
-    fixCommonCause,
-    rollbackLosingDataStep(it),
-    adviceToOverrideBreaker(it),
-  ],
+  'many-failures': (it) => (it.hasRecovered ? [waitForBreakerToClose] : openBreakerSteps(it)),
   'zone-failing': (it) => [
     adviceToListUnhealthy(it),
     it.count > 0 &&
