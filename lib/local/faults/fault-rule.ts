@@ -236,6 +236,20 @@ export type FaultRule = Limits &
         readonly instance?: string;
       }
     | {
+        /** The boot script of instances that first boot meanwhile, of one image or of all, fails before it starts the software. */
+        readonly kind: 'boot-fails';
+        readonly image?: string;
+      }
+    | {
+        /**
+         * The software of instances that boot meanwhile, of one image or of all, works on its data for `ms` before it serves, as in
+         * a migration or a crash recovery. Each boot begins that work again.
+         */
+        readonly kind: 'slow-start';
+        readonly ms: number;
+        readonly image?: string;
+      }
+    | {
         /** Software takes `ms` longer to join its cluster. */
         readonly kind: 'slow-join';
         readonly ms: number;
@@ -331,6 +345,8 @@ const SHAPES: Readonly<Record<FaultKind, Shape>> = {
   'command-late': { ms: duration, chance: number(0, 1, false, false) },
   'clock-ahead': { ms: duration, instance: text },
   'root-disk-full': { instance: text, reports: { is: 'word', of: AGENT_REPORTS, required: false } },
+  'boot-fails': { image: text },
+  'slow-start': { ms: duration, image: text },
   'slow-join': { ms: duration },
   events: {
     how: word('late', 'twice', 'never', 'shuffled'),

@@ -76,6 +76,10 @@ export interface FaultInjector {
   clockAheadMs(instance: string): number;
   /** Whether a node's agent has no space for a command's script. */
   rootDiskFull(instance: string): AgentFailureMode | undefined;
+  /** Whether the boot script of a new instance with this image fails. */
+  bootFails(image: string): boolean;
+  /** How long the software of an instance with this image works on its data before it serves. */
+  startDelayMs(image: string): number | undefined;
   /** How much longer than usual software takes to join its cluster. */
   joinDelayMs(): number | undefined;
   /**
@@ -110,6 +114,8 @@ export const noFaults = (): FaultInjector => ({
   commandDelayMs: () => 0,
   clockAheadMs: () => 0,
   rootDiskFull: () => undefined,
+  bootFails: () => false,
+  startDelayMs: () => undefined,
   joinDelayMs: () => undefined,
   deliveries: () => [0],
 });
@@ -299,6 +305,8 @@ export function createRuleBasedFaultInjector(
       const rule = use('root-disk-full', ({ instance }) => (instance ?? id) === id);
       return rule && (rule.reports ?? 'no-space');
     },
+    bootFails: (id) => use('boot-fails', ({ image }) => (image ?? id) === id) !== undefined,
+    startDelayMs: (id) => use('slow-start', ({ image }) => (image ?? id) === id)?.ms,
     joinDelayMs: () => use('slow-join')?.ms,
     deliveries: (detailType, own = false) => {
       const rule = use('events', ({ detailType: named }) =>

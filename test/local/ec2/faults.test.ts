@@ -254,6 +254,8 @@ describe('parseFaultRule', () => {
       { kind: 'command-late', ms: 120_000, chance: 0.5 },
       { kind: 'clock-ahead', ms: 120_000, instance: 'i-1' },
       { kind: 'root-disk-full', instance: 'i-1' },
+      { kind: 'boot-fails', image: 'ami-0def' },
+      { kind: 'slow-start', ms: 1, image: 'ami-0def' },
       { kind: 'slow-join', ms: 1 },
       { kind: 'events', how: 'twice' },
     ];
