@@ -109,6 +109,17 @@ export type FaultRule = Limits &
         readonly operation?: string;
       }
     | {
+        /**
+         * The account has this many resources of other owners. They fill the first pages of each listing, and match no request.
+         * Each page of a listing takes `pageMs`.
+         */
+        readonly kind: 'foreign-resources';
+        readonly snapshots?: number;
+        readonly volumes?: number;
+        readonly instances?: number;
+        readonly pageMs?: number;
+      }
+    | {
         /** Insufficient capacity in the zone, the subnet, of the type, in the market, or of their combination. */
         readonly kind: 'no-capacity';
         readonly market?: PurchaseMarket;
@@ -319,6 +330,12 @@ const SHAPES: Readonly<Record<FaultKind, Shape>> = {
     call: number(1, 1_000_000, false),
   },
   'empty-page': { operation: text },
+  'foreign-resources': {
+    snapshots: number(0, 1_000_000, false),
+    volumes: number(0, 1_000_000, false),
+    instances: number(0, 1_000_000, false),
+    pageMs: number(0, 5_000, false),
+  },
   'no-capacity': { market, zone: text, subnet: text, instanceType: text },
   'vcpu-quota': { vcpus: number(0, 1_000_000, true), market, family: text },
   deleted: { id: { is: 'text', required: true } },

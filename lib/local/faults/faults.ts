@@ -42,6 +42,7 @@ export interface FaultInjector {
   /** How old the state is that this call sees, in milliseconds. */
   readAge(operation: string): number;
   emptyPage(operation: string): boolean;
+  foreignResources(): RuleOf<'foreign-resources'> | undefined;
   noCapacity(place: LaunchCapacityPool): boolean;
   /** The vCPU quota. It covers all instances, unless the result names a `market`. */
   vcpuQuota(market: PurchaseMarket, instanceType: string): RuleOf<'vcpu-quota'> | undefined;
@@ -94,6 +95,7 @@ export const noFaults = (): FaultInjector => ({
   attempt: () => undefined,
   readAge: () => 0,
   emptyPage: () => false,
+  foreignResources: () => undefined,
   noCapacity: () => false,
   vcpuQuota: () => undefined,
   deleted: () => [],
@@ -249,6 +251,7 @@ export function createRuleBasedFaultInjector(
     },
     emptyPage: (operation) =>
       use('empty-page', (rule) => (rule.operation ?? operation) === operation) !== undefined,
+    foreignResources: () => use('foreign-resources'),
     noCapacity: (place) =>
       use(
         'no-capacity',

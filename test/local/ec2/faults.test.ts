@@ -233,6 +233,7 @@ describe('parseFaultRule', () => {
       { kind: 'late-effect', ms: 5_000 },
       { kind: 'crash', when: 'after', call: 3 },
       { kind: 'empty-page' },
+      { kind: 'foreign-resources', snapshots: 50_000, pageMs: 1_500 },
       { kind: 'no-capacity', zone: 'eu-west-1a' },
       { kind: 'vcpu-quota', vcpus: 8 },
       { kind: 'deleted', id: 'ami-0abc', forMs: 1 },
