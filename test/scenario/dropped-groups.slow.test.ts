@@ -28,6 +28,15 @@ const unlisted = (templates: Templates): Templates =>
 const only = (name: string, templates: Templates): Templates =>
   new Map([...templates].filter(([it]) => it === name));
 
+/** The CDK adds this resource when its CLI synthesizes the app, except in some regions. The CLI then updates an emptied stack. */
+const withMetadata = (templates: Templates): Templates =>
+  new Map(
+    [...templates].map(([name, it]) => [
+      name,
+      { ...it, Resources: { ...it.Resources, CDKMetadata: { Type: 'AWS::CDK::Metadata' } } },
+    ]),
+  );
+
 const worlds: World[] = [];
 afterEach(async () => {
   for (const world of worlds.splice(0)) await world.stop();
@@ -106,7 +115,7 @@ describe('a stack that loses its last group', { timeout: LIMIT_MS }, () => {
     await deploy(appWith({ ...ON_ROOT_DISKS, inSecondStack: true }));
     const before = members();
     expect(await cli.diff(removal(), 'Data')).toContain('it has data, so do not deploy this');
-    await deploy(only('Data', removal()));
+    await deploy(only('Data', withMetadata(removal())));
     expect(stack('Data').answers.at(-1)?.reason).toContain("its cluster's data is on no volume");
     expect([before.length, members()]).toEqual([3, before]);
     expect(await cli.run('status')).toMatch(/left running.*on no volume; no stack declares it now/);
@@ -132,19 +141,32 @@ describe('a stack that loses its last group', { timeout: LIMIT_MS }, () => {
     },
   );
 
-  it('destroys such a cluster after Protect: false', async () => {
+  it('destroys such a cluster after Protect: false, when the emptied stack is deployed first', async () => {
     const { deploy, members } = await anAccount();
     await deploy(appWith({ ...ON_ROOT_DISKS, inSecondStack: true }));
     await deploy(appWith({ ...ON_ROOT_DISKS, inSecondStack: true, isProtected: false }));
-    expect([await deploy(removal()), members()]).toEqual([undefined, []]);
+    expect(await deploy(removal())).toMatch(/Export .* is in use by Data/);
+    expect([await deploy(only('Data', removal())), members()]).toEqual([undefined, []]);
+    expect(await deploy(removal())).toBeUndefined();
   });
 
-  it('destroys a pet, which gets its volume back with its construct', async () => {
+  it.each([
+    ['a pet', {}],
+    ['a cluster without volumes', ON_ROOT_DISKS],
+  ])('keeps %s, although the CDK would delete the empty stack', async (_, kv) => {
+    const { deploy, members } = await anAccount();
+    await deploy(appWith({ ...kv, inSecondStack: true }));
+    const before = members();
+    expect(before).not.toEqual([]);
+    expect([await deploy(removal()), members()]).toEqual([expect.stringMatching(REFUSAL), before]);
+  });
+
+  it('destroys a pet if it is deployed alone, and the pet gets its volume back with its construct', async () => {
     const { world, deploy, members } = await anAccount();
     const volumes = () => world.cloud.ec2.volumes().map(({ id, state }) => `${id} ${state}`);
     await deploy(appWith({ inSecondStack: true }));
     const before = volumes();
-    expect([await deploy(removal()), members()]).toEqual([expect.stringMatching(REFUSAL), []]);
+    expect([await deploy(only('Data', removal())), members()]).toEqual([undefined, []]);
     expect([await deploy(appWith({ inSecondStack: true })), volumes()]).toEqual([undefined, before]);
   });
 

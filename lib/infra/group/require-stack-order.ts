@@ -1,4 +1,4 @@
-import { Stack } from 'aws-cdk-lib';
+import { CfnResource, Stack, Stage, Token } from 'aws-cdk-lib';
 import type { Construct, IConstruct } from 'constructs';
 import { beforeSynth } from '../before-synth.js';
 
@@ -22,6 +22,36 @@ export function requireStackOrder(group: Construct, plane: IConstruct): () => re
         ]
       : [];
 }
+
+/**
+ * Makes each stack without resources depend on the control plane's stack. The CDK's CLI deletes such a stack without a question, so
+ * the list of protected groups must be asked first. Call it during validation, when the dependencies between stacks are final.
+ */
+export function orderEmptyStacks(plane: IConstruct): void {
+  const first = topStack(Stack.of(plane));
+  const stage = Stage.of(first);
+  for (const stack of stage?.node.findAll().filter(Stack.isStack) ?? [])
+    if (
+      !stack.nested &&
+      Stage.of(stack) === stage &&
+      mayShareEnvironment(stack, first) &&
+      !declaresResources(stack) &&
+      !dependsOn(first, stack)
+    )
+      stack.addStackDependency(first, 'an empty stack may have lost a protected group');
+}
+
+/** The CDK's own metadata does not count, because the CDK omits it in some regions, and when its CLI does not synthesize the app. */
+const declaresResources = (stack: Stack): boolean =>
+  stack.node
+    .findAll()
+    .some((it) => CfnResource.isCfnResource(it) && it.stack === stack && it.cfnResourceType !== 'AWS::CDK::Metadata');
+
+/** A group is always in its control plane's account and region. */
+const mayShareEnvironment = (one: Stack, other: Stack): boolean =>
+  (['account', 'region'] as const).every(
+    (key) => one[key] === other[key] || Token.isUnresolved(one[key]) || Token.isUnresolved(other[key]),
+  );
 
 const topStack = (stack: Stack): Stack =>
   stack.nestedStackParent === undefined ? stack : topStack(stack.nestedStackParent);

@@ -50,10 +50,9 @@ export interface App {
 export const ordersStacks = ({ kv, web, keepsOrder = false }: App): boolean =>
   keepsOrder || [kv, web].some((it) => it?.inSecondStack && it.isProtected);
 
-/** Whether a deployment that lacks the group must fail. Without an order of the stacks, "Data" may be deployed first. */
+/** Whether a deployment that lacks the group must fail. */
 export const isGuarded = (app: App, id: GroupName): boolean =>
-  app[id]?.isProtected ??
-  (id === 'kv' && app.kv !== undefined && (!app.kv.inSecondStack || ordersStacks(app)));
+  app[id]?.isProtected ?? (id === 'kv' && app.kv !== undefined);
 
 export type GroupName = 'kv' | 'web';
 
