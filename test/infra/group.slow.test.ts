@@ -70,6 +70,7 @@ describe('a group in an app', () => {
       ServiceToken: web?.Properties.ServiceToken,
       GroupId: 'batch',
       Wait: 'false',
+      Watch: 'true',
       TimeoutSeconds: '3300',
     });
     const needed = String(web?.DependsOn);

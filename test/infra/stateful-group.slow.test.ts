@@ -125,12 +125,13 @@ describe('a StatefulGroup', () => {
       { properties: window },
       { properties: Object(checkpoint('approval')) },
       { properties: window, wait: true },
+      { properties: window, wait: false },
     ];
     for (const [index, props] of cases.entries())
       group(`g${index}`, { ...props, members: membersOf(3, 10 + index) });
-    expect(resourcesOf(stack, 'HoldfastGroup').map((it) => it.Wait)).toEqual(
-      [true, true, false, false, true].map(String),
-    );
+    expect(
+      resourcesOf(stack, 'HoldfastGroup').map((it) => (it.Watch ? `${it.Wait}, watch` : it.Wait)),
+    ).toEqual(['true', 'true', 'false, watch', 'false, watch', 'true', 'false']);
   });
 
   it('has the same template whatever the order of its members, and keeps the IDs of its interfaces', () => {
@@ -461,6 +462,7 @@ describe('Software.postgres', () => {
       'true',
       'false',
     ]);
+    expect(groupOf(changed, 'db')?.[1].Properties).not.toHaveProperty('Watch');
     const [{ PolicyDocument }] = resourcesOf(changed, 'Policy', 'dbRestore');
     expect(PolicyDocument.Statement.map((it: object) => Object(it).Action)).toEqual([
       's3:GetObject',

@@ -23,6 +23,8 @@ export const groupResourceSchema = z.object({
     }
   }),
   Wait: z.enum(['true', 'false']).transform((text) => text === 'true'),
+  /** The app states no `wait`. This is no third value of `Wait`, which the handler of 0.13.0 would refuse. */
+  Watch: z.literal('true').optional(),
   TimeoutSeconds: z.coerce.number().int().positive(),
   OnDelete: z.enum(['free', 'destroy']),
 });

@@ -45,7 +45,10 @@ export function orderEmptyStacks(plane: IConstruct): void {
 const declaresResources = (stack: Stack): boolean =>
   stack.node
     .findAll()
-    .some((it) => CfnResource.isCfnResource(it) && it.stack === stack && it.cfnResourceType !== 'AWS::CDK::Metadata');
+    .some(
+      (it) =>
+        CfnResource.isCfnResource(it) && it.stack === stack && it.cfnResourceType !== 'AWS::CDK::Metadata',
+    );
 
 /** A group is always in its control plane's account and region. */
 const mayShareEnvironment = (one: Stack, other: Stack): boolean =>

@@ -2,8 +2,8 @@ import { CfnOutput, CfnWaitConditionHandle, NestedStack, Stack, Stage } from 'aw
 import { Construct } from 'constructs';
 import { describe, expect, it } from 'vitest';
 import { requireStackOrder } from '../../../lib/infra/group/require-stack-order.js';
-import { testApp } from '../../support/test-app.js';
 import { GroupList } from '../../../lib/infra/group-list.js';
+import { testApp } from '../../support/test-app.js';
 
 type Stacks = Readonly<Record<'plane' | 'network' | 'data', Stack>>;
 
@@ -42,13 +42,22 @@ describe('requireStackOrder', () => {
 describe("the control plane's stack", () => {
   it('precedes each stack that declares no resource, unless that is elsewhere or would form a cycle', () => {
     const app = testApp({ analyticsReporting: true });
-    const stack = (id: string, region = 'eu-west-1', scope: Construct = app) => new Stack(scope, id, { env: { region } });
+    const stack = (id: string, region = 'eu-west-1', scope: Construct = app) =>
+      new Stack(scope, id, { env: { region } });
     const [plane, used, referred] = [stack('Plane'), stack('Used'), stack('Referred')];
-    const others = [stack('Empty'), used, referred, stack('Far', 'us-east-1'), stack('Staged', undefined, new Stage(app, 'Test'))];
+    const others = [
+      stack('Empty'),
+      used,
+      referred,
+      stack('Far', 'us-east-1'),
+      stack('Staged', undefined, new Stage(app, 'Test')),
+    ];
     for (const it of [plane, used]) new CfnWaitConditionHandle(it, 'Resource');
     new CfnOutput(plane, 'Reference', { value: referred.stackId });
     new GroupList(new Construct(plane, 'Holdfast'));
     app.synth();
-    expect(others.filter((it) => it.dependencies.includes(plane)).map(({ node }) => node.id)).toEqual(['Empty']);
+    expect(others.filter((it) => it.dependencies.includes(plane)).map(({ node }) => node.id)).toEqual([
+      'Empty',
+    ]);
   });
 });

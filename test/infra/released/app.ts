@@ -111,7 +111,8 @@ export function stablePartsOf(app: App) {
       .filter(([id]) => !id.startsWith('Plane'))
       .map(([id, { Type, Properties }]) => [
         `${file} ${id}`,
-        Type === 'Custom::HoldfastGroup' ? Properties : Type,
+        // An update of only `Watch` commits nothing.
+        Type === 'Custom::HoldfastGroup' ? { ...Properties, Watch: undefined } : Type,
       ]),
   );
   return {
