@@ -113,7 +113,8 @@ function groupsOf(template: CfnTemplate, references: ReferenceResolver): Readonl
   for (const [id, { Properties, DeletionPolicy }] of resourcesOfType(template, 'Custom::HoldfastGroup')) {
     const exists = references.exists(id);
     if (exists === false) continue;
-    const { ServiceToken: _, ...request } = references.properties(id);
+    // A change of only `Watch` commits nothing.
+    const { ServiceToken: _, Watch: _watch, ...request } = references.properties(id);
     const [handler] = [asObjectOrEmpty(asObjectOrEmpty(Properties).ServiceToken)['Fn::GetAtt']].flat();
     const variables = asObjectOrEmpty(
       asObjectOrEmpty(references.properties(String(handler)).Environment).Variables,
