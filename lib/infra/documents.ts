@@ -76,8 +76,7 @@ export class Documents extends Construct {
           ? [`arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${Aws.ACCOUNT_ID}:document/${this.#prefix}*`]
           : newer.map(({ arn }) => arn)),
       ],
-      environment: { [ENVIRONMENT_VARIABLES.documents]: Stack.of(this).toJsonString(names) },
-      shortEnvironment: { [ENVIRONMENT_VARIABLES.documents]: packDocumentNames(names) },
+      environment: { [ENVIRONMENT_VARIABLES.documents]: packDocumentNames(names) },
     };
   }
 }
@@ -174,8 +173,6 @@ export interface SendableDocuments {
   readonly arns: readonly string[];
   /** The environment variables from which a function reads the documents' names. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The same variables in a shorter form, for an environment that would not fit otherwise. */
-  readonly shortEnvironment: Readonly<Record<string, string>>;
 }
 
 const pascal = (name: string): string =>

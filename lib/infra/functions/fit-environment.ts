@@ -21,15 +21,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
 
 const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
-/**
- * Measures a function's environment at synth. It refuses one that cannot fit, and warns if that depends on the deployment.
- * @param shorter replaces variables, but only if necessary: during an upgrade, the previous release's code may run with the new environment.
- */
-export function fitEnvironmentToQuota(
-  handler: LambdaFunction,
-  name: string,
-  shorter: Readonly<Record<string, string>> = {},
-): void {
+/** Measures a function's environment at synth. It refuses one that cannot fit, and warns if that depends on the deployment. */
+export function fitEnvironmentToQuota(handler: LambdaFunction, name: string): void {
   const resource = handler.node.defaultChild as CfnFunction;
   const variables = (bound: LengthBound): object =>
     Object(replaceTokensWithSizedText(resource, resource.environment, bound)).variables ?? {};
@@ -45,8 +38,6 @@ export function fitEnvironmentToQuota(
     ];
   };
   beforeSynth(handler, 'EnvironmentSize', () => {
-    if (bytesOf(variables('longest')) <= MAX_ENVIRONMENT_BYTES) return;
-    for (const [key, value] of Object.entries(shorter)) handler.addEnvironment(key, value);
     for (const warning of excess('longest', 'depends on the deployment: it may have'))
       Annotations.of(handler).addWarningV2('holdfast:environmentSize', warning);
   });
