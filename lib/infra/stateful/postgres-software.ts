@@ -28,7 +28,7 @@ export interface PostgresParameterNames {
 export interface PostgresSoftwareProps {
   /** PostgreSQL's major version, which cannot change. Debian 13 has 17. */
   readonly version: number;
-  /** The `StatefulGroup` of `Software.etcd()` in which Patroni elects the primary. Its other clients would control the database. */
+  /** The `StatefulGroup` of `Software.etcd()` in which Patroni elects the primary. Synth refuses other clients, which would control the database. */
   readonly etcd: IStatefulGroup;
   /** Creates this database, and an owner of that name. @default none */
   readonly database?: string;
