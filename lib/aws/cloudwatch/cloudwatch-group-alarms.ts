@@ -32,15 +32,17 @@ export function cloudWatchGroupAlarms(options: {
   readonly client: CloudWatchClient;
   readonly stack: string;
   readonly topicArn: string;
+  /** The start of a command that reaches this control plane. The local cloud needs no options. */
+  readonly cliCommand?: string | undefined;
   readonly minutes?: number;
 }): GroupAlarms {
-  const { client, stack, topicArn, minutes = DEFAULT_MINUTES } = options;
+  const { client, stack, topicArn, cliCommand = 'holdfast', minutes = DEFAULT_MINUTES } = options;
   return {
     put: async (group) => {
       await client.send(
         new PutMetricAlarmCommand({
           AlarmName: groupAlarmName(stack, group),
-          AlarmDescription: `Holdfast ${stack}: group ${group} has not been converged for ${minutes} minutes; run holdfast group describe ${group}. ${runbookSentence('GroupsDivergent')}`,
+          AlarmDescription: `Holdfast ${stack}: group ${group} has not been converged for ${minutes} minutes; run ${cliCommand} group describe ${group}. ${runbookSentence('GroupsDivergent')}`,
           Namespace: METRIC_NAMESPACE,
           MetricName: 'Divergence',
           Dimensions: [

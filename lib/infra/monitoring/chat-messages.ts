@@ -1,4 +1,4 @@
-import { Aws, Duration } from 'aws-cdk-lib';
+import { Duration } from 'aws-cdk-lib';
 import { EventField, Rule, RuleTargetInput } from 'aws-cdk-lib/aws-events';
 import { SnsTopic } from 'aws-cdk-lib/aws-events-targets';
 import { PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
@@ -93,8 +93,8 @@ const NOTICES: Readonly<Record<ChatEvent, Notice>> = {
 
 export interface ChatMessagesProps {
   readonly stackTag: string;
-  /** The value for the CLI's `--stack`. */
-  readonly cliStack: string;
+  /** The start of a command that reaches this control plane. */
+  readonly cliCommand: string;
   readonly encryptionKey?: IKey;
   /** Whether an emergency role is configured. */
   readonly hasEmergencies?: boolean;
@@ -111,7 +111,7 @@ export class ChatMessages extends Construct {
 
   constructor(scope: Construct, id: string, props: ChatMessagesProps) {
     super(scope, id);
-    const { stackTag, cliStack, encryptionKey } = props;
+    const { stackTag, cliCommand, encryptionKey } = props;
     this.topic = new AlarmTopic(this, 'Topic', encryptionKey, ['events.amazonaws.com']).topic;
     this.deadLetters = new DeadLetters(this, 'DeadLetters').queue;
     // A target adds a statement with a condition to its queue's policy, unless the queue is imported. A policy may have only ten
@@ -136,7 +136,7 @@ export class ChatMessages extends Construct {
                 description: `\`${EventField.fromPath('$.detail.chatReason')}\``,
                 nextSteps: help.map(
                   ([command, does]) =>
-                    `\`holdfast --stack ${cliStack} --region ${Aws.REGION} ${command}\` ${does}`,
+                    `\`${cliCommand} ${command}\` ${does}`,
                 ),
               },
             }),

@@ -22,6 +22,18 @@ describe('alarms', () => {
     }
   });
 
+  it('name the stack and the region in each command, as do the messages and the alarms of groups', () => {
+    const { template, values, environmentOf } = synthesized();
+    const command = 'holdfast --stack Holdfast --region eu-west-1';
+    const messages = Object.entries(template.Resources).flatMap(([id, { Type, Properties }]) =>
+      Type === 'AWS::Events::Rule' && id.includes('Alarms') ? JSON.stringify(values.resolve(Properties?.Targets)) : [],
+    );
+    const described = alarms().flatMap(({ AlarmDescription = '' }) => (AlarmDescription.includes('; run ') ? AlarmDescription : []));
+    expect([messages.length, described.length]).toEqual([4, 7]);
+    for (const text of [...messages, ...described]) expect(text).toContain(`${command} status`);
+    expect(environmentOf('reconcile').HOLDFAST_CLI_COMMAND).toBe(command);
+  });
+
   it('fire when a group has diverged for 15 minutes', () => {
     expect(named('GroupsDivergent')).toMatchObject({
       Namespace: 'Holdfast',
