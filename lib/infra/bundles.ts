@@ -24,6 +24,9 @@ export const LAMBDA_BUNDLES_FOLDER = join(ROOT, 'dist', 'lambdas');
 export const stateMachineDefinitionPath = (name: StateMachineName): string =>
   join(ROOT, 'statemachines', STATE_MACHINE_SETTINGS[name].file);
 
+/** The path of a file in the package's `examples`. */
+export const examplePath = (file: string): string => join(ROOT, 'examples', file);
+
 /** The handlers of custom resources, which CloudFormation invokes. */
 export const CUSTOM_RESOURCE_LAMBDAS = ['remove-alarms', 'group-resource'] as const;
 
