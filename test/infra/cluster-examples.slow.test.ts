@@ -24,7 +24,8 @@ describe('clusterExample', () => {
     const resources = Object.values(templateOf(stack).Resources);
     expect(messagesOf(stack, 'error')).toEqual([]);
     for (const name of NAMES) {
-      const declared = resources.find(({ Properties }) => Properties?.GroupId === name)?.Properties?.Properties;
+      const declared = resources.find(({ Properties }) => Properties?.GroupId === name)?.Properties
+        ?.Properties;
       expect(JSON.parse(joined(declared)).Flavor.Properties).toEqual({
         Quorum: 'majority',
         ...parse(textOf(name)).groups[name].Properties.Flavor.Properties,
@@ -37,8 +38,18 @@ describe('clusterExample', () => {
 
   // A changed Init replaces the members of every app that uses the example, so a release that changes one says so in the changelog.
   it('has the known boot scripts', () => {
-    const hashOf = (name: ClusterExampleName) => createHash('sha256').update(clusterExample(name).commands.init).digest('hex').slice(0, 8);
-    expect(NAMES.map((name) => `${name} ${hashOf(name)}`)).toMatchInlineSnapshot();
+    const hashOf = (name: ClusterExampleName) =>
+      createHash('sha256').update(clusterExample(name).commands.init).digest('hex').slice(0, 8);
+    expect(NAMES.map((name) => `${name} ${hashOf(name)}`)).toMatchInlineSnapshot(`
+      [
+        "mongodb 589f6207",
+        "nats 6b5112bd",
+        "nomad 0fcf1ee5",
+        "opensearch c78b3392",
+        "valkey a9b2287d",
+        "vault 880a29ca",
+      ]
+    `);
   });
 
   it('lists the examples for an unknown name', () => {

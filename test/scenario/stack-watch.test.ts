@@ -13,7 +13,9 @@ const ALONE = { alone: true, cloud: { pages: 'real' }, allows: () => true } as c
 const [GOOD, BETTER, BAD] = ['ami-0abc', 'ami-0def', 'ami-0bad'];
 const CLOSED = { MaintenanceWindows: [{ Cron: '0 6 29 2 *', Duration: '2h' }] };
 
-const release = (version: number) => ({ Flavor: { Plugin: 'vanilla', Properties: { Init: ['#!/bin/sh', `install ${version}`] } } });
+const release = (version: number) => ({
+  Flavor: { Plugin: 'vanilla', Properties: { Init: ['#!/bin/sh', `install ${version}`] } },
+});
 
 const web = (ImageId: string, Updating: Keys = {}, more: Keys = {}) =>
   cattle('web', 2, {

@@ -134,10 +134,7 @@ export class ChatMessages extends Construct {
                 textType: 'client-markdown',
                 title: `${stackTag}: ${title}`,
                 description: `\`${EventField.fromPath('$.detail.chatReason')}\``,
-                nextSteps: help.map(
-                  ([command, does]) =>
-                    `\`${cliCommand} ${command}\` ${does}`,
-                ),
+                nextSteps: help.map(([command, does]) => `\`${cliCommand} ${command}\` ${does}`),
               },
             }),
           }),

@@ -29,10 +29,20 @@ export type ClusterExampleName = keyof typeof EXAMPLE_PORTS;
  */
 export function clusterExample(name: ClusterExampleName): ClusterSoftwareProps {
   if (!Object.hasOwn(EXAMPLE_PORTS, name))
-    throw new Error(`clusterExample: no example ${JSON.stringify(name)}; known: ${Object.keys(EXAMPLE_PORTS).join(', ')}`);
+    throw new Error(
+      `clusterExample: no example ${JSON.stringify(name)}; known: ${Object.keys(EXAMPLE_PORTS).join(', ')}`,
+    );
   const file = examplePath(`${name}.yaml`);
   const [document] = parseJsonOrYaml(readFileSync(file, 'utf8'), file).documents;
-  const { Quorum = 'majority', Init, Members, Leave, Remove, Stop, Recover } = Object(document?.value).groups[name].Properties.Flavor.Properties;
+  const {
+    Quorum = 'majority',
+    Init,
+    Members,
+    Leave,
+    Remove,
+    Stop,
+    Recover,
+  } = Object(document?.value).groups[name].Properties.Flavor.Properties;
   return {
     ...EXAMPLE_PORTS[name],
     quorum: Quorum,

@@ -12,14 +12,21 @@ const cloudwatch = mockClient(client);
 beforeEach(() => cloudwatch.reset());
 
 const TOPIC = 'arn:aws:sns:eu-west-1:123456789012:alarms';
-const alarms = cloudWatchGroupAlarms({ client, stack: 'prod/Holdfast', topicArn: TOPIC, cliCommand: 'holdfast --stack prod/Holdfast --region eu-west-1' });
+const alarms = cloudWatchGroupAlarms({
+  client,
+  stack: 'prod/Holdfast',
+  topicArn: TOPIC,
+  cliCommand: 'holdfast --stack prod/Holdfast --region eu-west-1',
+});
 
 test("it alarms on the group's own divergence each minute, and notifies the topic", async () => {
   cloudwatch.on(PutMetricAlarmCommand).resolves({});
   await alarms.put(groupId('web'));
   expect(cloudwatch.commandCalls(PutMetricAlarmCommand)[0]?.args[0].input).toMatchObject({
     AlarmName: 'holdfast:prod/Holdfast:web',
-    AlarmDescription: expect.stringContaining('run holdfast --stack prod/Holdfast --region eu-west-1 group describe web.'),
+    AlarmDescription: expect.stringContaining(
+      'run holdfast --stack prod/Holdfast --region eu-west-1 group describe web.',
+    ),
     Namespace: 'Holdfast',
     MetricName: 'Divergence',
     Dimensions: [

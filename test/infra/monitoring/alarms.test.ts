@@ -26,9 +26,13 @@ describe('alarms', () => {
     const { template, values, environmentOf } = synthesized();
     const command = 'holdfast --stack Holdfast --region eu-west-1';
     const messages = Object.entries(template.Resources).flatMap(([id, { Type, Properties }]) =>
-      Type === 'AWS::Events::Rule' && id.includes('Alarms') ? JSON.stringify(values.resolve(Properties?.Targets)) : [],
+      Type === 'AWS::Events::Rule' && id.includes('Alarms')
+        ? JSON.stringify(values.resolve(Properties?.Targets))
+        : [],
     );
-    const described = alarms().flatMap(({ AlarmDescription = '' }) => (AlarmDescription.includes('; run ') ? AlarmDescription : []));
+    const described = alarms().flatMap(({ AlarmDescription = '' }) =>
+      AlarmDescription.includes('; run ') ? AlarmDescription : [],
+    );
     expect([messages.length, described.length]).toEqual([4, 7]);
     for (const text of [...messages, ...described]) expect(text).toContain(`${command} status`);
     expect(environmentOf('reconcile').HOLDFAST_CLI_COMMAND).toBe(command);
