@@ -1,3 +1,4 @@
+import type { Instant } from '../../base/ids.js';
 import type { TargetGroupCheckResponse } from '../../member/instance.js';
 import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
@@ -22,6 +23,14 @@ interface RefusedValueFacts {
   readonly key: string;
   /** The refused value, such as an image or a subnet; absent for security groups and for a value of a launch template. */
   readonly resource?: string;
+}
+
+/** The newest completed snapshot of a volume that its pet cannot use. The planner leaves it out, and the reconcile pass fills it in. */
+export interface NewestSnapshotDetails {
+  readonly newestSnapshot?: string;
+  readonly snapshotAt?: Instant;
+  /** When the snapshots were listed; absent if the next pass must list them again. */
+  readonly listedAt?: Instant;
 }
 
 /** The facts of new instances that fail during their boot. */
@@ -99,24 +108,29 @@ export interface LaunchCauseDetails {
     readonly resource?: string;
     /** The config key that declares the address. It is optional because releases up to 0.5.0 stored this problem without a cause. */
     readonly key?: string;
+    /** The volumes that can follow the pet to another address, separated by spaces. */
+    readonly volumes?: string;
   };
   /** No declared subnet fits a pet's address or volumes. */
   'no-subnet': {
     /** The pet's logical ID. */
     readonly resource: string;
   };
-  'volume-lost': OldDataCopyDetails & {
-    /** The volume that is not found, or is in error. */
-    readonly resource: string;
-    /** The snapshot from which the volume is created again after `volume forget`. */
-    readonly snapshot?: string;
-    /** The tags by which Holdfast finds the volume, as the AWS CLI takes them; absent if tags cannot help. */
-    readonly tags?: string;
-    /** The group's other volumes that are not found, one per line: the volume's ID, a space, and the tags that it should have. */
-    readonly alsoUntagged?: string;
-  };
+  'volume-lost': OldDataCopyDetails &
+    NewestSnapshotDetails & {
+      /** The volume that is not found, or is in error. */
+      readonly resource: string;
+      /** The snapshot from which the volume is created again after `volume forget`. */
+      readonly snapshot?: string;
+      /** The tags by which Holdfast finds the volume, as the AWS CLI takes them; absent if tags cannot help. */
+      readonly tags?: string;
+      /** The group's other volumes that are not found, one per line: the volume's ID, a space, and the tags that it should have. */
+      readonly alsoUntagged?: string;
+    };
   /** A pet's volume is ambiguous, in another zone, or attached elsewhere. */
-  'volume-conflict': {
+  'volume-conflict': NewestSnapshotDetails & {
+    /** The zone of the pet's other volumes, if that is the conflict. */
+    readonly zone?: string;
     /** The ID of the volume that is in conflict. */
     readonly resource: string;
     /** The other instance to which the volume is attached, if that is the conflict. */
