@@ -276,6 +276,12 @@ const lists = (claims: Claims, terminations: number) => {
       at: 1_800_000_000_000,
       before: { number: n, specHash: 'f'.repeat(64) },
     })),
+    refounding: {
+      at,
+      leftOut: many(20, instance),
+      fenced: many(20, instance),
+      failure: text.slice(0, 400),
+    },
     served: many(5, (n) => ({
       names: { [named('resolve:ssm:', 256)(0)]: instance(n), [slot(0)]: '1' },
       since: at,
