@@ -1,4 +1,4 @@
-/** The notices before and after a repair that costs data. No plan depends on them. */
+/** The notices before a repair that costs data, and after a pet has lost its only disks. No plan depends on them. */
 
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { ClusterView } from '../cluster/cluster.js';
@@ -6,7 +6,8 @@ import type { GroupRecord } from '../group/group-record.js';
 import type { RepairedPet, StatusReport } from '../group/group-status.js';
 import { awaitsRepair } from '../member/awaits-repair.js';
 import { type ClassifiedMember, classifyMembers } from '../member/classify.js';
-import { type InstanceRecord, isLiveMember, isStoppingOrStopped } from '../member/instance.js';
+import { type InstanceRecord, isLiveMember, isStoppingOrStopped, wasEverHealthy } from '../member/instance.js';
+import { isRetirementEvent } from '../member/scheduled-event.js';
 import { terminatingInstances } from '../order.js';
 import type { Problem } from '../problem/problem.js';
 import type { Revision } from '../spec/group-spec.js';
@@ -90,9 +91,33 @@ export const pendingRepairProblem = (facts: Facts, now: Instant): Problem | unde
   };
 };
 
+/** Returns the declared pets among `members` that have served, and whose successors lack their data. */
+const petsLosingData = (
+  { group, revision }: Facts,
+  members: readonly InstanceRecord[],
+  now: Instant,
+): readonly InstanceRecord[] => {
+  const { allocation } = revision.spec;
+  if (group.watch !== 'watched' || revision.quorum !== undefined || allocation.kind === 'size') return [];
+  const served = members.filter(
+    (it) => it.logicalId && allocation.logicalIds.includes(it.logicalId) && wasEverHealthy(it),
+  );
+  return classifyMembers(served, group, revision, now)
+    .filter((entry) => costsData(revision, entry))
+    .map(({ member }) => member);
+};
+
+const isEndAnnounced = ({ leavingBy, scheduled }: InstanceRecord): boolean =>
+  leavingBy !== undefined || scheduled?.some(isRetirementEvent) === true;
+
+const repairedPetOf = (member: InstanceRecord): RepairedPet => {
+  const snapshots = member.snapshots?.good?.ids.join(', ');
+  return { id: member.id, name: memberName(member), ...(snapshots && { snapshots }) };
+};
+
 /**
- * Returns the status with the pets recorded that these terminations repair at the cost of their data. It is stored together with
- * the terminations, so that a crash cannot lose the notice.
+ * Returns the status with the pets recorded that lose their data in these terminations, for a repair or because EC2 has announced
+ * their end. It is stored together with the terminations, so that a crash cannot lose the notice.
  */
 export const recordRepairedPets = (
   facts: Facts,
@@ -100,31 +125,43 @@ export const recordRepairedPets = (
   now: Instant,
 ): Partial<Pick<GroupRecord, 'status'>> => {
   if (ended.size === 0 || facts.revision.quorum !== undefined) return {};
-  const added = awaitingRepair(facts, now)
+  const { status, destroying } = facts.group;
+  const repaired = awaitingRepair(facts, now)
     .filter(({ member, pastGrace }) => pastGrace && ended.has(member.id))
-    .map(({ member }): RepairedPet => {
-      const snapshots = member.snapshots?.good?.ids.join(', ');
-      return { id: member.id, name: memberName(member), ...(snapshots && { snapshots }) };
-    });
+    .map(({ member }) => repairedPetOf(member));
+  const explained = new Set([...repaired.map(({ id }) => id), ...destroying.map(({ instance }) => instance)]);
+  const announced = facts.records.filter((it) => ended.has(it.id) && !explained.has(it.id) && isEndAnnounced(it));
+  const added = [
+    ...repaired,
+    ...petsLosingData(facts, announced, now).map((it): RepairedPet => ({ ...repairedPetOf(it), isLost: true })),
+  ];
   if (added.length === 0) return {};
-  const { status } = facts.group;
   const earlier = (status.repairedPets ?? []).filter(({ id }) => !ended.has(id));
   return { status: { ...status, repairedPets: [...added, ...earlier].slice(0, MAX_REPAIRED_PETS) } };
 };
 
 /**
- * Returns the list of repaired pets with a time set for each termination that has now happened. Cancelled terminations, and those
- * older than a day, are dropped.
+ * Returns the list of repaired pets, newest first, with a time set for each termination that has now happened. Pets that were
+ * terminated outside Holdfast are added. Cancelled terminations, and those older than a day, are dropped.
  */
-export const nextRepairedPets = (
-  { group, records }: Facts,
-  now: Instant,
-): Pick<StatusReport, 'repairedPets'> => {
-  const repairedPets = (group.status.repairedPets ?? []).flatMap((pet) => {
-    if (pet.at !== undefined) return now < pet.at + SHOWN_MS ? pet : [];
+export const nextRepairedPets = (facts: Facts, now: Instant): Pick<StatusReport, 'repairedPets'> => {
+  const { group, records } = facts;
+  const known = group.status.repairedPets ?? [];
+  const kept = known.flatMap((pet) => {
+    if (pet.at !== undefined) return pet;
     if (!records.some((it) => it.id === pet.id && isLiveMember(it))) return { ...pet, at: now };
     return terminatingInstances(group.orders).has(pet.id) ? pet : [];
   });
+  const ended = records.filter(
+    (it) => !isLiveMember(it) && !it.destroyedByUs && !known.some(({ id }) => id === it.id),
+  );
+  const lost = petsLosingData(facts, ended, now).map(
+    (it): RepairedPet => ({ ...repairedPetOf(it), at: it.endingSince ?? it.goneAt ?? now, isLost: true }),
+  );
+  const repairedPets = [...kept, ...lost]
+    .filter(({ at = now }) => now < at + SHOWN_MS)
+    .sort((a, b) => (b.at ?? now) - (a.at ?? now))
+    .slice(0, MAX_REPAIRED_PETS);
   return repairedPets.length === 0 || group.watch !== 'watched' ? {} : { repairedPets };
 };
 
@@ -140,8 +177,13 @@ export const petReplacedAlarmEndsAt = (
     .flatMap(({ at = now, snapshots }) => (snapshots ? at + ALARMING_MS : []))
     .find((end) => now < end);
 
+const petEndText = ({ name, at, isLost }: RepairedPet): string => {
+  if (!isLost) return at === undefined ? `repair is terminating ${name}` : `repair terminated ${name} at ${iso(at)}`;
+  return at === undefined ? `EC2 has announced the end of ${name}` : `EC2 or a user ended ${name} at ${iso(at)}`;
+};
+
 /**
- * Returns the notice that repair has replaced pets without `Volumes`. It expires by time alone, so no reconcile pass has to clear
+ * Returns the notice that pets without `Volumes` have been replaced. It expires by time alone, so no reconcile pass has to clear
  * it.
  */
 export const petReplacedNotices = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
@@ -149,15 +191,14 @@ export const petReplacedNotices = ({ repairedPets = [] }: StatusReport, now: Ins
   const [last, other] = shown;
   if (last === undefined) return [];
   const texts = shown.map(
-    ({ name, at, snapshots }) =>
-      `${at === undefined ? `is terminating ${name}` : `terminated ${name} at ${iso(at)}`}${snapshots ? ` (its disks are in ${snapshots})` : ''}`,
+    (pet) => `${petEndText(pet)}${pet.snapshots ? ` (its disks are in ${pet.snapshots})` : ''}`,
   );
   const alarmEndsAt = petReplacedAlarmEndsAt({ repairedPets }, now);
   const more = shown.length === MAX_REPAIRED_PETS ? ' (the events have any earlier ones)' : '';
   return [
     {
       name: 'pet replaced',
-      why: `repair ${texts.join(', ')}${more}; without Volumes, ${other ? 'their successors lack their' : 'its successor lacks its'} data`,
+      why: `${texts.join(', ')}${more}; without Volumes, ${other ? 'their successors lack their' : 'its successor lacks its'} data`,
       cause:
         alarmEndsAt !== undefined
           ? { kind: 'pet-emptied', retryAt: alarmEndsAt }
