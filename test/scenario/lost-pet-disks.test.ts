@@ -30,8 +30,8 @@ describe('a pet without Volumes', () => {
         await world.advance(600);
         await replace(world, id, world.others[end]);
         const { out } = await holdfast(world, 'status');
-        expect(out).toMatch(
-          new RegExp(`pet replaced.*EC2 or a user ended ${id}.*its disks are in snap-.*lacks its data`, 's'),
+        expect(out.replace(/\s+/g, ' ')).toMatch(
+          new RegExp(`pet replaced.*EC2 or a user ended ${id}.*its disks are in snap-.*lacks its data`),
         );
         expect(await noticeOf(world)).toMatchObject({ Diagnosis: { Kind: 'pet-emptied' } });
       },
