@@ -6,7 +6,12 @@ import type { GroupRecord } from '../group/group-record.js';
 import type { RepairedPet, StatusReport } from '../group/group-status.js';
 import { awaitsRepair } from '../member/awaits-repair.js';
 import { type ClassifiedMember, classifyMembers } from '../member/classify.js';
-import { type InstanceRecord, isLiveMember, isStoppingOrStopped, wasEverHealthy } from '../member/instance.js';
+import {
+  type InstanceRecord,
+  isLiveMember,
+  isStoppingOrStopped,
+  wasEverHealthy,
+} from '../member/instance.js';
 import { isRetirementEvent } from '../member/scheduled-event.js';
 import { terminatingInstances } from '../order.js';
 import type { Problem } from '../problem/problem.js';
@@ -130,10 +135,14 @@ export const recordRepairedPets = (
     .filter(({ member, pastGrace }) => pastGrace && ended.has(member.id))
     .map(({ member }) => repairedPetOf(member));
   const explained = new Set([...repaired.map(({ id }) => id), ...destroying.map(({ instance }) => instance)]);
-  const announced = facts.records.filter((it) => ended.has(it.id) && !explained.has(it.id) && isEndAnnounced(it));
+  const announced = facts.records.filter(
+    (it) => ended.has(it.id) && !explained.has(it.id) && isEndAnnounced(it),
+  );
   const added = [
     ...repaired,
-    ...petsLosingData(facts, announced, now).map((it): RepairedPet => ({ ...repairedPetOf(it), isLost: true })),
+    ...petsLosingData(facts, announced, now).map(
+      (it): RepairedPet => ({ ...repairedPetOf(it), isLost: true }),
+    ),
   ];
   if (added.length === 0) return {};
   const earlier = (status.repairedPets ?? []).filter(({ id }) => !ended.has(id));
@@ -178,8 +187,11 @@ export const petReplacedAlarmEndsAt = (
     .find((end) => now < end);
 
 const petEndText = ({ name, at, isLost }: RepairedPet): string => {
-  if (!isLost) return at === undefined ? `repair is terminating ${name}` : `repair terminated ${name} at ${iso(at)}`;
-  return at === undefined ? `EC2 has announced the end of ${name}` : `EC2 or a user ended ${name} at ${iso(at)}`;
+  if (!isLost)
+    return at === undefined ? `repair is terminating ${name}` : `repair terminated ${name} at ${iso(at)}`;
+  return at === undefined
+    ? `EC2 has announced the end of ${name}`
+    : `EC2 or a user ended ${name} at ${iso(at)}`;
 };
 
 /**
