@@ -1,7 +1,7 @@
 import { HoldfastError, InvalidInputError } from '../core/base/errors.js';
 import { type InputIssue, issueText } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
-import type { BaseRevisionsByGroup } from '../core/revision/based-on.js';
+import type { BaseRevisionsByGroup, PlanEffectsByGroup } from '../core/revision/based-on.js';
 import type { ExitCode } from './exit-code.js';
 import { escapeToOneLine } from './render/terminal-text.js';
 
@@ -14,6 +14,8 @@ export class CommandFailure extends Error {
   readonly text: string | undefined;
   /** The revision of each group on which the plan is based, if the control plane wants that plan confirmed. */
   readonly basedOn: BaseRevisionsByGroup | undefined;
+  /** The effects of that plan. */
+  readonly effects: PlanEffectsByGroup | undefined;
   constructor(
     code: string,
     message: string,
@@ -22,6 +24,7 @@ export class CommandFailure extends Error {
       readonly issues?: readonly InputIssue[];
       readonly text?: string;
       readonly basedOn?: BaseRevisionsByGroup;
+      readonly effects?: PlanEffectsByGroup;
       readonly cause?: unknown;
     } = {},
   ) {
@@ -32,6 +35,7 @@ export class CommandFailure extends Error {
     this.issues = more.issues ?? [];
     this.text = more.text;
     this.basedOn = more.basedOn;
+    this.effects = more.effects;
   }
 }
 

@@ -36,6 +36,7 @@ export const commitRequestedGroups = async (
     RequestId,
     IfRevision,
     BasedOn,
+    Effects,
     Message,
     OnlyChanged,
     Strict,
@@ -76,6 +77,7 @@ export const commitRequestedGroups = async (
     message: Message,
     basis: again?.basis ?? stated,
     basedOn: BasedOn,
+    effects: Effects,
     ...(RequestId === undefined ? {} : { requestId: RequestId }),
   };
   const files = new Map(Object.entries(Files));
@@ -173,6 +175,7 @@ const commitNewSize = async (
     origin: { name: 'scale', again: true, admission: signatureInfoOfRevision(record, record.revision) },
     basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
+    effects: params.Effects,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return firstCommitResult({ Groups: committed });

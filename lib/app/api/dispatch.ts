@@ -103,6 +103,9 @@ const failureOf = (runtime: Runtime, method: ApiMethod, error: unknown): RpcFail
           ...(error.issues.length > 0 && error.issues.every((it) => it.transient) && { transient: true }),
         }
       : {};
-  const plan = error instanceof ConfirmationNeededError && { basedOn: error.basedOn };
+  const plan = error instanceof ConfirmationNeededError && {
+    ...error.plan,
+    ...(error.issues.length > 0 && { issues: error.issues }),
+  };
   return { code: codeOf(error.name), message: error.message, data: { name: error.name, ...issues, ...plan } };
 };

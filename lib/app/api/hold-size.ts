@@ -1,10 +1,13 @@
 import { InvalidInputError, RefusedError } from '../../core/base/errors.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { isLiveMember } from '../../core/member/instance.js';
+import { retainedInstanceIds } from '../../core/member/retained.js';
 import { baseRevision } from '../../core/revision/based-on.js';
 import type { ScalingSpec } from '../../core/spec/group-spec.js';
 import { plural } from '../../core/text/plural.js';
 import type { ApiParams, GroupCommitResult } from '../api-types.js';
 import { type CommitPrecondition, GroupChangedMeanwhileError, isPreconditionMet } from '../commit/basis.js';
-import { requireGroupPlanCurrent } from '../commit/require-planned.js';
+import { planEffects, requireGroupPlanCurrent } from '../commit/require-planned.js';
 import type { Runtime } from '../runtime.js';
 import { sizeLimitsInForce } from '../window/limits-in-force.js';
 import { runGroupCommand } from './command.js';
@@ -20,7 +23,7 @@ const DEFAULT_SIZE_PIN_DURATION = '1h';
  */
 export const pinGroupSize = (
   runtime: Runtime,
-  { ID, Size, For = DEFAULT_SIZE_PIN_DURATION, Pretend, RequestId, BasedOn }: ApiParams<'Group.SetSize'>,
+  { ID, Size, For = DEFAULT_SIZE_PIN_DURATION, Pretend, RequestId, BasedOn, Effects }: ApiParams<'Group.SetSize'>,
   scaling: ScalingSpec,
   basis: CommitPrecondition,
 ): Promise<GroupCommitResult> =>
@@ -37,9 +40,15 @@ export const pinGroupSize = (
         );
       const until = now + parsePositiveDuration(For);
       const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
-      const answer = { ID, Plan: `Stays ${words}`, Changed: true, Destroys: 0, Warnings: [] };
-      if (Pretend) return { answer: { ...answer, BasedOn: baseRevision(record) } };
-      requireGroupPlanCurrent(BasedOn, record, [answer.Plan]);
+      const terminates = Math.max(0, (await countMembersAndLaunches(runtime, record)) - Size);
+      const lines = [
+        ...(terminates > 0 ? [`Terminating ${plural(terminates, 'instance')} to reduce the group size to ${Size}`] : []),
+        `Stays ${words}`,
+      ];
+      const effects = planEffects({ terminates });
+      const answer = { ID, Plan: lines.join('\n'), Changed: true, Destroys: 0, Warnings: [] };
+      if (Pretend) return { answer: { ...answer, BasedOn: baseRevision(record), Effects: effects } };
+      requireGroupPlanCurrent(BasedOn, record, lines, { shown: Effects, now: effects });
       return {
         change: { held: { size: Size, until } },
         answer,
@@ -47,6 +56,15 @@ export const pinGroupSize = (
       };
     },
   });
+
+/** Counts the instances that fill the group's size, without its warm pool and its retained instances. */
+const countMembersAndLaunches = async ({ store }: Runtime, record: GroupRecord): Promise<number> => {
+  const retained = retainedInstanceIds(record);
+  const members = (await store.instances(record.id)).filter(
+    (it) => isLiveMember(it) && it.warm === undefined && !retained.includes(it.id),
+  );
+  return record.orders.reduce((sum, it) => sum + (it.kind === 'launch' && !it.warm ? it.count : 0), members.length);
+};
 
 /**
  * Rejects the duration `For` in a request to resize a group that does not scale by load, because such a group's size does not

@@ -27,6 +27,7 @@ export const restartGroup = async (
     },
     basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
+    effects: params.Effects,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return firstCommitResult({ Groups: groups });

@@ -115,6 +115,7 @@ const commitRollbackSpec = async (
     origin,
     basis: unchangedGroupPrecondition(record),
     basedOn: params.BasedOn,
+    effects: params.Effects,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return firstCommitResult({ Groups: groups });

@@ -43,6 +43,8 @@ export interface CommitEffects extends RevisionDraft {
   readonly rolledBackTo?: RollbackExemption;
   /** The commit begins a rollout. */
   readonly beginsRollout: boolean;
+  /** The number of members that this rollout replaces. */
+  readonly replaces: number;
   /** The first line of the plan, in InfraKit's wording. */
   readonly headline: string;
   readonly aside: CommitFindings;
@@ -140,6 +142,7 @@ export const determineCommitEffects = async (
     rollsAnew,
     rolledBackTo,
     beginsRollout: begins,
+    replaces: rolled,
     headline,
     aside,
     ...(await fallbackRevisionForCommit(runtime, draft, records, declaredSize(allocation))),

@@ -65,7 +65,7 @@ export const commitGroups = async (
   // A file under `proposed/` in the config bucket needs no signatures, because it is reviewed before it is signed.
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireProposalsSigned(fresh);
   if (request.pretend) return first.map(plannedOf);
-  requirePlansCurrent(request.basedOn, fresh);
+  requirePlansCurrent(request, fresh);
   requireCommitConfirmed(request, fresh);
   // An upload's commit is not recorded for completion after a crash, because Lambda retries an interrupted upload.
   const open =
@@ -118,6 +118,7 @@ const committedOf = (proposal: CommitProposal): GroupCommitResult => ({
 const plannedOf = (proposal: CommitProposal): GroupCommitResult => ({
   ...committedOf(proposal),
   BasedOn: baseRevision(proposal.record),
+  Effects: proposal.effects,
   ...(proposal.question !== undefined && { Question: proposal.question }),
 });
 
@@ -150,7 +151,7 @@ export const commitOneGroup = async (
     }
     if (issues.length > 0) throw new InvalidInputError(issues);
     requireProposalsSigned([proposal]);
-    requirePlansCurrent(request.basedOn, [proposal]);
+    requirePlansCurrent(request, [proposal]);
     requireCommitConfirmed(request, [proposal]);
     try {
       return await writeProposal(runtime, { ...request, origin: proposal.origin }, proposal);

@@ -1,12 +1,12 @@
 import type { GroupId } from '../../core/base/ids.js';
 import type { DestroyRequest } from '../../core/group/group-record.js';
 import type { DocumentFingerprint } from '../../core/revision/applied-document.js';
-import type { BaseRevisionsByGroup } from '../../core/revision/based-on.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { CommitPrecondition } from './basis.js';
 import type { CommitOrigin } from './origin.js';
+import type { ShownPlan } from './require-planned.js';
 
-export interface CommitRequest {
+export interface CommitRequest extends ShownPlan {
   readonly specs: readonly ParsedSpec[];
   readonly pretend: boolean;
   /** The user accepts that more instances are terminated at once than the budget allows. */
@@ -26,8 +26,6 @@ export interface CommitRequest {
   /** The commit restores a group whose record was lost: the group has no record, and adopts instances with this control plane's tag. */
   readonly restoresGroups?: boolean;
   readonly basis: CommitPrecondition;
-  /** The revisions of the plan that the user has seen. */
-  readonly basedOn?: BaseRevisionsByGroup | undefined;
 }
 
 /** The request as it applies to one of its groups. */

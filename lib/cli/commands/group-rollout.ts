@@ -43,18 +43,20 @@ export const groupResumeCommand: Command = {
   name: 'resume',
   aliases: ['approve'],
   summary: 'continue a rolling update that is paused, stopped, failed or waits for approval',
-  words: [ID],
+  words: [ID, { name: 'REVISION', help: 'refuse unless the update leads to this revision', optional: true }],
   flags: [
     {
       flags: '--without-canary',
       help: 'for a cluster that is down: start the committed fix in every empty place, although it is untried',
     },
   ],
-  examples: ['holdfast group resume web', 'holdfast group approve web'],
+  examples: ['holdfast group resume web', 'holdfast group approve web 7'],
   run: async (context, given) => {
+    const revision = given.words[1] === undefined ? undefined : parseRevision(given.words[1]);
     const target = await context.targetToChange();
     const answer = await target.call('Group.Resume', {
       ID: given.word(0),
+      ...revision,
       ...(given.flag('withoutCanary') && { WithoutCanary: true }),
       RequestId: context.world.random.id(),
     });
@@ -127,6 +129,10 @@ const revisionOf = ({ words }: CommandArguments): { readonly Revision: number } 
   const revision = words.slice(1).find((word) => !/[a-z*?]/i.test(word));
   if (revision === undefined) return undefined;
   if (words.length > 2) throw usageError('a revision belongs to one group: name only that group');
+  return parseRevision(revision);
+};
+
+const parseRevision = (revision: string): { readonly Revision: number } => {
   if (!/^[1-9]\d{0,8}$/.test(revision))
     throw usageError(`"${revision}" is not a revision; give its number, see holdfast group history`);
   return { Revision: Number(revision) };

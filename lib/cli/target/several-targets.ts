@@ -54,8 +54,10 @@ export function combineControlPlaneClients(
   const call = async (method: ApiMethod, params: Fields): Promise<unknown> => {
     if (typeof params.ID === 'string') {
       const { member, own } = await memberOf(params.ID);
-      const [revision] = Object.values(params.BasedOn ?? {});
-      const sent = { ...params, ID: own, ...(revision !== undefined && { BasedOn: { [own]: revision } }) };
+      const shown = ['BasedOn', 'Effects'].flatMap((key) =>
+        Object.values(params[key] ?? {}).map((value) => [key, { [own]: value }]),
+      );
+      const sent = { ...params, ID: own, ...Object.fromEntries(shown) };
       return qualified(await member.target.call(method, sent as never), member.label);
     }
     if (method === 'Group.List')

@@ -32,6 +32,7 @@ export const explainVolumeRestores = ({ record, revision, volumes }: CommitEffec
     );
   return {
     says: open.slice(0, MAX_LISTED_PER_LINE),
+    risks: [...open, ...ended],
     warnings: [...ended, ...blocked].slice(0, MAX_LISTED_PER_LINE),
   };
 };
