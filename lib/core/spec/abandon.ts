@@ -1,5 +1,6 @@
 /** The entries of `Abandon`. Each names data that a commit gives up (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
 
+import type { VolumeId } from '../base/ids.js';
 import type { BackupSpec } from '../cluster/backup.js';
 import type { SnapshotPolicy } from '../volumes/snapshots.js';
 import type { DeclaredVolume } from '../volumes/volume.js';
@@ -11,6 +12,10 @@ export interface DataLoss {
   readonly entries: readonly string[];
   /** The line that describes the loss in the commit's plan. */
   readonly line: string;
+  /** The volumes that may have the only copy of the data. */
+  readonly onlyCopies?: readonly VolumeId[];
+  /** A way to make the edit without the loss, which a refusal prints. */
+  readonly remedy?: string | undefined;
 }
 
 /** Returns the `Abandon` entry for a volume. The mount is unknown for a volume that only its attachment shows. */
@@ -23,6 +28,10 @@ export const consentTextForVolumeLoss = ({
 }): string => (mount === undefined ? `volume ${name}` : `volume ${name} at ${mount}`);
 
 export const consentTextForPetLoss = (logicalId: string): string => `pet ${logicalId}`;
+
+/** Returns the arguments of `aws ec2` that give volumes to another pet, so that an exchange of logical IDs abandons nothing. */
+export const moveVolumesCommand = (volumes: readonly string[], logicalId: string): string =>
+  `create-tags --resources ${volumes.join(' ')} --tags Key=infrakit.logical_id,Value=${logicalId}`;
 
 const FILES_UNDER = 'files under ';
 
