@@ -3,9 +3,10 @@
  * (docs/internals/protocol/rollouts.md#conflicts).
  */
 
+import type { InputIssue } from '../../../core/base/issue.js';
 import type { Json } from '../../../core/base/json.js';
 import { areEqualAtPath, changedPaths } from '../../../core/base/json-path.js';
-import type { GroupRecord } from '../../../core/group/group-record.js';
+import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
 import { STOPPED_BY_USER_REASON } from '../../../core/rollout.js';
 import { hashedConfigParts } from '../../../core/spec/config-hash.js';
 import type { StoredSpec } from '../../../core/spec/group-spec.js';
@@ -21,6 +22,21 @@ export interface ConflictLine {
   /** The way to resolve the conflict without `Allow`. */
   readonly remedy: string;
 }
+
+export const ALLOW_OVERWRITE_TEXT = '"Allow": ["overwrite"]';
+
+export const copyLiveValuesText = (id: string): string =>
+  `copy the live values from holdfast group inspect ${id} into the file`;
+
+/** Returns a conflict with its two remedies. `--yes` is not among them, because it would also confirm a shrink. */
+export const conflictIssue = ({ path, text, remedy }: ConflictLine): InputIssue => ({
+  path,
+  message: `${text}; ${remedy}, or add ${ALLOW_OVERWRITE_TEXT}`,
+});
+
+/** Whether `group rollback` has made this rollback's revision. An automatic rollback records no target in `restores`. */
+export const isOperatorRollback = ({ restores, ofStack, reverts }: CommittedRevision): boolean =>
+  restores !== undefined && !ofStack && !reverts;
 
 /**
  * Reports a conflict if the document would resume managing a group that an operator has unwatched. A group's first file has no
