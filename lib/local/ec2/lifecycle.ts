@@ -20,6 +20,7 @@ type Step =
   | 'boot'
   | 'check'
   | 'impair'
+  | 'recover'
   | 'die'
   | 'terminated'
   | 'stopped'
@@ -196,6 +197,17 @@ export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecyc
     });
   };
 
+  /**
+   * Moves the machine of a failed host to another one. The instance stays `running`, and reboots (EC2 User Guide, "Configure
+   * simplified automatic recovery").
+   */
+  const recover = async (item: StoredInstance) => {
+    if (currentInstanceVersion(item).crashed !== 'system') return;
+    const checks = { instance: 'ok', system: 'ok' } as const;
+    state.change(item, clock.now(), { checks, crashed: undefined, impairedSince: undefined });
+    for (const listener of bootListeners) await listener(item);
+  };
+
   const haltMs = (item: StoredInstance, usualMs: number) =>
     currentInstanceVersion(item).crashed ? Math.max(usualMs, timing.deadShutdownMs) : usualMs;
 
@@ -248,6 +260,8 @@ export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecyc
         return endChecks(item);
       case 'impair':
         return failChecks(item);
+      case 'recover':
+        return recover(item);
       case 'die': {
         // A launch that fails goes from pending straight to terminated. EC2 User Guide, "Instance terminates immediately".
         const reason = task.reason ?? PENDING;
@@ -295,6 +309,7 @@ export function instanceLifecycle(parts: LifecycleDependencies): InstanceLifecyc
       for (const listener of crashListeners) listener(item);
       if (timing.deadCheckMs === 0) failChecks(item);
       else later(item, timing.deadCheckMs, 'impair');
+      if (check === 'system' && timing.recoveryMs > 0) later(item, timing.recoveryMs, 'recover');
     },
     stop: (item) => stop(item),
     shutDown: (item) => {
