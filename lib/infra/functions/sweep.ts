@@ -52,7 +52,7 @@ export class Sweep extends Construct {
         [ENVIRONMENT_VARIABLES.reconcile]: reconcile.functionName,
       },
       statements: [
-        tableStatement(foundation, 'GetItem', 'PutItem'),
+        tableStatement(foundation, 'GetItem', 'PutItem', 'Query'),
         allowAccessToFailedCallsItem(foundation, 'UpdateItem'),
         indexQueryStatement(foundation, TABLE_KEYS.listIndex),
         allowSendingToReconcileQueue(foundation),

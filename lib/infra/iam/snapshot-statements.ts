@@ -22,9 +22,16 @@ export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
     }),
     // Volumes are allowed without a tag condition, because the disks of an adopted instance have no tags.
     new PolicyStatement({ sid: 'SnapshotDisks', actions, resources: [ec2Arn('volume')] }),
+    // A pet without an instance gets a snapshot of each volume.
+    new PolicyStatement({
+      sid: 'SnapshotOurVolumes',
+      actions: ['ec2:CreateSnapshot'],
+      resources: [ec2Arn('volume')],
+      conditions: { StringEquals: { [`aws:ResourceTag/${STACK_TAG}`]: stackTag } },
+    }),
     new PolicyStatement({
       sid: 'SnapshotTagged',
-      actions,
+      actions: [...actions, 'ec2:CreateSnapshot'],
       resources,
       conditions: ofOwnGroup('aws:RequestTag'),
     }),
@@ -32,7 +39,7 @@ export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
       sid: 'TagSnapshots',
       actions: ['ec2:CreateTags'],
       resources,
-      conditions: { StringEquals: { 'ec2:CreateAction': 'CreateSnapshots' } },
+      conditions: { StringEquals: { 'ec2:CreateAction': ['CreateSnapshot', 'CreateSnapshots'] } },
     }),
     new PolicyStatement({
       sid: 'ExpireSnapshots',
