@@ -78,6 +78,7 @@ describe('the documents', () => {
         'vanilla-look',
         'vanilla-stop',
         'vanilla-first-boot',
+        'vanilla-writes',
         'zookeeper-stop',
         'zookeeper-leave',
         'zookeeper-backup',
