@@ -4,6 +4,7 @@ import { isEmergencyDeclared } from '../lib/app/api/emergency.js';
 import { invokedAlias, invokedTeam, neededAlias, signatureExemption } from '../lib/app/api-access.js';
 import { type ApiMethod, type ApiParams, RPC_CODES, type RpcResponse } from '../lib/app/api-types.js';
 import type { Runtime } from '../lib/app/runtime.js';
+import { snsAlarmTopic, snsClient } from '../lib/aws/sns-alarm-topic.js';
 import { documentReader } from '../lib/config/document-reader.js';
 import {
   API_PARAMS,
@@ -14,6 +15,7 @@ import {
 import { rpcSchema } from '../lib/config/requests/lambda-events.js';
 import { issueText } from '../lib/core/base/issue.js';
 import type { Json } from '../lib/core/base/json.js';
+import { ENVIRONMENT_VARIABLES } from '../lib/core/deployment.js';
 import { pathText, truncateText } from '../lib/core/text/issue-path.js';
 import { nearestSpelling } from '../lib/core/text/nearest.js';
 import { schemaMistakes } from '../lib/core/text/schema-issues.js';
@@ -100,4 +102,9 @@ const unknownMethod = (name: string): string => {
   return `no method "${name.slice(0, 100)}"${near ? `; did you mean "${near}"?` : ''}`;
 };
 
-export const handler = once(() => task(awsRuntime(process.env)));
+export const handler = once(() =>
+  task({
+    ...awsRuntime(process.env),
+    alarmTopic: snsAlarmTopic(snsClient(process.env), process.env[ENVIRONMENT_VARIABLES.topic] ?? ''),
+  }),
+);

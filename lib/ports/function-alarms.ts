@@ -10,3 +10,10 @@ export interface FailingFunction {
 export interface FunctionAlarms {
   raised(): Promise<readonly FailingFunction[]>;
 }
+
+/** The SNS topic to which this control plane's alarms are sent. */
+export interface AlarmTopicReader {
+  readonly arn: string;
+  /** The number of confirmed subscriptions; `undefined` if SNS does not state it. */
+  confirmedSubscriptions(): Promise<number | undefined>;
+}

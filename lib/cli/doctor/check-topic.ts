@@ -1,11 +1,12 @@
 import { paginateListSubscriptionsByTopic } from '@aws-sdk/client-sns';
+import { subscribeToAlarmsCommand } from '../../core/deployment.js';
 import { collectPages, type DoctorAccount } from './account.js';
 import { type DoctorFinding, okVerdict, runDoctorCheck, warningVerdict } from './finding.js';
 import type { DeployedControlPlane } from './read-stack.js';
 
 /** Checks that the control plane's alarms reach somebody. */
 export const checkAlarmTopic = (
-  { sns, region }: DoctorAccount,
+  { sns }: DoctorAccount,
   plane: DeployedControlPlane,
 ): Promise<DoctorFinding> =>
   runDoctorCheck('alarms', 'alarm topic', async () => {
@@ -20,6 +21,6 @@ export const checkAlarmTopic = (
     const isPending = all.some(({ SubscriptionArn }) => SubscriptionArn === 'PendingConfirmation');
     const step = isPending ? 'Open the link that SNS sent to confirm one, or subscribe again' : 'Subscribe';
     return warningVerdict(
-      `has no confirmed subscription, so alarms reach nobody. ${step}: aws sns subscribe --region ${region} --topic-arn ${TopicArn} --protocol email --notification-endpoint YOUR-ADDRESS`,
+      `has no confirmed subscription, so alarms reach nobody. ${step}: ${subscribeToAlarmsCommand(TopicArn)}`,
     );
   });

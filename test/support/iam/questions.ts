@@ -206,6 +206,8 @@ export function questionsOf(
       return dynamodb(account, operation, input);
     case 'S3':
       return s3(operation, input);
+    case 'SNS':
+      return [{ action: `sns:${operation}`, resource: String(Object(input).TopicArn), context: {} }];
     case 'SQS':
       return sqs(account, operation, input);
     case 'SSM':
