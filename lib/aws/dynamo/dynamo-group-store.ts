@@ -3,6 +3,7 @@ import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { SCHEMA_VERSION } from '../../core/group/new-group.js';
 import type { GroupStore } from '../../ports/group-store.js';
 import { dynamoHealthCheckLogStore } from './dynamo-check-log.js';
+import { dynamoDetachedSets } from './dynamo-detached-sets.js';
 import { dynamoDocuments } from './dynamo-documents.js';
 import { dynamoEvents } from './dynamo-events.js';
 import { dynamoFailureStore } from './dynamo-failures.js';
@@ -10,6 +11,7 @@ import { dynamoGroups } from './dynamo-groups.js';
 import { dynamoInstances } from './dynamo-instances.js';
 import { dynamoSlowHealthCheckStore } from './dynamo-late-commands.js';
 import { dynamoRateLimits } from './dynamo-lines.js';
+import { dynamoListings } from './dynamo-listings.js';
 import { dynamoUnfinishedCommitStore } from './dynamo-open-commits.js';
 import { dynamoLoadProfiles } from './dynamo-profiles.js';
 import { dynamoRollouts } from './dynamo-rollouts.js';
@@ -42,5 +44,7 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
     ...dynamoUnresolvedUploadStore(table),
     ...dynamoSlowHealthCheckStore(table),
     ...dynamoRateLimits(table),
+    ...dynamoListings(table),
+    ...dynamoDetachedSets(table),
   };
 }

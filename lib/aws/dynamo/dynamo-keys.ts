@@ -36,6 +36,7 @@ export const loadProfileItemKey = (id: GroupId, key: string): TableKey => ({
   sk: `PROFILE#${key}`,
 });
 export const slowHealthChecksItemKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: 'LATE' });
+export const detachedSetsItemKey = (id: GroupId): TableKey => ({ pk: partition(id), sk: 'DETACHED' });
 export const eventKey = (id: GroupId, key: string): TableKey => ({
   pk: partition(id),
   sk: `${EVENT_KEY_PREFIX}${key}`,
@@ -45,6 +46,7 @@ export const rateLimitItemKey = ({ name, everyMs }: RateLimit): TableKey => ({
   pk: `LINE#${name}`,
   sk: `LINE#${everyMs}`,
 });
+export const listingItemKey = (key: string): TableKey => ({ pk: `LISTING#${key}`, sk: 'LISTING' });
 export const FLEET_KEY: TableKey = { pk: 'FLEET', sk: 'FLEET' };
 /**
  * The key of the item with the fleet's `seenAt` time. That time is written every minute, so it is kept apart from the fleet's main

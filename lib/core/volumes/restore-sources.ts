@@ -164,7 +164,12 @@ const namedSources = ({ from, only }: RestoreRequest, facts: RestoreFacts): read
     );
   const ofSnapshot = (snapshot: SnapshotDescription, { slot, state }: SnapshotSet): RestoreSource => {
     const { id, at, sizeGib } = snapshot;
-    if (state !== 'completed') refuse(`the set of ${id} is in the state ${state}: name a completed one`);
+    if (snapshot.state === 'archived')
+      refuse(
+        `${id} is archived: retrieve it with aws ec2 restore-snapshot-tier --snapshot-id ${id} --temporary-restore-days 7, which takes up to 72 hours`,
+      );
+    if (state !== 'completed' && state !== 'archived')
+      refuse(`the set of ${id} is in the state ${state}: name a completed one`);
     return {
       id,
       owner: slot,
