@@ -2,6 +2,7 @@ import type { GroupSummary } from '../../ports/group-store.js';
 import { functionFailureProblems } from '../failures/failure-problems.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
+import { unreachedAlarmNotices } from './alarm-topic-notice.js';
 import { unmanagedInstanceNotices } from './foreign-notices.js';
 import { healthFreshnessProblems } from './health-age-problems.js';
 import { repeatedDivergenceNotices } from './relapse-notices.js';
@@ -18,6 +19,7 @@ const FLEET_PROBLEM_FINDERS: readonly FleetProblemFinder[] = [
   unmanagedInstanceNotices,
   repeatedDivergenceNotices,
   functionFailureProblems,
+  unreachedAlarmNotices,
 ];
 
 /** Returns the problems that are not stored in any group's record, such as failed uploads and orphaned instances. */
