@@ -159,7 +159,7 @@ const floorToSecond = (time: Instant): Instant => Math.floor(time / 1000) * 1000
 /**
  * The allocation that a rollout keeps until it ends: the one declared before it, or that of the rollout it supersedes. A
  * scale-out during a rollout applies at once, except in a quorum, which changes one member at a time. A quorum of one or two
- * cannot lose a member, so it grows first (test/README.md#tests-of-the-protocol).
+ * cannot lose a member, so it grows first.
  */
 const rolloutBasisOf = (
   record: GroupRecord | undefined,
