@@ -1,6 +1,7 @@
 import { type Argument, Command as Commander, CommanderError, type Help, Option } from 'commander';
 import { type Command, type CommandArguments, type CommandOrFamily, isCommandFamily } from './command.js';
 import type { ExitCode } from './exit-code.js';
+import { usageError } from './failure.js';
 import { EXIT_CODES, GLOBAL_FLAGS } from './options/global-options.js';
 import { wrapText } from './render/wrap.js';
 import { failureFromCommanderError } from './usage-failure.js';
@@ -70,7 +71,10 @@ export function buildProgram(
     .helpOption('-h, --help', 'print help')
     .configureHelp({ showGlobalOptions: true, minWidthToWrap: 20, subcommandTerm: commandTerm, formatItem })
     .helpCommand('help [command]', 'print help of a command');
-  for (const { flags, help } of GLOBAL_FLAGS) program.option(flags, help);
+  for (const { flags, help } of GLOBAL_FLAGS) {
+    const option = new Option(flags, help);
+    program.addOption(option.required ? option.argParser(optionParser(option, {})) : option);
+  }
   exampleText(program, ['holdfast up', 'holdfast group commit web.json', 'holdfast group describe web']);
   exitText(program, EXIT_CODES);
   for (const entry of entries) {
@@ -89,6 +93,18 @@ export function buildProgram(
   }
   return program;
 }
+
+/**
+ * Returns the parser of an option's value. An empty value, as from a variable that is not set, would select the default, such as the
+ * production server. Only a `<text>` selects nothing, and may be empty.
+ */
+const optionParser =
+  ({ flags, long }: Option, { several }: { readonly several?: boolean | undefined }) =>
+  (value: string, before: unknown): unknown => {
+    if (value.trim() === '' && !flags.endsWith('<text>'))
+      throw usageError(`${long} is empty; give it a value, or leave the option out`);
+    return several ? [before ?? [], value].flat() : value;
+  };
 
 function addCommand(
   parent: Commander,
@@ -110,9 +126,7 @@ function addCommand(
     const option = new Option(flags, help);
     if (required) option.makeOptionMandatory();
     if (fallback !== undefined) option.default(fallback);
-    if (several) {
-      option.argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value]);
-    }
+    if (option.required) option.argParser(optionParser(option, { several }));
     added.addOption(option);
   }
   exampleText(added, command.examples);

@@ -3,6 +3,7 @@ import { CLI_COMMANDS } from './commands/index.js';
 import { addNameSuggestionToError } from './did-you-mean.js';
 import { commandFailureJson, commandFailureText, toCommandFailure } from './failure.js';
 import type { ProcessIo } from './io.js';
+import { resolveLogicalIds } from './named-members.js';
 import {
   checkOutputFormat,
   isMachineReadableFormat,
@@ -15,12 +16,7 @@ import { colorizerFor } from './render/paint.js';
 import { wrapIoWithTerminalEscaping } from './render/terminal-text.js';
 import { controlPlaneClientOverRpc } from './target/rpc-target.js';
 import { combineControlPlaneClients } from './target/several-targets.js';
-import {
-  type ControlPlaneClient,
-  chooseTargets,
-  type TargetChoice,
-  targetLabelsOf,
-} from './target/target.js';
+import { chooseTargets, type TargetChoice, targetLabelsOf } from './target/target.js';
 
 /** The width of the output, unless a terminal reports another. */
 const WIDTH = 80;
@@ -54,9 +50,11 @@ async function runCommandLine(
     const { command, given } = reading;
     checkOutputFormat(given.text('output'));
     const context = contextOf(io, world, format, width, command.readsAccount ? besides(given) : given);
-    const result = await command.run(context, given).catch(async (error: unknown) => {
-      throw given.words.length === 0 ? error : await addNameSuggestionToError(error, context.target, given);
-    });
+    const result = await resolveLogicalIds(command, context, given)
+      .then((resolved) => command.run(context, resolved))
+      .catch(async (error: unknown) => {
+        throw given.words.length === 0 ? error : await addNameSuggestionToError(error, context.target, given);
+      });
     await printResult((result.isDocument && !io.stdout.isTTY ? exact : io).stdout, format, result);
     return result.exitCode ?? 0;
   } catch (error) {
@@ -88,12 +86,19 @@ function contextOf(
       })),
     );
   });
-  const target = lazily(async () => {
+  const connected = lazily(async () => {
     const all = await members();
     const [only] = all;
     return only !== undefined && all.length === 1 ? only.target : combineControlPlaneClients(all);
   });
   const quiet = given.flag('quiet');
+  const announced = lazily(async () => {
+    const opened = await connected();
+    if (!quiet) io.stderr.write(`${colorizerFor(io.stderr, io.env)('faint', `target: ${opened.name}`)}\n`);
+    return opened;
+  });
+  // A command that only reads names its target only to a person, because a script may treat any error output as a failure.
+  const target = io.stderr.isTTY && !json ? announced : connected;
   return {
     io,
     world,
@@ -114,13 +119,9 @@ function contextOf(
     get stacks() {
       return targetLabelsOf(choices());
     },
-    members,
+    members: () => target().then(members),
     target,
-    targetToChange: async (): Promise<ControlPlaneClient> => {
-      const opened = await target();
-      if (!quiet) io.stderr.write(`${colorizerFor(io.stderr, io.env)('faint', `target: ${opened.name}`)}\n`);
-      return opened;
-    },
+    targetToChange: announced,
     emit: (result) => {
       io.stdout.write(`${json ? JSON.stringify(result.json) : result.text}\n`);
     },

@@ -116,7 +116,7 @@ const healthy: Command = {
   summary: 'run a health check on the instances of a group now',
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'check only these instances', optional: true, several: true },
+    { name: 'INSTANCE', help: 'check only these instances or logical IDs', optional: true, several: true },
   ],
   examples: ['holdfast flavor healthy web', 'holdfast flavor healthy web i-0abc'],
   run: async (context, given) => {

@@ -16,7 +16,7 @@ export const completeHookCommand: Command = {
   summary: 'complete a lifecycle hook for an instance that is waiting for it, or will be',
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'the id of its instance' },
+    { name: 'INSTANCE', help: 'an instance ID or a logical ID' },
     { name: 'HOOK', help: HOOK_NAMES.join(' or ') },
   ],
   flags: [

@@ -27,7 +27,10 @@ export const groupEventsCommand: Command = {
   words: [{ name: 'ID', help: `${GROUP_PATTERN_HELP}; default: all groups`, optional: true, several: true }],
   flags: [
     { flags: '-f, --follow', help: 'keep printing new events until stopped' },
-    { flags: '--instance <instance>', help: 'only what happened to this instance' },
+    {
+      flags: '--instance <instance>',
+      help: 'only what happened to this instance, or to the present one of a logical ID',
+    },
     { flags: '--since <duration>', help: 'only what happened within this time, such as 1h' },
     { flags: '--limit <n>', help: 'at most this many, the newest', fallback: LIMIT },
   ],

@@ -7,7 +7,7 @@ export const reportUnhealthyCommand: Command = {
   summary: 'report an instance as unhealthy, so that it is replaced',
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'the id of its instance' },
+    { name: 'INSTANCE', help: 'an instance ID or a logical ID' },
   ],
   flags: [
     { flags: '--reason <text>', help: 'what is wrong with it; needed unless --healthy' },

@@ -21,7 +21,7 @@ const settingAside = ({ name, as, summary, why, done, back }: Way): Command => (
   summary,
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'the id of its instance' },
+    { name: 'INSTANCE', help: 'an instance ID or a logical ID' },
   ],
   flags: [
     { flags: '--reason <text>', help: 'the reason; required without --end' },

@@ -9,7 +9,11 @@ export const shellCommand: Command = {
     'open a shell, run a command or forward a port on an instance of a group, by Session Manager or on a local real node',
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'an instance of it; by default the leader, or a healthy one', optional: true },
+    {
+      name: 'INSTANCE',
+      help: 'an instance ID or a logical ID; by default the leader, or a healthy one',
+      optional: true,
+    },
     {
       name: 'COMMAND',
       help: 'after --: a program and its arguments. It has no input, and its exit code is returned',
@@ -78,7 +82,7 @@ const instanceOf = ({ ID, Instances }: GroupView, named: string | undefined): st
         running[0])
       : running.find((instance) => instance.ID === named);
   if (chosen !== undefined) return chosen.ID;
-  const known = running.map((instance) => instance.ID).join(', ');
+  const known = running.map((it) => (it.LogicalID ? `${it.ID} (${it.LogicalID})` : it.ID)).join(', ');
   throw new CommandFailure(
     'NotFound',
     named === undefined
