@@ -15,6 +15,7 @@ import { LAUNCH_STORIES } from './launch-stories.js';
 import { LEADER_STORIES } from './leader-stories.js';
 import { MEMBER_STORIES } from './member-stories.js';
 import { followAdvice, holdfast, untilReported } from './operator.js';
+import { RESTORE_STORIES } from './restore-stories.js';
 import { SHARD_STORIES } from './shard-stories.js';
 import { type Ec2Story, ID, start } from './story.js';
 
@@ -25,6 +26,7 @@ const STORIES = Object.entries({
   ...LEADER_STORIES,
   ...SHARD_STORIES,
   ...DATA_STORIES,
+  ...RESTORE_STORIES,
   ...GROUP_STORIES,
 }).flatMap(([cause, stories]) =>
   [stories]

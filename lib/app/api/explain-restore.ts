@@ -6,6 +6,11 @@ import { isRolloutSuspended } from '../../core/rollout.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { poolsForLogicalId } from '../../core/spec/pools.js';
 import { restoreInProgressOf } from '../../core/volumes/pet-restore.js';
+import {
+  reportedRestoreFailures,
+  restoredSnapshotTime,
+  volumeReplacedAt,
+} from '../../core/volumes/restore-outcomes.js';
 import type { ChosenRestore, RestoreSource } from '../../core/volumes/restore-sources.js';
 import { isoTimestamp } from './iso.js';
 
@@ -27,13 +32,13 @@ export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): read
   if (sources.length === 0)
     return [
       open === undefined
-        ? `${slot} has these volumes already`
+        ? `${slot} has these volumes already${reportedRestoreFailures(record, now).some((it) => it.slot === slot) ? ', and its failed restore is no longer reported' : ''}`
         : `The restore of ${slot} is cancelled, and it keeps its volumes${open.isReady ? '. Its instance may still be replaced' : ''}`,
     ];
   const instance = members.find((it) => it.logicalId === slot && isLiveMember(it));
   const edit = editNeededForRestore(chosen, revision);
   return [
-    ...sources.map((source) => sourceLine(source, chosen)),
+    ...sources.map((source) => sourceLine(source, chosen, record)),
     ...unchanged.map(({ name }) => `The volume "${name}" keeps its present data`),
     ...lacking.map((name) => `${slot} has no volume "${name}", and gets a new one without restored data`),
     replaced.length > 0 &&
@@ -45,10 +50,37 @@ export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): read
   ].filter((line) => typeof line === 'string');
 };
 
-const sourceLine = (source: RestoreSource, { slot, zone }: ChosenRestore): string => {
+/** Returns what a confirmed restore may touch: each source, each volume that it displaces, the instance, and the open restore that it ends. */
+export const volumeRestoreRisks = (
+  { slot, sources, replaced }: ChosenRestore,
+  { record, members }: Pick<PlanFacts, 'record' | 'members'>,
+): readonly string[] => {
+  const open = restoreInProgressOf(record, slot);
+  const terminated =
+    sources.length > 0 ? members.filter((it) => it.logicalId === slot && isLiveMember(it)) : [];
+  return [
+    ...sources.map(({ id }) => `restores ${id}`),
+    ...replaced.map(({ id }) => `replaces ${id}`),
+    ...terminated.map(({ id }) => `terminates ${id}`),
+    ...(open ? [`ends the restore of ${open.at}`] : []),
+  ];
+};
+
+const sourceLine = (source: RestoreSource, { slot, zone }: ChosenRestore, record: GroupRecord): string => {
   const { id, owner, declared } = source;
   const place = `${declared.mount} of ${slot}`;
-  if ('volume' in source) return `${place} gets the data of the volume ${id}`;
+  if ('volume' in source) {
+    const { snapshot } = source.volume;
+    const [until, dataAt] = [
+      volumeReplacedAt(record, id),
+      snapshot && restoredSnapshotTime(record, snapshot),
+    ];
+    const facts = [
+      snapshot && `began as ${snapshot}${dataAt ? ` of ${isoTimestamp(dataAt)}` : ''}`,
+      until && `has the writes until ${isoTimestamp(until)}`,
+    ].filter(Boolean);
+    return `${place} gets the data of the volume ${id}${facts.length > 0 ? `, which ${facts.join(', and ')}` : ''}`;
+  }
   const whose = owner === slot || owner === '' ? '' : ` of ${owner}`;
   return `${place} returns to the data${whose} of ${isoTimestamp(source.at)} (${id}), on a new volume of ${source.sizeGib} GiB in ${zone}`;
 };

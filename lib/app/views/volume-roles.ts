@@ -5,7 +5,13 @@ import { logicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { ORDER_TAG } from '../../core/member/tags.js';
 import { highestRankedVolumes, isPendingVolume, restoreRankOf } from '../../core/volumes/pet-restore.js';
+import {
+  lastDoneRestoreOf,
+  restoredSnapshotTime,
+  volumeReplacedAt,
+} from '../../core/volumes/restore-outcomes.js';
 import { type VolumeDescription, type VolumeRecord, volumesTaggedFor } from '../../core/volumes/volume.js';
+import { isoTimestamp } from '../api/iso.js';
 import type { VolumeView } from '../api-types.js';
 import { ownerOfVolume } from './volume-views.js';
 
@@ -61,5 +67,23 @@ export const volumeRoleView = (
   return {
     ...(isRestored ? { ReplacedBy: other } : { CopyOf: other }),
     ...(highestRankedVolumes(rest).includes(volume) && !isPendingVolume(volume) && { IsNext: true }),
+  };
+};
+
+/** Returns where a volume's data comes from, and until when its pet wrote to it. `isReplaced` says that the pet now has another. */
+export const volumeOriginView = (
+  volume: VolumeDescription,
+  group: Pick<GroupRecord, 'restoreOutcomes'>,
+  { isReplaced }: { readonly isReplaced: boolean },
+): Pick<VolumeView, 'CreatedFrom' | 'CreatedFromAt' | 'ReplacedAt' | 'UndoesRestore'> => {
+  const { id, snapshot } = volume;
+  const dataAt = snapshot === undefined ? undefined : restoredSnapshotTime(group, snapshot);
+  const replacedAt = isReplaced ? volumeReplacedAt(group, id) : undefined;
+  const last = lastDoneRestoreOf(group, ownerOfVolume(volume).slot);
+  return {
+    ...(snapshot && { CreatedFrom: snapshot }),
+    ...(dataAt !== undefined && { CreatedFromAt: isoTimestamp(dataAt) }),
+    ...(replacedAt !== undefined && { ReplacedAt: isoTimestamp(replacedAt) }),
+    ...(isReplaced && last?.replaced?.includes(id) && { UndoesRestore: true }),
   };
 };

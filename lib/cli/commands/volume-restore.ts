@@ -1,4 +1,5 @@
-import type { ApiResult } from '../../app/api-types.js';
+import type { ApiResult, GroupView } from '../../app/api-types.js';
+import { whyRestoreDidNotSucceed } from '../../app/views/restore-views.js';
 import { toCamelCaseObject } from '../camel.js';
 import type { Command, CommandContext } from '../command.js';
 import { askForConfirmation } from '../confirm.js';
@@ -55,10 +56,10 @@ export const volumeRestoreCommand: Command = {
     const RequestId = context.world.random.id();
     const begun = await target.call('Volume.Restore', {
       ...request,
-      ...(plan && { BasedOn: plan.BasedOn }),
+      ...(plan && { BasedOn: plan.BasedOn, Effects: plan.Effects }),
       RequestId,
     });
-    const { BasedOn: _, ...shown } = begun;
+    const { BasedOn: _, Effects: __, ...shown } = begun;
     const undo =
       begun.Replaces.length > 0 &&
       `holdfast volume restore ${ID} ${begun.Replaces.join(' ')}${begun.Only ? ' --only' : ''}`;
@@ -72,10 +73,10 @@ export const volumeRestoreCommand: Command = {
         json,
       };
     if (!context.json && said.length > 0) context.emit({ text: said.join('\n'), json });
-    await waitForPet(context, target, { ...begun, ID }, timeout);
+    const { State } = await waitForPet(context, target, { ...begun, ID, RequestId }, timeout);
     const text =
       begun.Edit === undefined
-        ? `Restored ${begun.Pet}, which is healthy`
+        ? `Restored ${begun.Pet}, which ${State.Unchecked ? 'runs; its software is unchecked' : 'is healthy'}`
         : `Restored the volumes of ${begun.Pet}. It has no instance until you commit this edit: ${begun.Edit}`;
     return { text, json };
   }),
@@ -84,46 +85,23 @@ export const volumeRestoreCommand: Command = {
 /**
  * Waits until the pet is healthy on its restored volumes. If the group's config document must be edited first, this waits only
  * until the pet has those volumes.
+ * @throws {CommandFailure} if this request has failed, or another has taken its place.
  */
 const waitForPet = (
   context: CommandContext,
   target: ControlPlaneClient,
-  begun: Restore,
+  { ID, Pet, Edit, RequestId }: Restore & { readonly RequestId: string },
   timeout: number,
-): Promise<object> => {
-  const { ID, Pet, Edit } = begun;
-  let isExchanged = false;
-  return pollUntil(context, { timeout, unfinished: `the restore of ${Pet} has not ended` }, async () => {
+): Promise<GroupView> =>
+  pollUntil(context, { timeout, unfinished: `the restore of ${Pet} has not ended` }, async () => {
     const group = await target.call('Group.DescribeGroup', { ID });
+    const why = whyRestoreDidNotSucceed(group, Pet, RequestId);
+    if (why !== undefined) throw new CommandFailure('Refused', why);
     const open = group.Restores?.find(({ LogicalID }) => LogicalID === Pet);
     const reasons = group.Reasons.length === 0 ? '' : `; ${statusReasonsText(group)}`;
     if (open !== undefined) return `${Pet}: ${open.Step}${reasons}`;
-    if (!isExchanged) await requireExchanged(target, begun);
     const isHealthy = group.Instances.some((it) => it.LogicalID === Pet && it.Bucket === 'healthy');
-    isExchanged = true;
     return isHealthy || Edit !== undefined
       ? group
       : `${Pet} has its restored volumes, and is not healthy yet${reasons}`;
   });
-};
-
-/** @throws {CommandFailure} if the restore has ended, and the pet still has the volumes that it was to replace. */
-const requireExchanged = async (
-  target: ControlPlaneClient,
-  { ID, Pet, Names, Replaces, Lost = [] }: Restore,
-): Promise<void> => {
-  const { Volumes } = await target.call('Volume.List', { ID });
-  const own = Volumes.filter(
-    (it) =>
-      it.LogicalID === Pet &&
-      !(it.ReplacedBy ?? it.CopyOf ?? it.Unfinished) &&
-      ![...Replaces, ...Lost].includes(it.ID),
-  );
-  if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
-  const { Events } = await target.call('Group.Events', { ID });
-  const end = Events.findLast(({ Event }) => Event === 'volume.not-restored');
-  throw new CommandFailure(
-    'Refused',
-    end?.Reason ?? `the restore of ${Pet} has ended, and its volumes stay as they were`,
-  );
-};

@@ -2,7 +2,7 @@ import type { VolumeView } from '../../app/api-types.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { CommandContext } from '../command.js';
 import { renderTable } from './table.js';
-import { elapsedSinceText } from './time.js';
+import { elapsedSinceText, utcTimeText } from './time.js';
 
 const price = (dollars: number): string => `$${dollars.toFixed(2)}`;
 
@@ -11,6 +11,22 @@ const stateCell = ({ Used, State, CopyOf, ReplacedBy, Restoring }: VolumeView) =
   if (ReplacedBy !== undefined) return 'replaced';
   if (CopyOf !== undefined) return 'copy';
   return Used && State !== 'missing' ? State : { text: Used ? State : 'unused', style: 'bad' as const };
+};
+
+const originNotes = ({
+  CreatedFrom,
+  CreatedFromAt,
+  ReplacedAt,
+  ReplacedBy,
+  UndoesRestore,
+}: VolumeView): readonly string[] => {
+  const origin = `it began as ${CreatedFrom}${CreatedFromAt ? ` of ${utcTimeText(CreatedFromAt)} UTC` : ''}`;
+  const writes = ReplacedAt ? `it has the writes until ${utcTimeText(ReplacedAt)} UTC, and ` : '';
+  return [
+    ...(CreatedFrom === undefined ? [] : [origin]),
+    ...(ReplacedBy === undefined ? [] : [`${writes}its pet has ${ReplacedBy} instead`]),
+    ...(UndoesRestore ? ['the undo of the last restore needs it'] : []),
+  ];
 };
 
 const ONLY_COPY =
@@ -51,9 +67,9 @@ export const volumeListText = (
       ...(volume.CopyOf === undefined
         ? []
         : [`has the tags of ${volume.CopyOf}, which is on record; this copy is not used`]),
-      ...(volume.ReplacedBy === undefined ? [] : [`its pet has ${volume.ReplacedBy} instead`]),
+      ...originNotes(volume),
       ...(volume.Unfinished ? ['it is left from a restore that has not finished'] : []),
-      ...(volume.Delete === undefined ? [] : [volume.Delete]),
+      ...(volume.Delete === undefined || volume.UndoesRestore ? [] : [volume.Delete]),
     ],
   }));
   const unused = volumes.filter(({ Used }) => !Used);

@@ -9,6 +9,7 @@ import type { Rollout } from '../rollout.js';
 import { isRolloutRunning, isRolloutSuspended } from '../rollout.js';
 import { resetScaleInTimers } from '../scaling/scaled.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
+import { endRestores } from '../volumes/restore-outcomes.js';
 import type { ValidatedCommit } from './commit-fields.js';
 import { groupFieldsForRevision, groupFieldsSetByCommit } from './commit-fields.js';
 import { resetGroupFields } from './fields.js';
@@ -76,6 +77,7 @@ export function applyLifecycleEvent(
 
 const dropRequests = (record: GroupRecord, now: Instant): GroupChange => ({
   ...resetGroupFields(record, ({ unwatch }) => unwatch === 'reset', now),
+  ...endRestores(record, record.restores ?? [], { state: 'cancelled', endedAt: now }),
   ...stillRetained(record),
 });
 

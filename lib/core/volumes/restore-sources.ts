@@ -93,6 +93,7 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
     !volumesTaggedFor(facts.groupVolumes, slot, name).some((it) => it.id === id) &&
     !facts.recorded.some((it) => it.id === id && facts.now < it.at + MAX_READ_LAG_MS);
   const unchanged = own.filter((it) => !isNamed(it));
+  if (wish.zone !== undefined) requireZoneOfRegion(wish.zone, own[0]?.zone ?? facts.revision.pools[0]?.zone);
   const zone =
     wish.zone ??
     named.flatMap((it) => ('volume' in it ? it.volume.zone : []))[0] ??
@@ -127,6 +128,13 @@ export const chooseRestore = (wish: RestoreRequest, facts: RestoreFacts): Chosen
         !own.some((it) => it.name === name) && volumesTaggedFor(facts.groupVolumes, slot, name).length === 0,
     ),
   };
+};
+
+/** A zone's name begins with its region's, as in `eu-west-1a` and `us-west-2-lax-1a` (EC2 User Guide, "Regions and Zones"). */
+const requireZoneOfRegion = (zone: string, known: string | undefined): void => {
+  const [region] = /^\D+\d+/.exec(known ?? '') ?? [];
+  if (region !== undefined && (!zone.startsWith(region) || zone === region))
+    refuse(`"${zone}" is not an availability zone of ${region}: give a name such as ${known}`);
 };
 
 /**

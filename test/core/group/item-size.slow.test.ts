@@ -243,6 +243,7 @@ const lists = (claims: Claims, terminations: number) => {
       by: { ...by, name: hash(0) },
     })),
     restores: [],
+    restoreOutcomes: [],
     setRequests: [],
     aside: many(aside ? MAX_SET_ASIDE_ENTRIES : 0, (n) => ({
       instance: instance(n),

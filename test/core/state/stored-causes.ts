@@ -48,6 +48,8 @@ export const ALWAYS_STORED: RequiredFacts = {
   'member-not-removed': { resource },
   'false-claim': { resource },
   'disk-full': { resource },
+  'restore-open': { resource },
+  'restore-failed': { resource, sources: 'snap-1' },
   'disk-nearly-full': { resource },
   'disk-not-grown': { resource },
   'disk-read-only': { resource },

@@ -10,6 +10,8 @@ export const RULES = {
   'last set': 'a repair deletes no disk before a snapshot has its last writes',
   loop: 'a loop of repairs leaves no snapshots for ever',
   untouched: 'a restore that fails leaves its pet running',
+  reported: '`status` never says "All is well" while a restore is open or has just failed',
+  held: 'no restore displaces much more than ten minutes of writes that followed its request outside a freeze',
   whole: 'a pet never starts on a part of a set, or on an empty volume beside its data',
   kept: 'a pet that has served restored data does not return to the replaced data by itself',
 } as const;
