@@ -52,6 +52,7 @@ export function persistAfterExternalEc2Changes(
     detachVolume: kept(others.detachVolume),
     writeVolume: kept(others.writeVolume),
     snapshotVolume: kept(others.snapshotVolume),
+    moveSnapshot: kept(others.moveSnapshot),
     tagVolume: kept(others.tagVolume),
   };
 }
