@@ -77,6 +77,8 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
         : [{ kind, when: luck.one(['before', 'after']), call: luck.from(1, 3), ...call }];
     case 'empty-page':
       return [{ kind, operation: 'DescribeInstances', times }];
+    case 'foreign-resources':
+      return [{ kind, snapshots: 5_000, volumes: 2_000, instances: 4_000, pageMs: 1_500, forMs }];
     case 'no-capacity':
       return luck.chance(0.6) ? [{ kind, zone: luck.one(ZONES), forMs }] : [{ kind, forMs }];
     case 'launch-limit':
