@@ -1,6 +1,7 @@
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { CommittedRevision, GroupRecord } from '../../core/group/group-record.js';
 import { isFromDocument } from '../../core/revision/history.js';
+import { INSTANCE_CONFIG_KEYS } from '../../core/revision/stack-updates.js';
 import { lastAppliedFile } from './last-applied.js';
 import type { CommitOrigin } from './origin.js';
 import type { CommitProposal } from './propose-commit.js';
@@ -13,7 +14,20 @@ export const changeToClearResolvedProblems = (proposal: CommitProposal): GroupCh
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
   ...((proposal.origin.name === 'api' || proposal.origin.upload) &&
     changeToClearStackNotices(proposal.record)),
+  ...(proposal.origin.name === 'rollback' && changeAfterReturnToTemplate(proposal)),
 });
+
+/** A rollback that restores the config of the stack's template ends that part of `differs from stack`. */
+const changeAfterReturnToTemplate = ({ record, parsed: { spec } }: CommitProposal): GroupChange => {
+  const updates = record?.stackUpdates ?? [];
+  const [{ unrestored, ...newest } = { version: '' }, ...older] = updates;
+  const template = updates.find(({ committed }) => committed !== undefined)?.committed;
+  const { configHash } =
+    record?.history.find(({ specHash }) => specHash === template) ?? record?.steady ?? {};
+  if (unrestored === undefined || configHash !== spec.configHash) return {};
+  const left = unrestored.filter((key) => !INSTANCE_CONFIG_KEYS.includes(key));
+  return { stackUpdates: [{ ...newest, ...(left.length > 0 && { unrestored: left }) }, ...older] };
+};
 
 /**
  * Returns the change that clears two CloudFormation notices from a group's record: that a Delete was skipped, and that a stack's
