@@ -23,6 +23,8 @@ const FILTERS: SupportedFilters<NetworkInterface> = {
     'network-interface-id': ({ NetworkInterfaceId: id = '' }) => [id],
     'subnet-id': ({ SubnetId: id = '' }) => [id],
     'private-ip-address': ({ PrivateIpAddress: address = '' }) => [address],
+    'addresses.private-ip-address': ({ PrivateIpAddresses = [] }) =>
+      PrivateIpAddresses.flatMap(({ PrivateIpAddress }) => PrivateIpAddress ?? []),
     'attachment.instance-id': ({ Attachment }) =>
       Attachment?.InstanceId === undefined ? [] : [Attachment.InstanceId],
     status: ({ Status = '' }) => [Status],
@@ -66,21 +68,25 @@ const shapes = (world: Ec2AccountResources, state: Ec2State): readonly NetworkIn
       InterfaceType: 'interface',
     };
   };
-  const made = interfaces.map(({ id, subnet, address, publicIp, securityGroups = [] }): NetworkInterface => {
-    const holder = instanceHoldingInterface(state, id);
-    return {
-      ...inPlace(subnet),
-      NetworkInterfaceId: id,
-      PrivateIpAddress: address,
-      MacAddress: macAddressOf(id),
-      Groups: securityGroups.map((GroupId) => ({ GroupId })),
-      Status: holder === undefined ? 'available' : 'in-use',
-      ...(holder === undefined
-        ? {}
-        : { Attachment: { ...primaryInterfaceAttachment(holder.facts), InstanceId: holder.facts.id } }),
-      ...(publicIp === undefined ? {} : { Association: { PublicIp: publicIp } }),
-    };
-  });
+  const made = interfaces.map(
+    ({ id, subnet, address, publicIp, description = '', securityGroups = [] }): NetworkInterface => {
+      const holder = instanceHoldingInterface(state, id);
+      return {
+        ...inPlace(subnet),
+        NetworkInterfaceId: id,
+        Description: description,
+        PrivateIpAddress: address,
+        PrivateIpAddresses: [{ PrivateIpAddress: address, Primary: true }],
+        MacAddress: macAddressOf(id),
+        Groups: securityGroups.map((GroupId) => ({ GroupId })),
+        Status: holder === undefined ? 'available' : 'in-use',
+        ...(holder === undefined
+          ? {}
+          : { Attachment: { ...primaryInterfaceAttachment(holder.facts), InstanceId: holder.facts.id } }),
+        ...(publicIp === undefined ? {} : { Association: { PublicIp: publicIp } }),
+      };
+    },
+  );
   const others = [...state.all()]
     .filter(
       (item) => item.facts.keepsInterface !== true && currentInstanceVersion(item).state !== 'terminated',
@@ -91,6 +97,7 @@ const shapes = (world: Ec2AccountResources, state: Ec2State): readonly NetworkIn
         ...inPlace(facts.subnet),
         NetworkInterfaceId: facts.networkInterface,
         PrivateIpAddress: facts.privateIp,
+        PrivateIpAddresses: [{ PrivateIpAddress: facts.privateIp, Primary: true }],
         MacAddress: macAddressOf(facts.networkInterface),
         Status: 'in-use',
         Attachment: { ...primaryInterfaceAttachment(facts), InstanceId: facts.id },
