@@ -1,4 +1,6 @@
+import type { GroupView } from '../app/api-types.js';
 import type {
+  AbsentGroup,
   AttentionItem,
   ClockView,
   FaultsView,
@@ -8,11 +10,13 @@ import type {
   TimelineEvent,
 } from './protocol.js';
 
-/** The data of a group whose page is open. */
+/** The data of a group whose page is open, or whose cluster is down. */
 export interface OpenGroupState {
   readonly detail?: GroupDetail;
-  /** The reason why `detail` is absent. */
-  readonly absent?: string;
+  /** The state and the counts from which `detail` was made. They replace the older ones of the group's line in the list. */
+  readonly latest?: Pick<GroupView, 'State' | 'Counts'>;
+  /** Set instead of `detail` if the group does not exist. */
+  readonly absent?: AbsentGroup;
   /** The group's events, oldest first. */
   readonly events: readonly TimelineEvent[];
 }
@@ -67,8 +71,7 @@ export const createChangeTracker = (...open: readonly string[]): ChangeTracker =
   const detail = (state: FleetState, group: string): readonly StreamMessage[] => {
     const seen = state.lookedAt.get(group);
     if (seen === undefined) return [];
-    if (seen.absent !== undefined)
-      return once(`group ${group}`, { kind: 'no-group', id: group, message: seen.absent });
+    if (seen.absent !== undefined) return once(`group ${group}`, { kind: 'no-group', ...seen.absent });
     if (seen.detail === undefined) return [];
     return [
       ...once(`group ${group}`, { kind: 'group', group: seen.detail }),

@@ -9,7 +9,13 @@ const text = z.string().max(1_000_000);
 const stack = z.string().optional();
 const as = z.enum(SET_ASIDE_KINDS);
 const flag = z.boolean().optional();
-const consent = { confirm: flag, basedOn: z.record(group, z.int().min(0)).optional() };
+const count = z.int().min(0);
+const effects = z.strictObject({ Terminates: count, Replaces: count, Risks: z.array(z.string()) });
+const consent = {
+  confirm: flag,
+  basedOn: z.record(group, count).optional(),
+  effects: z.record(group, effects).optional(),
+};
 
 const SCHEMA: z.ZodType<ConsoleAction> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('plan'), text, stack, edited: flag }),
@@ -23,7 +29,12 @@ const SCHEMA: z.ZodType<ConsoleAction> = z.discriminatedUnion('kind', [
     pretend: flag,
     ...consent,
   }),
-  z.strictObject({ kind: z.literal('resume'), group }),
+  z.strictObject({
+    kind: z.literal('resume'),
+    group,
+    revision: z.int().min(1),
+    checkpoint: count.optional(),
+  }),
   z.strictObject({ kind: z.literal('stop-update'), group }),
   z.strictObject({
     kind: z.literal('rollback'),
@@ -42,9 +53,11 @@ const SCHEMA: z.ZodType<ConsoleAction> = z.discriminatedUnion('kind', [
     group,
     from: z.array(z.string().min(1)).min(1),
     only: flag,
+    cancels: flag,
     pretend: flag,
     ...consent,
   }),
+  z.strictObject({ kind: z.literal('restore-progress'), group, pet: z.string(), request: z.string() }),
   z.strictObject({ kind: z.literal('take-back'), group, instance, as }),
   z.strictObject({
     kind: z.literal('freeze'),

@@ -1,8 +1,11 @@
+import type { PlanEffects, PlanEffectsByGroup } from '../core/revision/based-on.js';
 import type { FaultSwitch, InstanceExemptionMode, TimelineEvent } from './protocol-views.js';
 
 export interface ActionConsent {
   /** The revision on which each plan that the user has seen is based, by group ID. */
   readonly basedOn?: Readonly<Record<string, number>>;
+  /** The effects that each of these plans has shown. The control plane refuses to do more. */
+  readonly effects?: PlanEffectsByGroup;
   /** Whether the user has given the confirmation that the control plane asked for. */
   readonly confirm?: boolean;
 }
@@ -26,8 +29,13 @@ export type ConsoleAction =
       readonly size: number;
       readonly pretend?: boolean;
     })
-  /** Approves the checkpoint, or goes on with a rollout that is paused. */
-  | { readonly kind: 'resume'; readonly group: string }
+  /** Goes on with the paused rollout to `revision`, or approves its checkpoint with this index. */
+  | {
+      readonly kind: 'resume';
+      readonly group: string;
+      readonly revision: number;
+      readonly checkpoint?: number | undefined;
+    }
   | { readonly kind: 'stop-update'; readonly group: string }
   /** Rolls a group back, by default to the last revision that converged. `pretend` returns the plan and changes nothing. */
   | (ActionConsent & {
@@ -53,8 +61,16 @@ export type ConsoleAction =
       readonly group: string;
       readonly from: readonly string[];
       readonly only?: boolean;
+      /** `from` names a volume that the pet has, which cancels its open restore. */
+      readonly cancels?: boolean;
       readonly pretend?: boolean;
     })
+  | {
+      readonly kind: 'restore-progress';
+      readonly group: string;
+      readonly pet: string;
+      readonly request: string;
+    }
   /** Protects an instance, puts it in standby or detaches it, `for` a duration such as `4h`. */
   | {
       readonly kind: 'set-aside';
@@ -109,7 +125,7 @@ export type ActionResponse =
          */
         readonly code: string;
         readonly message: string;
-        /** Set if a group was changed after the user's plan was made. */
+        /** Set if a group has another revision than the user's plan, or the action would do more than that plan has shown. */
         readonly isStale?: true;
         /** Every mistake of a document, with its place in the text, from 1. */
         readonly issues: readonly {
@@ -133,6 +149,14 @@ export type ActionResult =
    * snapshots have started.
    */
   | { readonly kind: 'set'; readonly set: string; readonly pets: number }
+  /** The result of `restore` and `restore-progress` while the request is open. The pet has no instance until `edit` is committed. */
+  | {
+      readonly kind: 'restoring';
+      readonly pet: string;
+      readonly request: string;
+      readonly edit?: string | undefined;
+      readonly isFrozen?: boolean;
+    }
   | { readonly kind: 'done'; readonly message: string };
 
 export interface PlanView {
@@ -142,6 +166,7 @@ export interface PlanView {
   readonly changed: boolean;
   /** The group's revision on which a dry run's plan is based. */
   readonly basedOn?: number;
+  readonly effects?: PlanEffects | undefined;
   /** The number of instances that the plan terminates at once, if that exceeds the disruption budget. Such a plan needs `confirm`. */
   readonly destroys: number;
   readonly warnings: readonly string[];

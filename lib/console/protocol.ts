@@ -4,6 +4,7 @@ import type {
   GroupDetail,
   GroupSummary,
   TimelineEvent,
+  VolumeRowView,
 } from './protocol-views.js';
 
 export * from './protocol-actions.js';
@@ -44,7 +45,7 @@ export type StreamMessage =
   /** An open group, whenever it changes. */
   | { readonly kind: 'group'; readonly group: GroupDetail }
   /** The group that the page has opened does not exist. */
-  | { readonly kind: 'no-group'; readonly id: string; readonly message: string }
+  | ({ readonly kind: 'no-group' } & AbsentGroup)
   /** New events of an open group, oldest first. With `reset`, they replace the events that were sent before. */
   | {
       readonly kind: 'events';
@@ -56,6 +57,13 @@ export type StreamMessage =
   | { readonly kind: 'faults'; readonly faults: FaultsView }
   /** The control plane did not respond, so the page's data may be stale. If `message` is absent, the control plane responds again. */
   | { readonly kind: 'trouble'; readonly message?: string };
+
+/** A group that does not exist, with the volumes that its destroy has left. */
+export interface AbsentGroup {
+  readonly id: string;
+  readonly message: string;
+  readonly volumes?: readonly VolumeRowView[] | undefined;
+}
 
 /** The first message of every stream. */
 export interface HelloMessage {

@@ -21,7 +21,7 @@ export const createSnapshotsReader = (target: ControlPlaneClient, id: string): A
   let last: { readonly of: string; readonly at: number } | undefined;
   let sets: readonly SnapshotSetView[] = [];
   let error: string | undefined;
-  return async ({ LogicalIDs, InstancePlugin, Snapshots, Restores }, now, lastEvent) => {
+  return async ({ LogicalIDs, InstancePlugin, FormsCluster, Snapshots }, now, lastEvent) => {
     if (LogicalIDs === undefined || InstancePlugin !== undefined) return undefined;
     const of = JSON.stringify([Snapshots, lastEvent]);
     const everyMs = sets.some(({ State }) => State === 'pending') ? PENDING_MS : ASK_MS;
@@ -37,8 +37,8 @@ export const createSnapshotsReader = (target: ControlPlaneClient, id: string): A
     return {
       sets: sets.slice(0, MAX_SETS),
       older: Math.max(0, sets.length - MAX_SETS),
+      ...(FormsCluster && { isOfCluster: true }),
       ...(Snapshots && { schedule: Snapshots }),
-      ...(Restores && { restores: Restores }),
       ...(error !== undefined && { error }),
     };
   };

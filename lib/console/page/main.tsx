@@ -1,6 +1,7 @@
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { App } from './components/app.js';
+import { ignoreDoubleClicks } from './state/act.js';
 import { connectToServer } from './state/connection.js';
 import { closeDialog } from './state/dialogs.js';
 import { persistDrafts } from './state/draft.js';
@@ -15,6 +16,7 @@ if (root === null) throw new Error('the page has no #root');
 applyTheme();
 persistDrafts();
 listenForShortcuts();
+ignoreDoubleClicks();
 addEventListener('hashchange', () => {
   currentRoute.value = routeFromHash(location.hash);
   selectedCellKey.value = undefined;

@@ -42,7 +42,11 @@ describe('an action of the page', () => {
       'Group.SetSize',
       { ID: 'web', Size: 5, Pretend: true, RequestId: 'request-1' },
     ],
-    [{ kind: 'resume', group: 'web' }, 'Group.Resume', { ID: 'web', RequestId: 'request-1' }],
+    [
+      { kind: 'resume', group: 'web', revision: 2, checkpoint: 0 },
+      'Group.Resume',
+      { ID: 'web', Revision: 2, Checkpoint: 0, RequestId: 'request-1' },
+    ],
     [{ kind: 'stop-update', group: 'web' }, 'Group.StopUpdate', { ID: 'web', RequestId: 'request-1' }],
     [
       { kind: 'rollback', group: 'web', revision: 3, pretend: true },
@@ -201,6 +205,7 @@ describe('an action of the page', () => {
     const target = aTarget({ 'Group.Resume': () => ({ ID: 'web', Approved: true }) });
     const answer = await runConsoleAction(acting(target, { readOnly: 'look only' }), {
       kind: 'resume',
+      revision: 2,
       group: 'web',
     });
     expect(answer).toMatchObject({ ok: false, error: { code: 'NotAllowed', message: 'look only' } });
@@ -224,7 +229,7 @@ describe('a request of a page', () => {
     [{ kind: 'destroy', group: 'web' }],
     [{ kind: 'scale', group: 'web', size: -1 }],
     [{ kind: 'clock', speed: 1_000 }],
-    [{ kind: 'resume', group: 'web', extra: 1 }],
+    [{ kind: 'resume', group: 'web', revision: 2, extra: 1 }],
   ])('is refused when it is not a valid action: %j', (value) => {
     expect(parseAction(value)).toHaveProperty('issues');
   });

@@ -25,7 +25,7 @@ it('lists what `holdfast status` lists, in its order and with its commands', asy
   const choices = [{ kind: 'stack', stack: 'prod', region: 'eu-west-1' }] as const;
   const selection = { choices, stacks: ['prod'], io: { env: {} } };
 
-  const { attention } = await groupLister(aTarget(answers), { selection })(0);
+  const attention = (await groupLister(aTarget(answers), { selection })(0)).attention();
   const printed = documentOf(await run('status --json --stack prod --region eu-west-1', { answers }));
   expect(attention.map(({ name }) => name)).toEqual([
     'evacuation',

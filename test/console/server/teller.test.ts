@@ -61,7 +61,9 @@ describe('the messages to a page', () => {
 
   it('report an unknown group once', () => {
     const told = createChangeTracker('web');
-    const state = stateOf([], { lookedAt: new Map([['web', { absent: 'no group "web"', events: [] }]]) });
+    const state = stateOf([], {
+      lookedAt: new Map([['web', { absent: { id: 'web', message: 'no group "web"' }, events: [] }]]),
+    });
     expect(told.messages(state)).toContainEqual({ kind: 'no-group', id: 'web', message: 'no group "web"' });
     expect(told.messages(state)).toEqual([]);
   });

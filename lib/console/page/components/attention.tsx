@@ -3,12 +3,13 @@ import { statusBadgeOf } from '../format/group-status.js';
 import { timeUntilText, twoUnitDurationText } from '../format/time.js';
 import { runActionAndReport } from '../state/act.js';
 import { openConfirmation } from '../state/dialogs.js';
-import { dataLossRisksOf, endFreezeOrPause } from '../state/holds.js';
+import { dataLossRisksOf, endFreezeOrPause, thawRisksOf } from '../state/holds.js';
 import { attentionItems, controlPlaneTime, readOnlyReason, stackOfGroup } from '../state/store.js';
 import { AttentionList } from './attention-list.js';
 import { MessageText } from './message-text.js';
 import { NextSteps } from './next-steps.js';
 import { ProblemText } from './problem-text.js';
+import { CancelRestoreButtons } from './restores-panel.js';
 import { StatusLabel } from './status.js';
 import { PendingWorkList } from './waits.js';
 
@@ -21,8 +22,10 @@ export const GroupProblemsSection = ({ group }: { readonly group: GroupDetail })
         <ProblemPanel key={problem.name} group={group} problem={problem} />
       ))}
     <AttentionList
-      items={attentionItems.value.filter(
-        ({ zone, stack }) => zone !== undefined && stack === stackOfGroup(group.id),
+      items={attentionItems.value.filter((item) =>
+        item.name === 'unwatched'
+          ? item.group === group.id
+          : item.zone !== undefined && item.stack === stackOfGroup(group.id),
       )}
     />
     {group.freeze === undefined ? null : <Frozen group={group} freeze={group.freeze} />}
@@ -38,7 +41,10 @@ const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonl
       <StatusLabel {...look} />
       <ProblemText problem={problem} />
       <NextSteps next={problem.next} />
-      {problem.name === 'breaker open' ? <Override group={group} /> : null}
+      {problem.isOpenRestore ? <CancelRestoreButtons group={group} /> : null}
+      {problem.name === 'breaker open' && !problem.next.every(({ wait }) => wait) ? (
+        <Override group={group} />
+      ) : null}
     </section>
   );
 };
@@ -115,7 +121,10 @@ const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenPro
           endFreezeOrPause(
             { kind: 'thaw', ...(fleet ? ofStack(group.id) : { group: group.id }) },
             'Thaw',
-            dataLossRisksOf([...group.problems, ...(fleet ? attentionItems.value : [])], 'thaw'),
+            thawRisksOf([
+              ...group.problems,
+              ...(fleet ? attentionItems.value.filter(({ stack }) => stack === stackOfGroup(group.id)) : []),
+            ]),
           )
         }
       >

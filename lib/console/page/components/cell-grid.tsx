@@ -15,7 +15,7 @@ import { CellMark } from './cell-mark.js';
 import { hideTooltip, showTooltip } from './tip.js';
 
 /** Draws a group's instances as a grid of squares, by zone. The grid is one stop for the Tab key, and the arrow keys move inside it. */
-export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: GroupDetail }) => {
+export const CellGrid = ({ group: { id, cells, declared, unchecked } }: { readonly group: GroupDetail }) => {
   const root = useRef<HTMLDivElement>(null);
   const at = useSignal('');
   const zones = squaresByZone(cells, declared);
@@ -42,6 +42,7 @@ export const CellGrid = ({ group: { id, cells, declared } }: { readonly group: G
     <div
       ref={root}
       class={`picture ${cellSize(places.length)}`}
+      data-unchecked={unchecked}
       onKeyDown={onKeyDown}
       onFocusIn={({ target }) => {
         const button = buttonOf(target);

@@ -1,6 +1,7 @@
 import { plural } from '../../../core/text/plural.js';
-import type { ClusterView, GroupDetail } from '../../protocol.js';
+import { type ClusterView, ELECTION_STATE, type GroupDetail } from '../../protocol.js';
 import { type ClusterPanelMember, leaderRoleText, listedMembers } from '../format/cluster.js';
+import { groupStatusBadge, type StatusBadge } from '../format/group-status.js';
 import { timeAgoText } from '../format/time.js';
 import { controlPlaneTime } from '../state/store.js';
 import { Glyph } from './glyph.js';
@@ -15,8 +16,15 @@ const QUORUMS = {
 
 const BY_LEADER = { kept: 'primary confirmed', lost: 'no primary', unknown: 'primary unknown' } as const;
 
+/** Returns the label of a cluster's quorum. It follows the group's state, which also knows of elections and of stopped servers. */
+const quorumBadge = (cluster: ClusterView, state: GroupDetail['state']): StatusBadge => {
+  if (state.name === ELECTION_STATE) return groupStatusBadge({ state });
+  const quorum = state.outage === 'cluster down' ? 'lost' : cluster.quorum;
+  return { ...QUORUMS[quorum], ...(cluster.kind === 'leader' && { word: BY_LEADER[quorum] }) };
+};
+
 /** The cluster's own member list: roles, votes and leader. */
-export const ClusterPanel = ({ group: { cluster } }: { readonly group: GroupDetail }) => {
+export const ClusterPanel = ({ group: { cluster, state } }: { readonly group: GroupDetail }) => {
   if (cluster === undefined) return null;
   return (
     <section class="block" aria-label="Cluster">
@@ -24,10 +32,7 @@ export const ClusterPanel = ({ group: { cluster } }: { readonly group: GroupDeta
         Cluster <span class="soft">checked {timeAgoText(cluster.askedAt, controlPlaneTime.value)}</span>
       </h2>
       <p>
-        <StatusLabel
-          {...QUORUMS[cluster.quorum]}
-          {...(cluster.kind === 'leader' && { word: BY_LEADER[cluster.quorum] })}
-        />
+        <StatusLabel {...quorumBadge(cluster, state)} />
         {cluster.reason === undefined ? null : <span class="soft">: {cluster.reason}</span>}
       </p>
       {cluster.members.length === 0 ? null : <Members cluster={cluster} />}

@@ -9,18 +9,6 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-const FOCUSABLE = 'button:not(:disabled), input:not(:disabled), textarea:not(:disabled), a[href]';
-
-/** Keeps Tab inside the dialog. The browser would move the focus out of the page after the last field. */
-const keepInside = (event: KeyboardEvent, box: HTMLElement): void => {
-  if (event.key !== 'Tab') return;
-  const inside = [...box.querySelectorAll<HTMLElement>(FOCUSABLE)];
-  const [from, to] = event.shiftKey ? [inside[0], inside.at(-1)] : [inside.at(-1), inside[0]];
-  if (document.activeElement !== from) return;
-  event.preventDefault();
-  to?.focus();
-};
-
 /** Restores the focus. The action may have removed the button that opened the dialog. */
 const giveBack = (before: Element | null): void => {
   if (before instanceof HTMLElement && before !== document.body) before.focus();
@@ -38,6 +26,7 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
     const field = opened?.querySelector<HTMLInputElement>('input:not([type="file"]), textarea');
     // A long text would open at its end, and a field below a plan would hide the plan's first lines.
     if (field instanceof HTMLTextAreaElement) field.setSelectionRange(0, 0);
+    else field?.select();
     field?.focus({ preventScroll: true });
     return () => {
       opened?.close();
@@ -49,7 +38,6 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
       ref={box}
       class={isWide ? 'dialog is-wide' : 'dialog'}
       aria-labelledby="dialog-title"
-      onKeyDown={(event) => keepInside(event, event.currentTarget)}
       onClose={({ currentTarget }) => {
         // The event is ignored if this dialog was already removed, which happens when another dialog has replaced it.
         if (currentTarget.isConnected) closeDialog();

@@ -1,10 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { openPlanDialog } from '../state/draft.js';
-import { showNotification } from '../state/notes.js';
-
-/** The size limit of a dropped file. A larger file is assumed not to be a config. */
-const LARGEST_BYTES = 1_000_000;
+import { openConfigFile } from '../state/draft.js';
 
 /** Shows the plan of a config file that is dropped anywhere on the page. It commits nothing. */
 export const ConfigDropTarget = () => {
@@ -18,16 +14,12 @@ export const ConfigDropTarget = () => {
     const leave = (event: DragEvent) => {
       if (event.relatedTarget === null) isOver.value = false;
     };
-    const drop = async (event: DragEvent) => {
+    const drop = (event: DragEvent) => {
       const file = event.dataTransfer?.files[0];
       if (file === undefined) return;
       event.preventDefault();
       isOver.value = false;
-      if (file.size > LARGEST_BYTES) {
-        showNotification(`"${file.name}" is larger than 1 MB, the limit for a config`, true);
-        return;
-      }
-      openPlanDialog({ key: `file ${file.name}`, base: '' }, await file.text());
+      void openConfigFile(file);
     };
     addEventListener('dragover', over);
     addEventListener('dragleave', leave);

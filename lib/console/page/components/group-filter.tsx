@@ -1,3 +1,4 @@
+import { hashOfRoute } from '../state/place.js';
 import { groupFilter, shownGroups, sortedGroups } from '../state/store.js';
 
 /** Filters the groups, both in the fleet view and in the list beside a group. */
@@ -12,6 +13,10 @@ export const GroupFilter = () => (
       value={groupFilter.value}
       onInput={({ currentTarget }) => {
         groupFilter.value = currentTarget.value;
+      }}
+      onKeyDown={({ key }) => {
+        const [only, other] = shownGroups.value;
+        if (key === 'Enter' && only && !other) location.hash = hashOfRoute({ group: only.id });
       }}
     />
     <span class="soft" role="status">

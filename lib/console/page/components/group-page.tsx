@@ -1,5 +1,6 @@
-import type { GroupDetail } from '../../protocol.js';
-import { formatCellStatusCounts } from '../format/bucket.js';
+import type { AbsentGroup, GroupDetail } from '../../protocol.js';
+import { formatCellStatusCounts, statusWord } from '../format/bucket.js';
+import { isActionOffered } from '../format/offers.js';
 import { receivedState, selectedGroupDetail, selectedGroupId } from '../state/store.js';
 import { GroupProblemsSection } from './attention.js';
 import { BackupPanel } from './backup-panel.js';
@@ -11,6 +12,7 @@ import { HistoryChart } from './history-chart.js';
 import { InstancePanel } from './instance-panel.js';
 import { InstanceTable } from './instance-table.js';
 import { LimitsPanel } from './limits.js';
+import { RestoresPanel } from './restores-panel.js';
 import { RolloutPanel, rolloutNeedsDecision } from './rollout-panel.js';
 import { SidePanelTabs } from './side.js';
 import { SizeHistoryChart } from './size-history.js';
@@ -23,7 +25,7 @@ export const GroupPage = () => {
   const group = selectedGroupDetail.value;
   const { unknown } = receivedState.value;
   if (group === undefined && unknown !== undefined && unknown.id === selectedGroupId.value)
-    return <UnknownGroup message={unknown.message} />;
+    return <UnknownGroup {...unknown} />;
   if (group === undefined) return <Skeleton label={`Loading ${selectedGroupId.value}`} />;
   return (
     <div class="group-page">
@@ -33,7 +35,7 @@ export const GroupPage = () => {
         <GroupProblemsSection group={group} />
         {rolloutNeedsDecision(group) && !isWorst(group) ? <RolloutPanel group={group} /> : null}
         <CellGrid group={group} />
-        <p class="soft counts">{formatCellStatusCounts(group.counts)}</p>
+        <p class="soft counts">{formatCellStatusCounts(group.counts, group)}</p>
         <InstancePanel group={group} />
         {rolloutNeedsDecision(group) ? null : <RolloutPanel group={group} />}
         <SizeHistoryChart group={group} />
@@ -41,7 +43,11 @@ export const GroupPage = () => {
         <LimitsPanel group={group} />
         <ClusterPanel group={group} />
         <BackupPanel group={group} />
-        <VolumesPanel group={group} />
+        <RestoresPanel group={group} />
+        <VolumesPanel
+          volumes={group.volumes}
+          restorable={isActionOffered(group, 'restore') ? group.id : undefined}
+        />
         <SnapshotsPanel key={`snapshots ${group.id}`} group={group} />
         <HistoryChart lanes={[{ group: group.id, marks: group.marks ?? [] }]} />
       </div>
@@ -67,7 +73,7 @@ const Head = ({ group }: { readonly group: GroupDetail }) => (
     <dl class="figures">
       <Figure name="declared" value={group.declared} />
       <Figure name="instances" value={group.instances} />
-      <Figure name="healthy" value={group.healthy} />
+      <Figure name={statusWord('healthy', group)} value={group.healthy} />
       <Figure name="up to date" value={group.upToDate} />
     </dl>
     <GroupActions group={group} />
@@ -81,12 +87,15 @@ const Figure = ({ name, value }: { readonly name: string; readonly value: number
   </div>
 );
 
-const UnknownGroup = ({ message }: { readonly message: string }) => (
-  <div class="empty">
-    <h1>No group {selectedGroupId.value}</h1>
-    <p>{message}</p>
-    <a class="button" href="#/">
-      All groups
-    </a>
+const UnknownGroup = ({ id, message, volumes }: AbsentGroup) => (
+  <div class="group-main">
+    <div class="empty">
+      <h1>No group {id}</h1>
+      <p>{volumes === undefined ? message : 'Its volumes remain, and are billed until you delete them.'}</p>
+      <a class="button" href="#/">
+        All groups
+      </a>
+    </div>
+    <VolumesPanel volumes={volumes} />
   </div>
 );

@@ -1,4 +1,5 @@
 import type { GroupSummary } from '../../protocol.js';
+import { statusWord } from '../format/bucket.js';
 import { groupStatusBadge } from '../format/group-status.js';
 import { timeAgoText } from '../format/time.js';
 import { hashOfRoute } from '../state/place.js';
@@ -27,7 +28,7 @@ export const SmallFleetGroupRow = ({ group }: GroupProps) => (
       {group.picture === undefined ? (
         <span class="soft">Loading…</span>
       ) : (
-        <CompactCellGrid zones={group.picture} group={group.id} />
+        <CompactCellGrid zones={group.picture} group={group} />
       )}
       <Why group={group} />
     </span>
@@ -45,11 +46,7 @@ export const GroupRow = ({ group }: GroupProps) => (
       <Why group={group} />
       <Launches group={group} />
     </span>
-    {group.picture === undefined ? (
-      <span />
-    ) : (
-      <CompactCellGrid zones={group.picture} group={group.id} isTight />
-    )}
+    {group.picture === undefined ? <span /> : <CompactCellGrid zones={group.picture} group={group} isTight />}
     <Healthy group={group} />
   </a>
 );
@@ -68,6 +65,7 @@ export const GroupTile = ({ group }: GroupProps) => {
         <span class="unseen">{word}</span>
       </span>
       <span class="tile-name">{group.id}</span>
+      {group.unchecked ? <span class="chip still">unchecked</span> : null}
       {group.frozen ? <span class="chip busy">frozen</span> : null}
       <span class="soft">
         {group.healthy === group.declared ? group.declared : `${group.healthy}/${group.declared}`}
@@ -111,11 +109,11 @@ const Launches = ({ group }: GroupProps) => (
   </span>
 );
 
-const Healthy = ({ group: { healthy, declared } }: GroupProps) => (
+const Healthy = ({ group }: GroupProps) => (
   <span class="band-healthy">
     <b>
-      {healthy}/{declared}
+      {group.healthy}/{group.declared}
     </b>{' '}
-    <span class="soft">healthy</span>
+    <span class="soft">{statusWord('healthy', group)}</span>
   </span>
 );

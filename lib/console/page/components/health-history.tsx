@@ -1,4 +1,5 @@
-import { CELL_STATUS_STYLES } from '../format/bucket.js';
+import type { InstanceCell } from '../../protocol.js';
+import { CELL_STATUS_STYLES, statusWord } from '../format/bucket.js';
 import { healthSpans } from '../format/health-spans.js';
 import { timeOrDateText, twoUnitDurationText } from '../format/time.js';
 import { groupsWithAllEvents, loadOlderEvents } from '../state/older-events.js';
@@ -11,15 +12,15 @@ const MAX_LISTED_HEALTH_CHANGES = 5;
 
 interface HealthHistoryProps {
   readonly instance: string;
-  readonly launchedAt: number | undefined;
+  readonly cell: InstanceCell;
 }
 
 /** A member's health over time, from the group's loaded events. */
-export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) => {
+export const HealthHistory = ({ instance, cell }: HealthHistoryProps) => {
   const spans = healthSpans(selectedGroupEvents.value, instance, controlPlaneTime.value);
   const [first] = spans;
   const isPartial =
-    launchedAt < (selectedGroupEvents.value[0]?.time ?? 0) &&
+    (cell.launchedAt ?? 0) < (selectedGroupEvents.value[0]?.time ?? 0) &&
     !groupsWithAllEvents.value.has(selectedGroupId.value ?? '');
   return (
     <section class="health-history" aria-label="Health over time">
@@ -34,7 +35,7 @@ export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) 
                 key={`${from} ${bucket}`}
                 class={CELL_STATUS_STYLES[bucket].tone}
                 style={{ flexGrow: Math.max(1, until - from) }}
-                title={`${CELL_STATUS_STYLES[bucket].word} from ${timeOrDateText(from, controlPlaneTime.value)}`}
+                title={`${statusWord(bucket, cell)} from ${timeOrDateText(from, controlPlaneTime.value)}`}
               />
             ))}
           </div>
@@ -46,8 +47,8 @@ export const HealthHistory = ({ instance, launchedAt = 0 }: HealthHistoryProps) 
               .map(({ bucket, from, until, reason }) => (
                 <li key={`${from} ${bucket}`}>
                   <span class="soft">{timeOrDateText(from, controlPlaneTime.value)}</span>{' '}
-                  <strong class={CELL_STATUS_STYLES[bucket].tone}>{CELL_STATUS_STYLES[bucket].word}</strong>{' '}
-                  for {twoUnitDurationText(until - from)}: <MessageText text={reason} />
+                  <strong class={CELL_STATUS_STYLES[bucket].tone}>{statusWord(bucket, cell)}</strong> for{' '}
+                  {twoUnitDurationText(until - from)}: <MessageText text={reason} />
                 </li>
               ))}
           </ol>

@@ -1,4 +1,4 @@
-import type { InstanceCellStatus } from '../../protocol.js';
+import { ELECTION_STATE, type InstanceCellStatus } from '../../protocol.js';
 import { CELL_STATUS_STYLES } from '../format/bucket.js';
 import { KEYBOARD_SHORTCUTS } from '../state/shortcuts.js';
 import { CellMark } from './cell-mark.js';
@@ -27,10 +27,42 @@ const MEANINGS: Readonly<Record<InstanceCellStatus, string>> = {
 
 const STATES = {
   converged: 'Every declared instance exists, is healthy and has the current config.',
+  'converged, in amber': 'The group is converged, but has a warning, which its card explains.',
+  unchecked: 'Nothing checks the software, so the instances are grey, and only known to run.',
   progressing: 'The group converges by itself: it is launching, repairing or updating.',
   down: 'The group has served, and now has no healthy instance.',
+  'may be down': 'No instance is known to be healthy, but some cannot be checked, and may still serve.',
   'cluster down': 'The members have no quorum, so the cluster does not serve.',
+  [ELECTION_STATE]: 'The cluster has no leader, and a majority may still elect one within seconds.',
 };
+
+const TERMS = {
+  kept: 'The volume waits for the next instance of its pet.',
+  'kept for undo': 'The pet had the volume before its last restore.',
+  unused: 'No pet gets the volume. It is billed until you delete it.',
+  replacement: 'The snapshot was taken before Holdfast replaced the instance.',
+  unverified: 'The client supplied the name of this author, and AWS has not confirmed it.',
+};
+
+const Definitions = ({
+  title,
+  of,
+}: {
+  readonly title: string;
+  readonly of: Readonly<Record<string, string>>;
+}) => (
+  <>
+    <h3>{title}</h3>
+    <dl class="shortcuts">
+      {Object.entries(of).map(([name, meaning]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{meaning}</dd>
+        </div>
+      ))}
+    </dl>
+  </>
+);
 
 /** Explains the states and the cells, and lists every shortcut. */
 export const HelpDialog = () => (
@@ -69,15 +101,8 @@ export const HelpDialog = () => (
         </dl>
       </section>
       <section>
-        <h3>States</h3>
-        <dl class="shortcuts">
-          {Object.entries(STATES).map(([name, meaning]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{meaning}</dd>
-            </div>
-          ))}
-        </dl>
+        <Definitions title="States" of={STATES} />
+        <Definitions title="Volumes, snapshots and authors" of={TERMS} />
         <h3>Keys</h3>
         <dl class="shortcuts">
           {KEYBOARD_SHORTCUTS.map(({ keys, does }) => (

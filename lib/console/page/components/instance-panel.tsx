@@ -44,7 +44,7 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
     <section ref={panel} class="instance" aria-label="Instance">
       <header>
         <h2 class="code">{cell.instance ?? 'no instance'}</h2>
-        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell.bucket)}</span>
+        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         <button
           type="button"
@@ -78,9 +78,7 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
         </p>
       )}
       <Facts cell={cell} />
-      {cell.instance === undefined ? null : (
-        <HealthHistory instance={cell.instance} launchedAt={cell.launchedAt} />
-      )}
+      {cell.instance === undefined ? null : <HealthHistory instance={cell.instance} cell={cell} />}
       {cell.instance === undefined ? null : <Actions group={group} instance={cell.instance} cell={cell} />}
     </section>
   );
@@ -111,7 +109,7 @@ const Facts = ({ cell }: { readonly cell: InstanceCell }) => {
     ['Logical ID', cell.logicalId],
     ['Role', cell.leader ? leaderRoleText(cell.role) : cell.role],
     ['State', cell.state],
-    ['Health', cell.health],
+    ['Health', cell.unchecked && cell.health === 'healthy' ? 'unchecked' : cell.health],
     ['Zone', cell.zone],
     ['Type', cell.type],
     ['Market', cell.instance === undefined ? undefined : marketLabelOf(cell)],

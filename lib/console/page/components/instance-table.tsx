@@ -93,7 +93,7 @@ const Row = ({ cell, hasNames }: { readonly cell: OccupiedCell; readonly hasName
         </button>
       </th>
       <td title={cell.reason}>
-        <span class={CELL_STATUS_STYLES[bucket].tone}>{cellStatusLabel(bucket)}</span>
+        <span class={CELL_STATUS_STYLES[bucket].tone}>{cellStatusLabel(cell)}</span>
         {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         {aside.some(({ as }) => as === 'protected') ? <span class="chip still">protected</span> : null}
       </td>

@@ -36,6 +36,9 @@ export const ConfigIssues = ({ error: { message, issues }, text }: IssuesProps) 
           </li>
         ))}
       </ol>
+      {issues.length > 0 && issues.every(({ path }) => path === '') ? (
+        <p class="soft">The check has stopped here. It goes on once the document can be read.</p>
+      ) : null}
     </section>
   );
 };

@@ -1,5 +1,6 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupDetail, ScalingView } from '../../protocol.js';
+import { statusWord } from '../format/bucket.js';
 import { timeOrDateText, timeUntilText } from '../format/time.js';
 import { controlPlaneTime } from '../state/store.js';
 import { ScalingForecast } from './forecast.js';
@@ -30,7 +31,7 @@ export const LimitsPanel = ({ group }: { readonly group: GroupDetail }) => {
           <dt>Budget</dt>
           <dd>
             <Gauge floor={budget.floor} ceiling={budget.ceiling} healthy={group.healthy} />
-            {group.healthy} healthy, minimum available {budget.floor}
+            {group.healthy} {statusWord('healthy', group)}, minimum available {budget.floor}
             <p class="soft">
               During replacements: at most {budget.maxUnavailable} unavailable, at most {budget.ceiling}{' '}
               running{standIns === 0 ? '' : `, plus ${plural(standIns, 'stand-in')}`}

@@ -4,7 +4,14 @@ import type { ActionResponse, PlanView } from '../../protocol.js';
 import { planSummaryText } from '../format/plans.js';
 import { plansInAnswer, postAction } from '../state/act.js';
 import { closeDialog, closeDialogOnSuccess } from '../state/dialogs.js';
-import { draftSubject, draftText, dropDraft, openPlanDialog, stackSelectedForDraft } from '../state/draft.js';
+import {
+  draftSubject,
+  draftText,
+  dropDraft,
+  openConfigFile,
+  openPlanDialog,
+  stackSelectedForDraft,
+} from '../state/draft.js';
 import { runPlannedAction } from '../state/planned.js';
 import { readOnlyReason, serverHello } from '../state/store.js';
 import { Dialog } from './dialog.js';
@@ -44,7 +51,10 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
     if (plans === undefined) return !plansAtOnce && isEdited && !answer.value ? 'your earlier draft' : '';
     return isCurrent ? planSummaryText(plans) : 'edited since the last plan';
   };
+  // A busy button is not `disabled`, because it would lose the focus.
+  const isBusy = work.value !== undefined;
   const submit = async () => {
+    if (isBusy) return;
     work.value = 'Committing…';
     await closeDialogOnSuccess(() => commit(planned.value, plans ?? []));
     work.value = undefined;
@@ -58,7 +68,8 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
           <button
             type="button"
             class="button"
-            disabled={draftText.value.trim() === '' || !isStackChosen() || work.value !== undefined}
+            disabled={draftText.value.trim() === '' || !isStackChosen()}
+            aria-disabled={isBusy}
             onClick={plan}
           >
             Plan
@@ -66,7 +77,8 @@ export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) =
           <button
             type="button"
             class="button main"
-            disabled={!canCommit || work.value !== undefined}
+            disabled={!canCommit}
+            aria-disabled={isBusy}
             onClick={submit}
           >
             Commit
@@ -153,10 +165,9 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
         class="file"
         accept=".json,.yaml,.yml"
         aria-label="Choose a config file"
-        onChange={async ({ currentTarget }) => {
+        onChange={({ currentTarget }) => {
           const file = currentTarget.files?.[0];
-          if (file === undefined) return;
-          openPlanDialog({ key: `file ${file.name}`, base: '' }, await file.text());
+          if (file !== undefined) void openConfigFile(file);
         }}
       />
     </span>

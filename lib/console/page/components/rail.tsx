@@ -48,7 +48,7 @@ export const GroupSidebar = () => {
                   </span>
                 </span>
                 {group.picture === undefined || sortedGroups.value.length > MAX_SMALL_FLEET_GROUPS ? null : (
-                  <CompactCellGrid zones={group.picture} group={group.id} isTight />
+                  <CompactCellGrid zones={group.picture} group={group} isTight />
                 )}
               </a>
             </li>

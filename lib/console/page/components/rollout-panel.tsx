@@ -46,9 +46,11 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
       </h2>
       <p class="rollout-line">
         <StatusLabel {...look} />
-        <span>
-          <b>{replaced}</b> of {total} done
-        </span>
+        {rollout.isWithdrawn && rollout.status === 'rolled-back' ? null : (
+          <span>
+            <b>{replaced}</b> of {total} done
+          </span>
+        )}
         <span class="soft">
           {[rolloutFactsText(rollout), timeText(rollout, controlPlaneTime.value)].filter(Boolean).join(' · ')}
         </span>
@@ -109,7 +111,7 @@ interface ControlsProps {
 /** The buttons of a rollout. The main one is the recommended step: a rollback after a failure, an approval at a checkpoint. */
 const Controls = ({ group: id, rollout }: ControlsProps) => {
   const isOff = readOnlyReason.value !== undefined;
-  const { approvable, resumable, stoppable, canRollBack, problem } = rollout;
+  const { approvable, resumable, stoppable, canRollBack, problem, to, checkpoint } = rollout;
   if (!resumable && !approvable && !stoppable) return null;
   const hasFailed = problem?.name === 'rollout failed';
   const verb = approvable ? 'Approve' : hasFailed ? 'Try again' : 'Resume';
@@ -133,7 +135,9 @@ const Controls = ({ group: id, rollout }: ControlsProps) => {
           type="button"
           class={hasFailed ? 'button' : 'button main'}
           disabled={isOff}
-          onClick={() => endFreezeOrPause({ kind: 'resume', group: id }, verb, risks)}
+          onClick={() =>
+            endFreezeOrPause({ kind: 'resume', group: id, revision: to, checkpoint }, verb, risks)
+          }
         >
           {verb}
         </button>

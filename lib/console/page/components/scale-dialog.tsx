@@ -18,6 +18,7 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
   const declared = selectedGroupDetail.value?.id === id ? selectedGroupDetail.value.declared : undefined;
   const text = useSignal(String(given ?? declared ?? ''));
   const isBusy = useSignal(false);
+  const isEnterEarly = useSignal(false);
   const planned = useSignal<{ readonly size: string; readonly answer: ActionResponse } | undefined>(
     undefined,
   );
@@ -59,6 +60,10 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
             value={text.value}
             onInput={({ currentTarget }) => {
               text.value = currentTarget.value;
+              isEnterEarly.value = false;
+            }}
+            onKeyDown={({ key }) => {
+              if (key === 'Enter') isEnterEarly.value = isNumber && answer === undefined;
             }}
           />
         </label>
@@ -72,6 +77,9 @@ export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given
           ) : (
             <StatusLabel sign="cross" tone="bad" word={answer.error.message} />
           )}
+          {isEnterEarly.value && (answer === undefined || isReady) ? (
+            <p class="doubt">Nothing is scaled yet. Read the plan, and press Enter again.</p>
+          ) : null}
         </div>
         <DialogFooter verb="Scale" isReady={isReady} />
       </form>

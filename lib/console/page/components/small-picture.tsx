@@ -1,12 +1,12 @@
 import { computed } from '@preact/signals';
-import type { CellStatusesInZone, InstanceCellStatus } from '../../protocol.js';
+import type { CellStatusesInZone, GroupSummary, InstanceCellStatus } from '../../protocol.js';
 import { formatCellStatusCounts, nonZeroStatusCounts, tallyCellStatuses } from '../format/bucket.js';
 import { cellSize, zoneLabel } from '../format/zones.js';
 import { attentionItems, sortedGroups, stackOfGroup } from '../state/store.js';
 import { CellMark } from './cell-mark.js';
 
 interface SmallPictureProps {
-  readonly group: string;
+  readonly group: GroupSummary;
   readonly zones: readonly CellStatusesInZone[];
   /** Whether the grid is in a narrow list, where cells are small and zone names are omitted. */
   readonly isTight?: boolean;
@@ -19,11 +19,16 @@ export const CompactCellGrid = ({ group, zones, isTight = false }: SmallPictureP
   // get the same size.
   const shown = Math.max(FEWEST_SHOWN, cells.length * 2);
   const size = isTight ? 'tiny' : cellSize(shown);
-  if (isTight && cells.length > MAX_COMPACT_CELLS) return <Shares cells={cells} />;
+  if (isTight && cells.length > MAX_COMPACT_CELLS) return <Shares group={group} cells={cells} />;
   const isEvacuated = (name: string) =>
-    attentionItems.value.some(({ zone, stack }) => zone === name && stack === stackOfGroup(group));
+    attentionItems.value.some(({ zone, stack }) => zone === name && stack === stackOfGroup(group.id));
   return (
-    <div class={`picture ${size}`} role="img" aria-label={formatCellStatusCounts(tallyCellStatuses(cells))}>
+    <div
+      class={`picture ${size}`}
+      data-unchecked={group.unchecked}
+      role="img"
+      aria-label={formatCellStatusCounts(tallyCellStatuses(cells), group)}
+    >
       {zones.map(({ zone, cells: inZone, spot }) => (
         <div
           key={zone}
@@ -68,10 +73,21 @@ const FEWEST_SHOWN = 13;
 const MAX_COMPACT_CELLS = 64;
 
 /** A bar that shows the share of a group's instances in each status. */
-const Shares = ({ cells }: { readonly cells: readonly InstanceCellStatus[] }) => {
+const Shares = ({
+  group,
+  cells,
+}: {
+  readonly group: GroupSummary;
+  readonly cells: readonly InstanceCellStatus[];
+}) => {
   const counts = tallyCellStatuses(cells);
   return (
-    <div class="shares" role="img" aria-label={formatCellStatusCounts(counts)}>
+    <div
+      class="shares"
+      role="img"
+      aria-label={formatCellStatusCounts(counts, group)}
+      data-unchecked={group.unchecked}
+    >
       {nonZeroStatusCounts(counts).map(([bucket, count]) => (
         <span key={bucket} class={`cell is-${bucket}`} style={{ flexGrow: count }} />
       ))}

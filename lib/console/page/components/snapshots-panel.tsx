@@ -12,11 +12,11 @@ type Snapshots = NonNullable<GroupDetail['snapshots']>;
 /** The number of snapshot sets that are shown until the reader asks for all. */
 const FIRST_SETS = 5;
 
-/** The snapshots of a group's pets, newest first, and its open restores. */
+/** The snapshots of a group's pets, newest first. */
 export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
   const showsAll = useSignal(false);
   if (group.snapshots === undefined) return null;
-  const { sets, older, schedule, restores = [], error } = group.snapshots;
+  const { sets, older, schedule, error } = group.snapshots;
   const shown = showsAll.value ? sets : sets.slice(0, FIRST_SETS);
   return (
     <section class="block" aria-label="Snapshots">
@@ -28,11 +28,9 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
             : 'no schedule'}
         </span>
       </h2>
-      {restores.map(({ LogicalID, Step }) => (
-        <p key={`${LogicalID} ${Step}`}>
-          <StatusLabel sign="turn" tone="busy" word={`restoring ${LogicalID}: ${Step}`} />
-        </p>
-      ))}
+      {group.snapshots.isOfCluster ? (
+        <p>No snapshot of a cluster can be restored. Only its Backup can.</p>
+      ) : null}
       {schedule?.Failure === undefined ? null : (
         <p>
           <StatusLabel sign="cross" tone="bad" word={`the last snapshot failed for ${schedule.Failure}`} />
@@ -46,7 +44,7 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
       {sets.length === 0 ? (
         error === undefined && <p class="soft">No snapshot yet.</p>
       ) : (
-        <ul class="snapshot-sets">
+        <ul class="action-rows snapshot-sets">
           {shown.map((set) => (
             <SetRow key={set.Snapshots[0]?.ID} group={group} set={set} />
           ))}
@@ -68,7 +66,6 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
             Take snapshot…
           </button>
         ) : null}
-        {restores.length === 0 && isActionOffered(group, 'restore') ? <UndoButtons group={group} /> : null}
         {shown.length === sets.length ? null : (
           <button type="button" class="button" onClick={() => (showsAll.value = true)}>
             Show all {sets.length}
@@ -76,29 +73,6 @@ export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
         )}
       </div>
     </section>
-  );
-};
-
-/** The buttons that return each restored pet to the volumes that it had before. */
-const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDetail }) => {
-  const former = volumes.filter(({ isFormer }) => isFormer);
-  return (
-    <>
-      {[...new Set(former.map(({ slot }) => slot))].map((pet) => {
-        const from = former.filter(({ slot }) => slot === pet).map((volume) => volume.id);
-        return (
-          <button
-            key={pet}
-            type="button"
-            class="button"
-            disabled={readOnlyReason.value !== undefined}
-            onClick={() => confirmRestore(id, pet, { from, only: true })}
-          >
-            Undo the restore of {pet}…
-          </button>
-        );
-      })}
-    </>
   );
 };
 
@@ -115,9 +89,10 @@ const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Sna
           <strong>{LogicalID}</strong> {time} <span class="chip still">{Reason}</span>{' '}
           {State === 'completed' ? null : <span class={State === 'error' ? 'bad' : 'busy'}>{State}</span>}
         </p>
-        {disks.map(({ ID, Name = 'other disk', SizeGiB }) => (
+        {disks.map(({ ID, Name, SizeGiB }) => (
           <p key={ID} class="soft">
-            <span class="code">{ID}</span> {Name}, {SizeGiB} GiB
+            <span class="code">{ID}</span> {Name ?? 'other disk'}, {SizeGiB} GiB
+            {Name === undefined ? ', cannot be restored in place' : ''}
           </p>
         ))}
       </div>

@@ -36,7 +36,7 @@ export const CellTooltip = () => {
     <div ref={box} class="tip" aria-hidden="true">
       <p class="tip-head">
         <span class="code">{cell.instance ?? cell.logicalId ?? 'no instance'}</span>
-        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell.bucket)}</span>
+        <span class={CELL_STATUS_STYLES[cell.bucket].tone}>{cellStatusLabel(cell)}</span>
         {cell.spot ? <span>Spot</span> : null}
         {cell.leader ? (
           <span>{leaderLabel(cell.role)}</span>

@@ -1,5 +1,8 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupDetail, VolumeRowView } from '../../protocol.js';
+import { timeOrDateText } from '../format/time.js';
+import { confirmRestore } from '../state/snapshots.js';
+import { controlPlaneTime, readOnlyReason } from '../state/store.js';
 import { MessageText } from './message-text.js';
 import { StatusLabel } from './status.js';
 import { ScrollableTable } from './table-scroll.js';
@@ -11,10 +14,17 @@ const STATES = {
   missing: { sign: 'cross', tone: 'bad', word: 'missing' },
   error: { sign: 'cross', tone: 'bad', word: 'error' },
   unused: { sign: 'question', tone: 'doubt', word: 'unused' },
+  former: { sign: 'dot', tone: 'still', word: 'kept for undo' },
+  restoring: { sign: 'turn', tone: 'busy', word: 'restoring' },
 } as const;
 
-/** A group's persistent volumes, with their instances, prices and any required action. */
-export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDetail }) => {
+interface VolumesProps extends Pick<GroupDetail, 'volumes'> {
+  /** The group's ID, if its pets can be restored. */
+  readonly restorable?: string | undefined;
+}
+
+/** A group's persistent volumes, with their instances, prices, data and any required action. */
+export const VolumesPanel = ({ volumes, restorable }: VolumesProps) => {
   if (volumes === undefined) return null;
   const price = volumes.reduce((sum, { monthly = 0 }) => sum + monthly, 0);
   return (
@@ -31,6 +41,7 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
             <th scope="col">Logical ID</th>
             <th scope="col">Name</th>
             <th scope="col">State</th>
+            <th scope="col">Data</th>
             <th scope="col">Size</th>
             <th scope="col">Monthly</th>
             <th scope="col">Volume</th>
@@ -42,21 +53,76 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
           ))}
         </tbody>
       </ScrollableTable>
-      {volumes.map(({ id, why, remove }) =>
-        why === undefined && remove === undefined ? null : (
-          <p key={id} class="soft">
-            {why === undefined ? (
-              <>
-                <span class="code whole">{id}</span> is unused, but may have the only copy of its data. To
-                delete it: <code>{remove}</code>
-              </>
-            ) : (
-              <MessageText text={why} />
-            )}
-          </p>
-        ),
-      )}
+      <ul class="action-rows">
+        {volumes
+          .filter(({ why, remove, replaced }) => why ?? remove ?? replaced)
+          .map((volume) => (
+            <li key={volume.id}>
+              <Remark volume={volume} />
+              {volume.replaced && restorable ? (
+                <ReturnButton group={restorable} volume={volume} all={volumes} />
+              ) : null}
+            </li>
+          ))}
+      </ul>
     </section>
+  );
+};
+
+/** Says where a volume's data comes from, and until when its pet wrote to it. */
+const dataText = ({ origin, replaced }: VolumeRowView): string => {
+  const timeOf = (at: number) => timeOrDateText(at, controlPlaneTime.peek());
+  const start =
+    origin === undefined
+      ? 'original'
+      : `from ${origin.snapshot}${origin.at ? ` of ${timeOf(origin.at)}` : ''}`;
+  return replaced?.until === undefined ? start : `${start}, with the writes until ${timeOf(replaced.until)}`;
+};
+
+const Remark = ({ volume }: { readonly volume: VolumeRowView }) => (
+  <p class="soft">
+    {volume.why === undefined ? (
+      <>
+        <span class="code whole">{volume.id}</span> ({dataText(volume)}){' '}
+        {volume.state === 'former'
+          ? 'is needed to undo the last restore.'
+          : 'may have the only copy of its data.'}
+        {volume.remove === undefined ? null : (
+          <>
+            {' '}
+            To delete it: <code>{volume.remove}</code>
+          </>
+        )}
+      </>
+    ) : (
+      <MessageText text={volume.why} />
+    )}
+  </p>
+);
+
+interface ReturnProps {
+  readonly group: string;
+  readonly volume: VolumeRowView;
+  readonly all: readonly VolumeRowView[];
+}
+
+/** Returns a pet to a volume that a restore has replaced, and to those that were replaced with it. */
+const ReturnButton = ({ group, volume: { id, slot, replaced }, all }: ReturnProps) => {
+  const isOfSet = (it: VolumeRowView) =>
+    it.id === id ||
+    (it.slot === slot && it.replaced?.until !== undefined && it.replaced.until === replaced?.until);
+  return (
+    <button
+      type="button"
+      class="button"
+      aria-label={`Return ${slot} to ${id}`}
+      disabled={readOnlyReason.value !== undefined}
+      onClick={() =>
+        confirmRestore(group, slot, { from: all.filter(isOfSet).map((it) => it.id), only: true })
+      }
+    >
+      Return…
+    </button>
   );
 };
 
@@ -68,6 +134,7 @@ const Row = ({ volume }: { readonly volume: VolumeRowView }) => (
       <StatusLabel {...STATES[volume.state]} />
       {volume.instance === undefined ? null : <span class="soft code whole"> {volume.instance}</span>}
     </td>
+    <td class="volume-data">{dataText(volume)}</td>
     <td class="whole">{volume.size}</td>
     <td>{volume.monthly === undefined ? null : dollars(volume.monthly)}</td>
     <td class="code">{volume.id}</td>

@@ -1,4 +1,4 @@
-import type { CellCountsByStatus, InstanceCellStatus } from '../../protocol.js';
+import type { CellCountsByStatus, InstanceCell, InstanceCellStatus } from '../../protocol.js';
 
 /** A colour by meaning: `busy` is in progress, `bad` needs a person, `doubt` may need one, `still` is inactive. */
 export type ColorTone = 'good' | 'busy' | 'bad' | 'doubt' | 'leave' | 'still';
@@ -37,10 +37,17 @@ const ORDER = Object.keys(CELL_STATUS_STYLES) as readonly InstanceCellStatus[];
 /** Returns an instance status's severity, which is higher the sooner an operator should look at such instances. */
 export const cellStatusSeverity = (bucket: InstanceCellStatus): number => ORDER.indexOf(bucket);
 
-/** Returns an instance status's label, such as `booting`, or `healthy, outdated` for a status that is counted under a broader one. */
-export const cellStatusLabel = (bucket: InstanceCellStatus): string => {
-  const { word, partOf } = CELL_STATUS_STYLES[bucket];
-  return partOf === undefined ? word : `${CELL_STATUS_STYLES[partOf].word}, ${word}`;
+/** A group or an instance, of which only this matters for the words: whether anything checks its software. */
+type Checked = Pick<InstanceCell, 'unchecked'>;
+
+/** Returns a status's word. An instance whose software nothing checks is only known to run. */
+export const statusWord = (bucket: InstanceCellStatus, { unchecked }: Checked): string =>
+  bucket === 'healthy' && unchecked ? 'running' : CELL_STATUS_STYLES[bucket].word;
+
+/** Returns an instance's label, such as `booting`, or `healthy, outdated` for a status that is counted under a broader one. */
+export const cellStatusLabel = (cell: Checked & Pick<InstanceCell, 'bucket'>): string => {
+  const { partOf } = CELL_STATUS_STYLES[cell.bucket];
+  return [...(partOf ? [partOf] : []), cell.bucket].map((bucket) => statusWord(bucket, cell)).join(', ');
 };
 
 /** Returns the instance statuses whose count is above zero, in display order, with their counts. */
@@ -53,16 +60,14 @@ export const nonZeroStatusCounts = (
   });
 
 /** Formats counts as `3 healthy (2 outdated), 1 booting`, with the totals that `group describe` shows. */
-export const formatCellStatusCounts = (counts: CellCountsByStatus): string => {
+export const formatCellStatusCounts = (counts: CellCountsByStatus, group: Checked = {}): string => {
   const filled = nonZeroStatusCounts(counts);
   const texts = ORDER.flatMap((bucket) => {
     if (CELL_STATUS_STYLES[bucket].partOf !== undefined) return [];
     const parts = filled.filter(([part]) => CELL_STATUS_STYLES[part].partOf === bucket);
     const total = parts.reduce((sum, [, count]) => sum + count, counts[bucket] ?? 0);
     const detail = parts.map(([part, count]) => `${count} ${CELL_STATUS_STYLES[part].word}`).join(', ');
-    return total === 0
-      ? []
-      : `${total} ${CELL_STATUS_STYLES[bucket].word}${detail === '' ? '' : ` (${detail})`}`;
+    return total === 0 ? [] : `${total} ${statusWord(bucket, group)}${detail === '' ? '' : ` (${detail})`}`;
   });
   return texts.join(', ') || 'no instances';
 };

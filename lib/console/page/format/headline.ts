@@ -14,8 +14,14 @@ export const fleetHeadlineOf = (all: readonly GroupSummary[]): FleetHeadline => 
   const groups = all.filter(({ state }) => state.condition !== 'inactive');
   if (groups.length === 0) return { title: 'No group is watched', more: '' };
   const sum = (of: (group: GroupSummary) => number) => groups.reduce((total, group) => total + of(group), 0);
-  const [healthy, declared] = [sum((group) => group.healthy), sum((group) => group.declared)];
-  return { title: titleOf(groups), more: `${plural(healthy, 'healthy instance')}, ${declared} declared` };
+  const healthy = sum((group) => (group.unchecked ? 0 : group.healthy));
+  const unchecked = sum((group) => (group.unchecked ? group.healthy : 0));
+  const more = [
+    (healthy > 0 || unchecked === 0) && plural(healthy, 'healthy instance'),
+    unchecked > 0 && plural(unchecked, 'unchecked instance'),
+    `${sum((group) => group.declared)} declared`,
+  ];
+  return { title: titleOf(groups), more: more.filter(Boolean).join(', ') };
 };
 
 const titleOf = (groups: readonly GroupSummary[]): string => {

@@ -6,7 +6,16 @@ export const matchingGroups = (groups: readonly GroupSummary[], filter: string):
   if (words.length === 0) return groups;
   return groups.filter((group) => {
     const { name, condition, cause = '' } = group.state;
-    const text = [group.id, name, condition, cause, group.frozen ? 'frozen' : ''].join(' ').toLowerCase();
+    const text = [
+      group.id,
+      name,
+      condition,
+      cause,
+      group.frozen ? 'frozen' : '',
+      group.unchecked ? 'unchecked' : '',
+    ]
+      .join(' ')
+      .toLowerCase();
     const keywords = group.keywords?.toLowerCase().split(' ') ?? [];
     // A short word such as "db" occurs in many IDs by chance, so an ID matches only from its start.
     const isKeyword = (word: string) =>

@@ -59,7 +59,7 @@ export const cellAriaLabel = (cell: InstanceCell): string =>
     ...(cell.logicalId === undefined ? [] : [cell.logicalId]),
     ...(cell.spot ? ['Spot'] : []),
     ...(cell.leader ? [leaderLabel(cell.role)] : cell.role === undefined ? [] : [cell.role]),
-    cellStatusLabel(cell.bucket),
+    cellStatusLabel(cell),
     cell.reason,
   ].join(', ');
 
@@ -71,7 +71,7 @@ export const squareAriaLabel = ({ cell, beside }: GridSquare): string =>
 
 /** Describes the other instance of a square, such as `i-0a1b2c3d, leaving`. */
 export const describeSecondInstanceInSquare = (cell: InstanceCell): string =>
-  `${cell.instance ?? 'an ordered instance'}, ${cellStatusLabel(cell.bucket)}`;
+  `${cell.instance ?? 'an ordered instance'}, ${cellStatusLabel(cell)}`;
 
 /** Returns the cell that this key names, with the cell that shares its square, if any. */
 export const findSquareByKey = (

@@ -41,11 +41,10 @@ const failure = (code: string, message: string): ActionResponse => ({
 export const plansInAnswer = (answer: ActionResponse | undefined): readonly PlanView[] | undefined =>
   answer?.ok && answer.result.kind === 'plans' ? answer.result.plans : undefined;
 
-/** Formats an action's result. A single plan is shown whole, because its later lines may say that it waits. */
+/** Formats an action's result. The user has seen each plan, so only its first line is repeated. */
 const resultText = (result: ActionResult): string => {
   if (result.kind !== 'plans') return result.kind === 'done' ? result.message : 'done';
-  const lines = result.plans.length === 1 ? undefined : 1;
-  return result.plans.map(({ group, plan }) => `${group}: ${plan.split('\n', lines).join('; ')}`).join('; ');
+  return result.plans.map(({ group, plan }) => `${group}: ${plan.split('\n', 1)[0]}`).join('; ');
 };
 
 /** Shows an action's outcome. @returns whether it succeeded. */
@@ -65,3 +64,20 @@ export const readWithProgress = async (action: ConsoleAction): Promise<ActionRes
   showActionOutcome(answer);
   return undefined;
 };
+
+/** Makes a double click on a button one click. The second would repeat the action, or hit the button that has taken its place. */
+export const ignoreDoubleClicks = (): void =>
+  addEventListener(
+    'click',
+    (event) => {
+      if (
+        event.detail < 2 ||
+        !(event.target instanceof Element) ||
+        !event.target.closest('.button:not(.plain)')
+      )
+        return;
+      event.preventDefault();
+      event.stopPropagation();
+    },
+    { capture: true },
+  );

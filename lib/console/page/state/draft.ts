@@ -1,6 +1,7 @@
 import { batch, effect, signal } from '@preact/signals';
 import { readWithProgress } from './act.js';
 import { currentDialog, openDialog } from './dialogs.js';
+import { showNotification } from './notes.js';
 import { storedSetting } from './setting.js';
 import { stackOfGroup } from './store.js';
 
@@ -24,12 +25,23 @@ let typedTexts = new Map<string, string>();
 
 const keepTyped = (): void => {
   const { key, base } = draftSubject.value;
-  if (draftText.value === base) typedTexts.delete(key);
-  else typedTexts.set(key, draftText.value);
+  typedTexts.delete(key);
+  if (draftText.value !== base) typedTexts.set(key, draftText.value);
+};
+
+/** The start of a file's key. The rest is the file's text, so that a changed file does not get the draft of its earlier content. */
+const FILE_KEY = 'file ';
+
+const fileSubject = (base: string): Subject => ({ key: `${FILE_KEY}${base}`, base });
+
+/** Returns the subject of the newest draft that does not belong to a group. */
+const newestDocument = (): Subject => {
+  const key = [...typedTexts.keys()].findLast((it) => it === ANY.key || it.startsWith(FILE_KEY));
+  return key ? fileSubject(key.slice(FILE_KEY.length)) : ANY;
 };
 
 /** Opens the plan dialog with `text`, or else with the subject's earlier draft. An earlier draft is planned only when the user asks. */
-export const openPlanDialog = (next: Subject = ANY, text?: string): void => {
+export const openPlanDialog = (next = newestDocument(), text?: string): void => {
   const kept = text === undefined ? typedTexts.get(next.key) : undefined;
   batch(() => {
     // The editor shows the given text, or else the user's saved draft, or else the spec as it is committed now.
@@ -37,6 +49,18 @@ export const openPlanDialog = (next: Subject = ANY, text?: string): void => {
     draftSubject.value = next;
     openDialog({ editor: { plansAtOnce: kept === undefined } });
   });
+};
+
+/** The size limit of a file. A larger file is assumed not to be a config. */
+const LARGEST_BYTES = 1_000_000;
+
+/** Opens the plan dialog with a file that the user has dropped or chosen. */
+export const openConfigFile = async (file: File): Promise<void> => {
+  if (file.size > LARGEST_BYTES)
+    return showNotification(`"${file.name}" is larger than 1 MB, the limit for a config`, true);
+  const text = await file.text();
+  if (text.trim() === '') showNotification(`"${file.name}" is empty`, true);
+  else openPlanDialog(fileSubject(text));
 };
 
 /** Opens the plan dialog with a group's committed spec. */

@@ -9,6 +9,12 @@ export const dataLossRisksOf = (problems: readonly ProblemCard[], word: string):
   return [...new Set(risky.map(({ does }) => `This ${does}.`))];
 };
 
+/** Returns the warnings of a thaw: the members that it lets Holdfast terminate, and the restores that it starts. */
+export const thawRisksOf = (problems: readonly ProblemCard[]): readonly string[] => [
+  ...dataLossRisksOf(problems, 'thaw'),
+  ...new Set(problems.flatMap(({ isOpenRestore, cause }) => (isOpenRestore ? cause : []))),
+];
+
 /** Ends a freeze or a pause. It asks first if Holdfast may then terminate members with data. */
 export const endFreezeOrPause = (action: ConsoleAction, verb: string, risks: readonly string[]): void => {
   const run = () => runActionAndReport(action);

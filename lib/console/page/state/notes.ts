@@ -38,9 +38,12 @@ export const dismissFinishedNotifications = (): void => {
 };
 
 /** Shows that the work is under way, until it ends. */
-export const showProgressUntilSettled = async <T>(work: Promise<T>): Promise<T> => {
+export const showProgressUntilSettled = async <T>(
+  work: Promise<T>,
+  text = 'Waiting for the control plane…',
+): Promise<T> => {
   dismissFinishedNotifications();
-  const id = show('pending', 'Waiting for the control plane…');
+  const id = show('pending', text);
   try {
     return await work;
   } finally {

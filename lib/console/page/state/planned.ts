@@ -1,4 +1,4 @@
-import type { ActionConsent, ConsoleAction, PlanView } from '../../protocol.js';
+import type { ActionConsent, ActionResult, ConsoleAction, PlanView } from '../../protocol.js';
 import { postAction, readWithProgress, showActionOutcome } from './act.js';
 import { type ConfirmationPrompt, openConfirmation } from './dialogs.js';
 import { showNotification, showProgressUntilSettled } from './notes.js';
@@ -16,12 +16,19 @@ interface Running extends Pick<ConfirmationPrompt, 'verb' | 'onCancel'> {
   /** Shows the current plan. */
   readonly planAgain: () => unknown;
   readonly onDone?: () => void;
+  /** Shows the outcome of an action that goes on after the control plane has accepted it. */
+  readonly follow?: ((result: ActionResult) => void) | undefined;
 }
 
-const basedOnPlans = (plans: readonly PlanView[]): NonNullable<ActionConsent['basedOn']> =>
-  Object.fromEntries(
-    plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
-  );
+const consentToPlans = (plans: readonly PlanView[]): ActionConsent => {
+  const effects = plans.flatMap(({ group, effects }) => (effects === undefined ? [] : [[group, effects]]));
+  return {
+    basedOn: Object.fromEntries(
+      plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
+    ),
+    ...(effects.length > 0 && { effects: Object.fromEntries(effects) }),
+  };
+};
 
 /**
  * Returns the group names that the user must type to confirm: those of the groups whose plan exceeds their disruption budget, or
@@ -39,8 +46,8 @@ const namesToType = (plans: readonly PlanView[]): string => {
  * @returns whether the action has run.
  */
 export const runPlannedAction = async (action: Confirmable, running: Running): Promise<boolean> => {
-  const { plans, verb, isTyped, planAgain, onDone, onCancel } = running;
-  const answer = await showProgressUntilSettled(postAction({ ...action, basedOn: basedOnPlans(plans) }));
+  const { plans, verb, isTyped, planAgain, onDone, onCancel, follow } = running;
+  const answer = await showProgressUntilSettled(postAction({ ...action, ...consentToPlans(plans) }));
   if (!answer.ok && answer.error.isStale) {
     await planAgain();
     showNotification(
@@ -60,24 +67,28 @@ export const runPlannedAction = async (action: Confirmable, running: Running): P
     });
     return false;
   }
-  if (answer.ok) onDone?.();
-  return showActionOutcome(answer);
+  if (!answer.ok) return showActionOutcome(answer);
+  onDone?.();
+  if (follow) follow(answer.result);
+  else showActionOutcome(answer);
+  return true;
 };
 
 /** Shows the plan of an action, and runs it once the user has typed the group's name. */
 export const confirmPlannedAction = async (
   action: Exclude<Confirmable, { kind: 'commit' }>,
   question: Pick<ConfirmationPrompt, 'title' | 'lines' | 'verb'>,
+  follow?: Running['follow'],
 ): Promise<void> => {
   const result = await readWithProgress({ ...action, pretend: true });
   if (result === undefined) return;
   const plans = result.kind === 'plans' ? result.plans : [];
-  const planAgain = () => confirmPlannedAction(action, question);
+  const planAgain = () => confirmPlannedAction(action, question, follow);
   openConfirmation({
     ...question,
     plans,
     typed: action.group,
-    run: () => runPlannedAction(action, { plans, verb: question.verb, isTyped: true, planAgain }),
+    run: () => runPlannedAction(action, { plans, verb: question.verb, isTyped: true, planAgain, follow }),
   });
 };
 

@@ -1,7 +1,14 @@
 import { currentDialog, openDialog } from './dialogs.js';
 import { openPlanDialog } from './draft.js';
 import { hashOfRoute } from './place.js';
-import { isFaultPanelShown, isLocalCloud, selectedCellKey, selectedGroupId, shownGroups } from './store.js';
+import {
+  isFaultPanelShown,
+  isLocalCloud,
+  selectedCellKey,
+  selectedGroupId,
+  shownGroups,
+  sideTab,
+} from './store.js';
 import { switchTheme } from './theme.js';
 import { toggleUtcDisplay } from './zone.js';
 
@@ -15,7 +22,7 @@ export const KEYBOARD_SHORTCUTS: readonly { readonly keys: readonly string[]; re
   { keys: ['t'], does: 'switch the theme: dark, light or system' },
   { keys: ['u'], does: 'switch between UTC and local time' },
   { keys: ['←', '→', '↑', '↓'], does: 'move between the squares of a group' },
-  { keys: ['Enter'], does: 'open the selected instance' },
+  { keys: ['Enter'], does: 'open the selected instance, or the only group that the filter matches' },
   { keys: ['Esc'], does: 'close the dialog or panel; the draft of a config is kept' },
   { keys: ['?'], does: 'show this help' },
 ];
@@ -31,12 +38,20 @@ const step = (by: number): void => {
   go(ids[at === -1 ? (by > 0 ? 0 : ids.length - 1) : (at + by + ids.length) % ids.length]);
 };
 
+const focusFilter = (): void => {
+  sideTab.value = 'events';
+  // The filter of another tab exists only after the page is drawn again.
+  queueMicrotask(() =>
+    document.querySelector<HTMLInputElement>('#event-filter, #main #group-filter')?.focus(),
+  );
+};
+
 const DOES: Readonly<Record<string, () => void>> = {
   j: () => step(1),
   k: () => step(-1),
   g: () => go(),
   p: () => openPlanDialog(),
-  '/': () => document.querySelector<HTMLInputElement>('#event-filter, #main #group-filter')?.focus(),
+  '/': focusFilter,
   f: () => {
     if (isLocalCloud.value) isFaultPanelShown.value = !isFaultPanelShown.value;
   },

@@ -47,8 +47,10 @@ export const selectedGroupDetail = computed(() => {
   const { detail: told } = receivedState.value;
   return told?.id === selectedGroupId.value ? told : undefined;
 });
-/** The title of the browser's tab: the state of the open group, or of the fleet. */
+/** The title of the browser's tab: the state of the open group, or of the fleet, unless that may be stale. */
 export const pageTitle = computed(() => {
+  if (isDataStale.value)
+    return `${streamConnection.value.kind === 'lost' ? 'Not connected' : 'No response'} · Holdfast`;
   const of = selectedGroupId.value;
   const group = of === undefined ? undefined : (selectedGroupDetail.value ?? groupSummaries.value?.get(of));
   if (group !== undefined) return `${group.id}: ${groupStatusBadge(group).word} · Holdfast`;

@@ -1,4 +1,5 @@
 import type {
+  AbsentGroup,
   AttentionItem,
   ClockView,
   FaultsView,
@@ -20,7 +21,7 @@ export interface ReceivedState {
   readonly attention?: readonly AttentionItem[];
   readonly detail?: GroupDetail;
   /** The group that was asked for and is not known, and why. */
-  readonly unknown?: { readonly id: string; readonly message: string };
+  readonly unknown?: AbsentGroup;
   /** The events of the group `eventsOf`, oldest first. */
   readonly events: readonly TimelineEvent[];
   readonly eventsOf?: string;
@@ -58,7 +59,7 @@ export const applyServerMessage = (
     }
     case 'no-group': {
       const { detail: _, ...rest } = world;
-      return { ...rest, unknown: { id: message.id, message: message.message } };
+      return { ...rest, unknown: message };
     }
     case 'events':
       return { ...world, eventsOf: message.group, events: afterEvents(world, message) };

@@ -55,6 +55,10 @@ it.skipIf(!hasBrowser)(
       /last backup .* ago: 21 KB, s3:\/\/backups-of/,
     );
 
+    const snapshots = page.locator('section[aria-label="Snapshots"]');
+    expect(await snapshots.textContent()).toContain('No snapshot of a cluster can be restored');
+    expect(await snapshots.locator('button').count()).toBe(0);
+
     const denied = { exitCode: 1, stdout: '', stderr: 'S3 denies the upload' };
     plane.cloud.ssm.useNodes({
       ...plane.machines,

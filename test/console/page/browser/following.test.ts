@@ -26,6 +26,7 @@ describe.skipIf(!hasBrowser)('the page under frequent updates', () => {
     const page = await open('leader');
     server().breakStreams();
     await page.waitForSelector('.stale-note');
+    expect(await page.title()).toBe('Not connected · Holdfast');
     await shoot(page, 'disconnected-dark');
     expect(await axeViolations(page)).toEqual([]);
     server().mend();
@@ -49,9 +50,12 @@ describe.skipIf(!hasBrowser)('the page under frequent updates', () => {
     await page.fill('#group-filter', 'nothing such');
     await page.waitForSelector('text=No group matches');
     await page.fill('#group-filter', 'web-12');
-    await page.click('.row:has-text("web-120")');
+    await page.keyboard.press('Enter');
+    expect(await page.evaluate('location.hash')).toBe('');
+    await page.keyboard.type('0');
+    await page.keyboard.press('Enter');
     await page.waitForSelector('h1:text-is("web-120")');
-    expect(await page.locator('.rail li').count()).toBe(2);
+    expect(await page.locator('.rail li').count()).toBe(1);
     expect(errors).toEqual([]);
   });
 

@@ -26,7 +26,7 @@ describe.skipIf(!hasBrowser)('the page, in an outage of etcd', { timeout: 240_00
     for (const id of dead) plane.machines.kill(id);
     // No pass follows the wake yet, so only the console's own check knows of the outage.
     let wakes = 0;
-    const { page, inTurn } = await openConsole(plane, 1, ({ Fresh, ...params }) => {
+    const { page, inTurn, advance } = await openConsole(plane, 1, ({ Fresh, ...params }) => {
       if (Fresh) wakes += 1;
       return params;
     });
@@ -42,6 +42,10 @@ describe.skipIf(!hasBrowser)('the page, in an outage of etcd', { timeout: 240_00
     await expect.poll(() => wakes).toBe(1);
     expect((await inTurn(() => plane.api('Group.DescribeGroup', { ID: 'kv' }))).Converged).toBe(true);
     await checkLooks(page, 'outage-first');
+    await page.click('.bar .name');
+    await advance(0);
+    expect(await page.textContent('.attention')).toMatch(new RegExp(`no quorum without ${dead.join('.*')}`));
+    await page.click('.band:has-text("cluster down")');
 
     await inTurn(async () => {
       await plane.api('Group.DescribeGroup', { ID: 'kv', Fresh: true });
@@ -61,6 +65,8 @@ describe.skipIf(!hasBrowser)('the page, in an outage of etcd', { timeout: 240_00
     expect(await page.textContent('dialog .plan')).toContain('starts as soon as the quorum returns');
     await checkLooks(page, 'outage-restart');
     await page.click('dialog button:text-is("Cancel")');
+    await page.click('button.cell.is-unhealthy');
+    expect(await page.textContent('.instance')).toMatch(/etcd does not answer.*Healthunhealthy/);
     await page.click('button.cell.is-no-quorum');
     expect(await page.innerText('.instance')).not.toMatch(/Standby|Detach/);
     await page.click('text=Replace…');
@@ -70,11 +76,15 @@ describe.skipIf(!hasBrowser)('the page, in an outage of etcd', { timeout: 240_00
     await page.click('.bar .name');
     await page.waitForSelector('h1:text-is("1 group is down")');
     await checkLooks(page, 'outage-list');
-    await page.click('.band:has-text("cluster down")');
+    expect(await page.textContent('.alarm b')).toBe('0 of 3 healthy');
     await takeStep(page, 'Terminate 2 instances…');
     await inTurn(() => plane.clock.advance(300_000));
-    await page.waitForSelector('.group-title:has-text("converged")');
+    await page.click('.band:has-text("converged")');
     await page.waitForSelector('[aria-label=Cluster]:has-text("quorum kept")');
+    expect(await page.locator('[aria-label="breaker open"] li').allTextContents()).toEqual([
+      expect.stringContaining('the breaker closes by itself'),
+    ]);
+    expect(await page.locator('text=Override…').count()).toBe(0);
   });
 
   it('starts the stopped members from the card', async () => {

@@ -92,6 +92,8 @@ describe.skipIf(!hasBrowser)('the plans of a real control plane', { timeout: 180
     });
     await page.waitForSelector('.group-head:has-text("revision 3"):has-text("ami-0abc")');
     expect(await page.textContent('.rollout .changes')).toContain('ami-0bad → ami-0abc');
+    expect(await page.textContent('.rollout')).toMatch(/rolled back.*a user rolled revision 2 back/);
+    expect(await page.textContent('.rollout')).not.toMatch(/superseded|0 of/);
     await checkLooks(page, 'rolled-back');
   });
 });

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -28,9 +28,13 @@ export const openConsole = async (
     last = result;
     return result;
   };
+  const polls = new EventEmitter();
   const cloud = cloudEndpoint(plane.cloud, plane.faults, plane.bucket, plane.machines);
   const send = async (request: RpcRequest, to: 'rpc' | 'cloud'): Promise<unknown> => {
-    if (request.method === 'Cloud.Clock') return { result: { Now: plane.clock.now(), Speed } };
+    if (request.method === 'Cloud.Clock') {
+      polls.emit('poll');
+      return { result: { Now: plane.clock.now(), Speed } };
+    }
     if (to === 'cloud') return completed(plane.clock, () => cloud(request));
     return plane.api(request.method as ApiMethod, rewrite(Object(request.params))).then(
       (result) => ({ result }),
@@ -49,6 +53,7 @@ export const openConsole = async (
     stack: 'local',
     selection: { choices: [{ kind: 'local', url: LOCAL_CLOUD_URL }], stacks: ['local'], io: { env: {} } },
     version: '0',
+    everyMs: 250,
     page: async () => directory,
   });
   const server = createServer((request, response) => site.handle(request, response) || response.end());
@@ -61,13 +66,20 @@ export const openConsole = async (
     await inTurn(plane.stop);
     rmSync(directory, { recursive: true });
   });
-  const page = await browser.newPage({
+  const context = await browser.newContext({
     reducedMotion: 'reduce',
     permissions: ['clipboard-read', 'clipboard-write'],
   });
-  page.setDefaultTimeout(45_000);
+  context.setDefaultTimeout(45_000);
+  const page = await context.newPage();
   await page.goto(`http://127.0.0.1:${Object(server.address()).port}/`);
-  return { page, inTurn };
+  /** Moves virtual time, and waits until the console has sent what it has read afterwards. */
+  const advance = async (seconds: number) => {
+    await inTurn(() => plane.clock.advance(seconds * 1000));
+    await once(polls, 'poll');
+    await once(polls, 'poll');
+  };
+  return { page, inTurn, advance };
 };
 
 /** The page fits a phone and a desk in both themes, and axe finds nothing. */
