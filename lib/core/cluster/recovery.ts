@@ -1,5 +1,6 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
+import type { UnfoundedCluster } from '../revision/unfounded-cluster.js';
 import type { ClusterView } from './cluster.js';
 import type { ClusterRecoveryOrRestore } from './identity.js';
 
@@ -21,6 +22,8 @@ export interface ClusterTraits {
    * another archive, respectively.
    */
   readonly archive?: 'new' | 'restoring' | 'founded';
+  /** Set while no member of a cluster with the user's own `Init` has ever been healthy. */
+  readonly unfounded?: UnfoundedCluster;
   /** Set for a sharded store. `moving`: the instances that may be moving their data away. */
   readonly shards?: { readonly moving: readonly string[] };
   readonly restoring?: RestoringMember;

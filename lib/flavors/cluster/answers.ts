@@ -130,8 +130,9 @@ export function memberStateText({ stage, detail, list, hasOldData }: ClusterMemb
     case 'abandoned':
       return 'the cluster was recovered without it';
     case 'booting':
-    case 'failed':
       return detail || 'it has not run its boot script';
+    case 'failed':
+      return detail || 'its boot script has failed; see /var/log/holdfast.log';
     case 'held':
       return 'its data is stale, so it waits for a leader';
     case 'waiting':

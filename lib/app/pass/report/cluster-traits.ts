@@ -3,6 +3,7 @@ import {
   findRestoringMember,
   unresponsiveRestoringMember,
 } from '../../../core/cluster/recovery.js';
+import { findUnfoundedCluster } from '../../../core/revision/unfounded-cluster.js';
 import { dataRecencyOf } from '../../../core/volumes/newest-data.js';
 import { type LogArchive, recoveryMethodOf } from '../../../ports/flavor.js';
 import { clusterLocationOfRevision } from '../../health/ended-cluster.js';
@@ -36,6 +37,7 @@ export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefin
   const secondsLeft = remainingRestoreSecondsByNode(state.probed?.notes);
   const restoring = findRestoringMember(state, secondsLeft, known, runtime.clock.now());
   const silent = unresponsiveRestoringMember(state.records, state.group.refounding, secondsLeft);
+  const unfounded = findUnfoundedCluster(state);
   return (
     place && {
       path: place.path,
@@ -44,6 +46,7 @@ export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefin
       ...(restoring && { restoring }),
       ...(silent && { silentRestorer: silent }),
       ...(archive && { archive: stageOf(state, archive) }),
+      ...(unfounded && { unfounded }),
       ...(revision.quorum?.sharded && { shards: { moving: membersMovingShards(state) } }),
     }
   );
