@@ -12,7 +12,7 @@ import { instancesAsOf, instancesByIds } from './filter-instances.js';
 import { filterPredicate, type SupportedFilters } from './filters.js';
 import type { CheckStatus, InstanceAtVersion } from './instance-item.js';
 import { toSdkInstanceState } from './instance-shape.js';
-import { allMatchingResults, pageOfResults } from './paging.js';
+import { allMatchingResults, awaitPage, pageOfResults } from './paging.js';
 
 const FILTERS: SupportedFilters<InstanceAtVersion> = {
   by: {
@@ -54,7 +54,7 @@ const MAX_STATUS_REQUEST_IDS = 100;
 export const describeInstanceStatus =
   (context: Ec2Context) =>
   async (input: DescribeInstanceStatusRequest): Promise<DescribeInstanceStatusResult> => {
-    const { clock, faults, pages, state } = context;
+    const { clock, faults, state } = context;
     const fits = filterPredicate(input.Filters, FILTERS);
     const matches = (reading: InstanceAtVersion) =>
       (input.IncludeAllInstances === true || reading.version.state === 'running') && fits(reading);
@@ -73,6 +73,7 @@ export const describeInstanceStatus =
         InstanceStatuses: allMatchingResults(instancesByIds(context, ids, time), matches).map(statusOf),
       };
     }
+    const pages = await awaitPage(context, 'instances');
     const { things, next } = pageOfResults(
       instancesAsOf(state.all(), time),
       ({ facts }) => facts.sequence,

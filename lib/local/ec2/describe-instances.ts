@@ -1,16 +1,11 @@
 import type { DescribeInstancesRequest, DescribeInstancesResult } from '@aws-sdk/client-ec2';
 import type { Ec2Context } from './context.js';
 import { dryRunSucceededError, invalidCombinationError } from './errors.js';
-import {
-  INSTANCE_FILTERS,
-  instancesAsOf,
-  instancesByIds,
-  narrowInstancesByIndex,
-} from './filter-instances.js';
+import { INSTANCE_FILTERS, instancesAsOf, instancesByIds, instancesInIndex } from './filter-instances.js';
 import { filterPredicate } from './filters.js';
 import type { InstanceAtVersion } from './instance-item.js';
 import { toSdkReservation } from './instance-shape.js';
-import { allMatchingResults, pageOfResults, positionInPageToken } from './paging.js';
+import { allMatchingResults, awaitPage, pageOfResults } from './paging.js';
 
 /**
  * Describes instances, including recently terminated ones. MaxResults cannot be combined with InstanceIds (EC2 API
@@ -19,7 +14,7 @@ import { allMatchingResults, pageOfResults, positionInPageToken } from './paging
 export const describeInstances =
   (context: Ec2Context) =>
   async (input: DescribeInstancesRequest): Promise<DescribeInstancesResult> => {
-    const { clock, faults, pages } = context;
+    const { clock, faults, state } = context;
     const matches = filterPredicate(input.Filters, INSTANCE_FILTERS);
     const ids = input.InstanceIds ?? [];
     if (ids.length > 0 && (input.MaxResults !== undefined || input.NextToken !== undefined)) {
@@ -34,10 +29,12 @@ export const describeInstances =
         Reservations: reservations(context, allMatchingResults(instancesByIds(context, ids, time), matches)),
       };
     }
+    const pages = await awaitPage(context, 'instances');
+    const indexed = instancesInIndex(context, input.Filters);
     const { things, next } = pageOfResults(
-      instancesAsOf(narrowInstancesByIndex(context, input.Filters, positionInPageToken(input)), time),
+      instancesAsOf(state.all(), time),
       ({ facts }) => facts.sequence,
-      matches,
+      (reading) => indexed?.has(reading.item) !== false && matches(reading),
       input,
       pages,
       faults.emptyPage('DescribeInstances'),

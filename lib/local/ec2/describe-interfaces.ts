@@ -8,7 +8,7 @@ import { dryRunSucceededError, ec2NotFoundError } from './errors.js';
 import { filterPredicate, type SupportedFilters } from './filters.js';
 import { currentInstanceVersion, type StoredInstance } from './instance-item.js';
 import { macAddressOf, primaryInterfaceAttachment, toSdkTagList } from './instance-shape.js';
-import { pageOfResults } from './paging.js';
+import { awaitPage, pageOfResults } from './paging.js';
 import type { Ec2State } from './state.js';
 import type { Ec2AccountResources } from './world.js';
 
@@ -35,7 +35,7 @@ const FILTERS: SupportedFilters<NetworkInterface> = {
 export const describeNetworkInterfaces =
   (context: Ec2Context) =>
   async (input: DescribeNetworkInterfacesRequest): Promise<DescribeNetworkInterfacesResult> => {
-    const { world, state, pages, faults } = context;
+    const { world, state, faults } = context;
     const matches = filterPredicate(input.Filters, FILTERS);
     const all = shapes(world(), state);
     const ids = input.NetworkInterfaceIds ?? [];
@@ -45,6 +45,7 @@ export const describeNetworkInterfaces =
     if (input.DryRun) throw dryRunSucceededError();
     const wanted = ids.length === 0 ? all : all.filter((one) => ids.includes(one.NetworkInterfaceId ?? ''));
     const places = new Map(all.map((one, index) => [one, index]));
+    const pages = ids.length === 0 ? await awaitPage(context, 'instances') : context.pages;
     const { things, next } = pageOfResults(
       wanted,
       (one) => places.get(one) ?? 0,

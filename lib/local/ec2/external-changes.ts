@@ -71,6 +71,8 @@ export interface ExternalEc2Changes {
   writeVolume(id: string, holds: 'zeros' | 'data'): void;
   /** Takes a snapshot with the volume's tags, as Data Lifecycle Manager does with `CopyTags`. @returns its ID. */
   snapshotVolume(id: string): string;
+  /** Moves a snapshot to another storage tier, at once. */
+  moveSnapshot(id: string, tier: 'archive' | 'standard'): void;
   /** Replaces all tags of a volume. */
   tagVolume(id: string, tags: Ec2TagMap): void;
 }
@@ -106,6 +108,11 @@ export function externalEc2Changes(context: Ec2Context): ExternalEc2Changes {
     detachVolume: (id) => context.volumes.release(volume(id)),
     writeVolume: (id, holds) => void Object.assign(volume(id), { holds }),
     snapshotVolume: (id) => takeSnapshot(context, id, currentVolumeVersion(volume(id)).tags).id,
+    moveSnapshot: (id, tier) => {
+      const snapshot = context.volumes.snapshots.get(id);
+      if (snapshot === undefined) throw new Error(`no snapshot "${id}"`);
+      snapshot.isArchived = tier === 'archive';
+    },
     tagVolume: (id, tags) => context.volumes.change(volume(id), { tags }),
     terminate: (id) => lifecycle.end(known(id), 'somebody'),
     stop: (id) => lifecycle.stop(inState(id, 'running', 'stopped')),

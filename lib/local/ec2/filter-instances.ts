@@ -4,7 +4,6 @@ import type { Ec2Context } from './context.js';
 import { ec2NotFoundError, refusal } from './errors.js';
 import { exactFilterValues, type SupportedFilters } from './filters.js';
 import { type InstanceAtVersion, instanceVersionAsOf, type StoredInstance } from './instance-item.js';
-import { indexOfFirstLaunchedAfter } from './launch-order.js';
 
 /** The DescribeInstances filters for the attributes that the emulator models. */
 export const INSTANCE_FILTERS: SupportedFilters<InstanceAtVersion> = {
@@ -36,40 +35,24 @@ export function* instancesAsOf(items: Iterable<StoredInstance>, time: Instant): 
   }
 }
 
-/**
- * Narrows the instances with an index, if a filter has exact IDs, tokens or tags. The result is in launch order.
- * @param after omits instances up to and including this sequence number.
- */
-export function narrowInstancesByIndex(
+/** Returns the only instances that can match, if a filter has exact IDs, tokens or tags. That saves testing each of the others. */
+export function instancesInIndex(
   { state }: Ec2Context,
   filters: readonly Filter[] | undefined,
-  after: number,
-): Iterable<StoredInstance> {
+): ReadonlySet<StoredInstance> | undefined {
   const lists: (readonly StoredInstance[])[] = [];
   const ids = exactFilterValues(filters, 'instance-id');
-  if (ids) lists.push(union(ids.map((id) => [state.get(id)].filter((item) => item !== undefined))));
+  if (ids) lists.push(ids.flatMap((id) => state.get(id) ?? []));
   const tokens = exactFilterValues(filters, 'client-token');
-  if (tokens) lists.push(union(tokens.map((token) => state.launchedBy(token))));
+  if (tokens) lists.push(tokens.flatMap((token) => state.launchedBy(token)));
   for (const { Name: name = '' } of filters ?? []) {
     const values = name.startsWith('tag:') ? exactFilterValues(filters, name) : undefined;
-    if (values) lists.push(union(values.map((value) => state.everTagged(name.slice(4), value))));
+    const [only, ...more] = values?.map((value) => state.everTagged(name.slice(4), value)) ?? [];
+    if (only) lists.push(more.length === 0 ? only : only.concat(...more));
   }
   const shortest = lists.sort((a, b) => a.length - b.length)[0];
-  return shortest ? from(shortest, indexOfFirstLaunchedAfter(shortest, after)) : state.all();
+  return shortest && new Set(shortest);
 }
-
-function* from<T>(list: readonly T[], start: number): Iterable<T> {
-  for (let index = start; index < list.length; index += 1) {
-    const item = list[index];
-    if (item !== undefined) yield item;
-  }
-}
-
-const union = (lists: readonly (readonly StoredInstance[])[]): readonly StoredInstance[] => {
-  const [only] = lists;
-  if (lists.length === 1 && only) return only;
-  return [...new Set(lists.flat())].sort((a, b) => a.facts.sequence - b.facts.sequence);
-};
 
 const INSTANCE_ID = /^i-([0-9a-f]{8}|[0-9a-f]{17})$/;
 

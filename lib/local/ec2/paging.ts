@@ -1,4 +1,4 @@
-import type { PageSizes } from './context.js';
+import type { Ec2Context, PageSizes } from './context.js';
 import { invalidValueError, refusal } from './errors.js';
 
 export interface ResultPage<Thing> {
@@ -11,25 +11,29 @@ export interface PageRequest {
   readonly NextToken?: string | undefined;
 }
 
-const encode = (after: number) => Buffer.from(`after:${after}`).toString('base64url');
+/** Where a listing continues: after this many foreign resources, and after the item at this position. */
+interface Cursor {
+  readonly foreign: number;
+  readonly after: number;
+}
 
-const decode = (token: string): number => {
-  const [, digits] = /^after:(-?\d+)$/.exec(Buffer.from(token, 'base64url').toString()) ?? [];
-  if (digits === undefined) throw refusal('InvalidNextToken', `The token '${token}' is invalid`);
-  return Number(digits);
+const encode = ({ foreign, after }: Cursor) => Buffer.from(`after:${after}:${foreign}`).toString('base64url');
+
+const cursorOf = ({ NextToken: token }: PageRequest): Cursor => {
+  if (token === undefined) return { foreign: 0, after: -1 };
+  const [, after, foreign] = /^after:(-?\d+):(\d+)$/.exec(Buffer.from(token, 'base64url').toString()) ?? [];
+  if (after === undefined) throw refusal('InvalidNextToken', `The token '${token}' is invalid`);
+  return { foreign: Number(foreign), after: Number(after) };
 };
-
-/** The position of the previous page's last item, or -1 for the first page. */
-export const positionInPageToken = ({ NextToken: token }: PageRequest): number =>
-  token === undefined ? -1 : decode(token);
 
 /** EC2 API Reference, DescribeInstances: MaxResults is between 5 and 1000. */
 const MIN_PAGE_RESULTS = 5;
 const MAX_PAGE_RESULTS = 1_000;
 
 /**
- * Returns one page of items in ascending order of `position`. As in EC2, each page is a separate read, so a change
- * between two pages may be seen only in part.
+ * Returns one page of items in ascending order of `position`. As in EC2, the page is cut before it is filtered, so it can be empty
+ * and still have a successor (github.com/boto/boto3, issue 1776; github.com/aws/aws-sdk-js, issue 940). Each page is a separate
+ * read, so a change between two pages may be seen only in part.
  * @param empty returns no items, and a token for the requested page.
  */
 export function pageOfResults<Thing>(
@@ -37,7 +41,7 @@ export function pageOfResults<Thing>(
   position: (thing: Thing) => number,
   matches: (thing: Thing) => boolean,
   request: PageRequest,
-  sizes: PageSizes,
+  sizes: PageSizes & { readonly foreign?: number },
   empty: boolean,
 ): ResultPage<Thing> {
   const { MaxResults: asked } = request;
@@ -48,20 +52,37 @@ export function pageOfResults<Thing>(
       `Expecting a value from ${MIN_PAGE_RESULTS} to ${MAX_PAGE_RESULTS}.`,
     );
   }
-  const after = positionInPageToken(request);
-  if (empty) return { things: [], next: encode(after) };
+  const cursor = cursorOf(request);
+  if (empty) return { things: [], next: encode(cursor) };
   const size = Math.min(asked ?? sizes.byDefault, sizes.atMost);
+  const span = Math.min(asked ?? MAX_PAGE_RESULTS, sizes.atMost);
+  const unread = Math.max(0, (sizes.foreign ?? 0) - cursor.foreign);
+  let scanned = Math.min(unread, span);
+  const foreign = cursor.foreign + scanned;
+  let { after } = cursor;
+  if (unread > span) return { things: [], next: encode({ foreign, after }) };
   const found: Thing[] = [];
   for (const thing of things) {
-    if (position(thing) <= after || !matches(thing)) continue;
-    if (found.length === size) {
-      const last = found.at(-1);
-      return { things: found, ...(last === undefined ? {} : { next: encode(position(last)) }) };
-    }
-    found.push(thing);
+    if (position(thing) <= cursor.after) continue;
+    const fits = scanned < span && matches(thing);
+    if (scanned === span || (fits && found.length === size))
+      return { things: found, next: encode({ foreign, after }) };
+    if (fits) found.push(thing);
+    scanned += 1;
+    after = position(thing);
   }
   return { things: found };
 }
+
+/** Waits as long as one page of a listing takes, and returns the page sizes with the number of foreign resources that come first. */
+export const awaitPage = async (
+  { clock, faults, pages }: Pick<Ec2Context, 'clock' | 'faults' | 'pages'>,
+  kind: 'snapshots' | 'volumes' | 'instances',
+): Promise<PageSizes & { readonly foreign: number }> => {
+  const rule = faults.foreignResources();
+  if (rule?.pageMs) await clock.sleep(rule.pageMs);
+  return { ...pages, foreign: rule?.[kind] ?? 0 };
+};
 
 export const allMatchingResults = <Thing>(
   things: Iterable<Thing>,

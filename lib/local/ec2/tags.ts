@@ -17,7 +17,7 @@ import {
   instanceVersionAsOf,
   type StoredInstance,
 } from './instance-item.js';
-import { pageOfResults } from './paging.js';
+import { awaitPage, pageOfResults } from './paging.js';
 import { isAwsReservedTagKey, requireTagCountWithinLimit, validateEc2Tags } from './tag-rules.js';
 import { currentVolumeVersion, volumeVersionAsOf } from './volumes/volume-item.js';
 
@@ -129,10 +129,11 @@ const FILTERS: SupportedFilters<PlacedTag> = {
 export const describeTags =
   (context: Ec2Context) =>
   async (input: DescribeTagsRequest): Promise<DescribeTagsResult> => {
-    const { clock, faults, pages, state } = context;
+    const { clock, faults, state } = context;
     const matches = filterPredicate(input.Filters, FILTERS);
     if (input.DryRun) throw dryRunSucceededError();
     const time = clock.now() - faults.readAge('DescribeTags');
+    const pages = await awaitPage(context, 'instances');
     const { things, next } = pageOfResults(
       placedTags(state.all(), time),
       ({ position }) => position,

@@ -69,6 +69,7 @@ export const createVolume =
       throw ec2NotFoundError('InvalidSnapshot.NotFound', 'snapshot', [snapshot]);
     if (source !== undefined && snapshotState(source, clock.now()) !== 'completed')
       throw refusal('IncorrectState', `Snapshot is in invalid state - ${snapshotState(source, clock.now())}`);
+    if (source?.isArchived) throw refusal('IncorrectState', `Snapshot '${source.id}' is archived.`);
     const facts = {
       id: context.newId('vol'),
       sequence: context.nextSequence(),

@@ -5,7 +5,7 @@ import { dryRunSucceededError, ec2NotFoundError } from '../errors.js';
 import { instancesAsOf } from '../filter-instances.js';
 import { filterPredicate, type SupportedFilters } from '../filters.js';
 import { toSdkTagList } from '../instance-shape.js';
-import { allMatchingResults, pageOfResults } from '../paging.js';
+import { allMatchingResults, awaitPage, pageOfResults } from '../paging.js';
 import { MAPPED_DISK_GIB } from './delete-on-termination.js';
 import { type VolumeFacts, type VolumeVersion, volumeVersionAsOf } from './volume-item.js';
 
@@ -27,11 +27,14 @@ const FILTERS: SupportedFilters<Placed> = {
     Object.fromEntries((volume.Tags ?? []).map(({ Key, Value }) => [Key ?? '', Value ?? ''])),
 };
 
+/** Assumption: EC2 returns at most 500 volumes, whatever `MaxResults` asks for. */
+const MAX_VOLUMES_PER_PAGE = 500;
+
 /** Emulates DescribeVolumes. It includes the volumes that belong to an instance, with the tags of its launch (EC2 API Reference). */
 export const describeVolumes =
   (context: Ec2Context) =>
   async (input: DescribeVolumesRequest): Promise<DescribeVolumesResult> => {
-    const { clock, faults, pages } = context;
+    const { clock, faults } = context;
     const matches = filterPredicate(input.Filters, FILTERS);
     if (input.DryRun) throw dryRunSucceededError();
     const all = placed(context, clock.now() - faults.readAge('DescribeVolumes'));
@@ -42,12 +45,13 @@ export const describeVolumes =
       const asked = all.filter(({ volume }) => ids.includes(volume.VolumeId ?? ''));
       return { Volumes: allMatchingResults(asked, matches).map(({ volume }) => volume) };
     }
+    const pages = await awaitPage(context, 'volumes');
     const { things, next } = pageOfResults(
       all,
       ({ position }) => position,
       matches,
       input,
-      pages,
+      { ...pages, atMost: Math.min(pages.atMost, MAX_VOLUMES_PER_PAGE) },
       faults.emptyPage('DescribeVolumes'),
     );
     return {
