@@ -19,7 +19,9 @@ import type { StoredLoadProfile } from '../core/scaling/pattern/stored-profile.j
 import type { StoredSpec } from '../core/spec/group-spec.js';
 import type { ControlPlaneFailureSeries } from '../core/state/failure.js';
 import type { UnfinishedUpload } from '../core/state/open-upload.js';
+import type { DetachedSet } from '../core/volumes/snapshot-requests.js';
 import type { LaunchRequest } from './instance-provider.js';
+import type { ListingStore } from './listings.js';
 
 /** The change that a user's command makes to a group's record. A new revision requires the number of the revision that it replaces. */
 export type UserCommandChange =
@@ -127,7 +129,7 @@ export interface UnfinishedGroupsCommit {
  * Every method throws `ThrottledError` when the table throttles, and `NewerSchemaError` for an item of a newer version.
  * Reading a group, a spec or a launch request throws `DamagedItemError` if its item is invalid.
  */
-export interface GroupStore extends FailureStore {
+export interface GroupStore extends FailureStore, ListingStore {
   /** Reads a group's record with a strongly consistent read. */
   read(id: GroupId): Promise<GroupRecord | undefined>;
   /**
@@ -239,6 +241,10 @@ export interface GroupStore extends FailureStore {
    */
   putLateCommands(group: GroupId, commands: readonly LateCheckCommand[]): Promise<void>;
   lateCommands(group: GroupId): Promise<readonly LateCheckCommand[]>;
+
+  /** Replaces the snapshot sets of the group's pets without an instance. The write is unconditional, because a lost one only repeats a set. */
+  putDetachedSets(group: GroupId, sets: readonly DetachedSet[]): Promise<void>;
+  detachedSets(group: GroupId): Promise<readonly DetachedSet[]>;
 
   /**
    * Replaces the stored history (profile) of one load source. The write is unconditional: if an older profile overwrites a newer

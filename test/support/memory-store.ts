@@ -15,6 +15,7 @@ import type { StoredLoadProfile } from '../../lib/core/scaling/pattern/stored-pr
 import type { StoredSpec } from '../../lib/core/spec/group-spec.js';
 import type { ControlPlaneFailureSeries } from '../../lib/core/state/failure.js';
 import type { UnfinishedUpload } from '../../lib/core/state/open-upload.js';
+import type { DetachedSet } from '../../lib/core/volumes/snapshot-requests.js';
 import { frozenCopy } from '../../lib/local/frozen-copy.js';
 import { interceptStoreCalls, type StoreHook } from '../../lib/local/hooked-store.js';
 import type {
@@ -27,6 +28,7 @@ import type {
 } from '../../lib/ports/group-store.js';
 import { MAX_OPEN_UPLOADS } from '../../lib/ports/group-store.js';
 import type { LaunchRequest } from '../../lib/ports/instance-provider.js';
+import type { ListingProgress } from '../../lib/ports/listings.js';
 
 /** How long an event can be read. */
 const EVENT_DAYS_MS = 30 * 24 * 3600 * 1000;
@@ -50,6 +52,8 @@ export interface MemoryTable {
   readonly instances: Map<GroupId, Map<string, StoredInstance>>;
   readonly rollouts: Map<GroupId, Map<number, Versioned<Rollout>>>;
   readonly failures: Map<string, ControlPlaneFailureSeries>;
+  readonly listings: Map<string, ListingProgress>;
+  readonly detached: Map<string, readonly DetachedSet[]>;
   readonly late: Map<string, readonly LateCheckCommand[]>;
   readonly profiles: Map<string, Versioned<StoredLoadProfile>>;
   readonly events: Map<string, Map<string, Versioned<GroupEvent>>>;
@@ -71,6 +75,8 @@ export const memoryTable = (): MemoryTable => ({
   instances: new Map(),
   rollouts: new Map(),
   failures: new Map(),
+  listings: new Map(),
+  detached: new Map(),
   late: new Map(),
   profiles: new Map(),
   events: new Map(),
@@ -243,6 +249,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
       return true;
     },
 
+    putListing: async (key, progress) => void table.listings.set(key, frozenCopy(progress)),
+    listing: async (key) => table.listings.get(key),
+    putDetachedSets: async (id, sets) => void table.detached.set(id, frozenCopy(sets)),
+    detachedSets: async (id) => table.detached.get(id) ?? [],
     putLateCommands: async (id, commands) => void table.late.set(id, frozenCopy(commands)),
     lateCommands: async (id) => table.late.get(id) ?? [],
 

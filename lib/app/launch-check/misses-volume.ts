@@ -10,6 +10,9 @@ export const isMemberVolumeMissing = async (runtime: Runtime, id: GroupId): Prom
   const attached = (await runtime.store.read(id))?.status.volumes ?? [];
   if (attached.length === 0) return false;
   // A failed read is ignored, because the next periodic check repeats it.
-  const seen = await undefinedIfAwsCallFails({ runtime }, runtime.volumes.kept(id));
+  const seen = await undefinedIfAwsCallFails(
+    { runtime },
+    runtime.volumes.kept(id, undefined, { ids: attached, areEnough: true }),
+  );
   return seen !== undefined && attached.some((volume) => !seen.some((it) => it.id === volume));
 };

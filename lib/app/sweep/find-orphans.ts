@@ -31,7 +31,7 @@ export const findOrphans = async (
   const plugins = new Set(swept.flatMap(({ status }) => status.instancePlugin ?? []));
   const confirmed = new Set(before.map(({ group }) => group));
   const ofProvider = async (plugin: string | undefined): Promise<readonly OrphanedInstances[]> => {
-    const { value } = await providerOf(plugin).listed;
+    const value = await providerOf(plugin).searched;
     if (value === undefined) return before.filter((it) => it.plugin === plugin && !known.has(it.group));
     const unknown = [...value].filter(([group]) => !known.has(group)).slice(0, MAX_GROUPS);
     const found = await mapConcurrently(READS_AT_ONCE, unknown, async ([name, instances]) => {

@@ -4,12 +4,17 @@ import type { NodeCheckState } from '../../core/group/check-log.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import { GROUP_TAG, WARM_TAG } from '../../core/member/tags.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { ImpairedInstances } from '../../ports/instance-provider.js';
+import type { ImpairedInstances, KnownInstances } from '../../ports/instance-provider.js';
+import { ListingCutError } from '../../ports/listings.js';
+import { SWEEP_PERIOD_MS } from '../../ports/outbox.js';
 import { runtimeForPlugin } from '../instance-plugins/runtime-for.js';
+import { knownInstancesOf } from '../pass/look/observe.js';
 import { buildGroupNodeHealthCheck, probePartsOf } from './group-probe.js';
 import type { NodeCheckResults } from './read-checks.js';
 import { readAndSendNodeChecks } from './sweep-nodes.js';
 import { isHealthCheckSweep, runIsolatedStep, type SweepReadResult, type SweepRun } from './sweep-run.js';
+
+type InstancesByGroup = ReadonlyMap<string, readonly InstanceDescription[]>;
 
 /**
  * The periodic sweep's reads from one instance provider: EC2 or an instance plugin. A read that is not due gives `undefined`, and
@@ -20,7 +25,10 @@ export interface ProviderSweepReads {
   readonly listing: Promise<unknown>;
   readonly statusChecks: Promise<unknown> | undefined;
   /** The live instances, by the ID in their group tag. */
-  readonly listed: Promise<SweepReadResult<ReadonlyMap<string, readonly InstanceDescription[]>>>;
+  readonly listed: Promise<SweepReadResult<InstancesByGroup>>;
+  readonly listedIds: KnownInstances;
+  /** Like `listed`, but also with the instances that no record names; `undefined` if this sweep has not found out. */
+  readonly searched: Promise<InstancesByGroup | undefined>;
   instances(group: GroupSummary): Promise<SweepReadResult<readonly InstanceDescription[]>>;
   status(group: GroupSummary): Promise<SweepReadResult<ImpairedInstances> | undefined>;
   nodes(group: GroupSummary): Promise<SweepReadResult<NodeCheckResults> | undefined>;
@@ -48,12 +56,18 @@ export const startProviderReads = (
           runtime: runtimeForPlugin(given.runtime, plugin, { until }),
         };
   const { runtime } = run;
-  const listing = runtime.instances.fleet();
+  let isByIds = false;
+  const listing = runtime.instances.fleet(async () => {
+    isByIds = true;
+    const ofGroup = async (it: GroupSummary) => knownInstancesOf(it, await runtime.store.instances(it.id));
+    return (await mapConcurrently(SPECS_AT_ONCE, groups, ofGroup)).flat();
+  });
+  const listedIds = async () => (await listing).map(({ id }) => id);
   const listed = runIsolatedStep(run, 'list instances', async () => byGroup(await listing));
   const isDue = isHealthCheckSweep(run) && groups.length > 0;
   // Status checks are read only after the instances are listed: they are useless without that list, and a plugin returns them as
   // part of it.
-  const statusChecks = isDue ? listing.then(() => runtime.instances.impaired()) : undefined;
+  const statusChecks = isDue ? listing.then(() => runtime.instances.impaired(listedIds)) : undefined;
   const impaired = statusChecks && runIsolatedStep(run, 'read status checks', () => statusChecks);
   const probes = listed.then(async ({ value: shown }) => {
     const entries = await mapConcurrently(SPECS_AT_ONCE, groups, async (group) => {
@@ -88,6 +102,8 @@ export const startProviderReads = (
     listing,
     statusChecks,
     listed,
+    listedIds,
+    searched: listed.then(({ value }) => (value && isByIds ? searchAccount(run, groups, value) : value)),
     instances: async ({ id }) => {
       const { value, unread } = await listed;
       return value === undefined ? { unread } : { value: value.get(id) ?? [] };
@@ -109,6 +125,38 @@ export const startProviderReads = (
       return (await whyUnprobed(id)) ? (await run.earlier).get(id)?.check : (await turns).get(id)?.next;
     },
   };
+};
+
+/** Of every fifteen sweeps, three search a large account, because each continues the listing of the one before. */
+const SEARCH_PERIOD_MS = 15 * SWEEP_PERIOD_MS;
+const SEARCH_MS = 3 * SWEEP_PERIOD_MS;
+const MAX_UNKNOWN_PER_GROUP = 5;
+
+/**
+ * Lists the whole of a large account now and then, and requests a pass for each instance that has a group's tags but no record.
+ * Passes read such an account by IDs, so they would never see it.
+ */
+const searchAccount = async (
+  run: SweepRun,
+  groups: readonly GroupSummary[],
+  known: InstancesByGroup,
+): Promise<InstancesByGroup | undefined> => {
+  const { runtime, now } = run;
+  if (now % SEARCH_PERIOD_MS >= SEARCH_MS) return undefined;
+  const { value } = await runIsolatedStep({ ...run, errors: [] }, 'search the account', async () => {
+    const all = await runtime.instances.fleet().then(byGroup, (error: unknown) => {
+      if (!(error instanceof ListingCutError)) throw error;
+      return undefined;
+    });
+    for (const { id: group } of groups.filter(({ watch }) => watch === 'watched')) {
+      const ids = new Set(known.get(group)?.map(({ id }) => id));
+      const unknown = all?.get(group)?.filter(({ id }) => !ids.has(id)) ?? [];
+      for (const { id: instance, state } of unknown.slice(0, MAX_UNKNOWN_PER_GROUP))
+        await runtime.wakes.send({ group, impaired: 'changed', expects: { instance, state } });
+    }
+    return all;
+  });
+  return value;
 };
 
 /** Whether the instance is in the warm pool. Such instances are not in service, so their health is not checked. */

@@ -20,7 +20,7 @@ export const wakesForScheduledEvents = async (
     ({ watch, status }) => watch === 'watched' && status.instancePlugin === undefined,
   );
   if (watched.length === 0) return [];
-  const events = await runtime.instances.scheduledEvents();
+  const events = await runtime.instances.scheduledEvents(undefined, ec2.listedIds);
   const wakes: WakeRequest[] = [];
   for (const group of watched) {
     const members = (await ec2.instances(group)).value

@@ -17,6 +17,7 @@ import {
 /** The state of one invocation. The maps are keyed by action. */
 interface Scope {
   readonly clock: TimerClock;
+  readonly deadline: Instant;
   readonly limit: HangingServiceGuard;
   readonly answered: Set<string>;
   readonly failed: Map<string, ControlPlaneFailure>;
@@ -68,6 +69,7 @@ export const watchSdkClientsForFailures = (
       const limit = createHangingServiceGuard(clock, deadline, suspects);
       const scope: Scope = {
         clock,
+        deadline,
         limit,
         answered: new Set(),
         failed: new Map(),
@@ -94,6 +96,16 @@ export const watchSdkClientsForFailures = (
     callOf: (error) => callOf(error),
     soFar: () => [...(scopes.getStore()?.failed.values() ?? [])],
   };
+};
+
+/** When the running invocation times out; infinite outside of one. */
+export const invocationDeadline = (): Instant => scopes.getStore()?.deadline ?? Number.POSITIVE_INFINITY;
+
+/** Marks an adapter's own error as an unanswered call, so that callers handle and report it like one. */
+export const attributeErrorToCall = (error: Error, action: string): Error => {
+  thrownBy.set(error, { action, kind: 'unanswered', message: error.message });
+  tagErrorWithIamAction(error, action);
+  return error;
 };
 
 const callOf = (error: unknown, depth = 0): ControlPlaneFailure | undefined =>

@@ -1,19 +1,19 @@
 import {
+  DescribeInstanceStatusCommand,
   type EC2Client,
   type InstanceStatus,
   type InstanceStatusSummary,
-  paginateDescribeInstanceStatus,
 } from '@aws-sdk/client-ec2';
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
-import { splitIntoChunks } from '../../core/base/in-flight.js';
 import type { ScheduledEvent } from '../../core/member/scheduled-event.js';
 import {
   areStatusChecksInconclusive,
   type CheckStatus,
   type ImpairedInstances,
+  type KnownInstances,
   type StatusChecks,
 } from '../../ports/instance-provider.js';
-import { ec2ErrorKindOf, translateEc2Error } from './ec2-errors.js';
+import { describeKnownIds, type Ec2Lister } from './ec2-lister.js';
 
 /** The DescribeInstanceStatus limit on IDs per call. A call with IDs cannot set a page size. */
 const AT_ONCE = 100;
@@ -27,32 +27,27 @@ export async function describeStatusChecks(
   client: EC2Client,
   ids: readonly InstanceId[],
 ): Promise<ReadonlyMap<InstanceId, StatusChecks>> {
-  const found = new Map<InstanceId, StatusChecks>();
-  for (const some of splitIntoChunks([...new Set(ids)], AT_ONCE)) {
-    for (const status of await known(client, some)) {
-      if (!status.InstanceId) continue;
-      found.set(instanceId(status.InstanceId), checksOf(status));
-    }
-  }
-  return found;
+  return new Map((await statusesOf(client, ids)).map((status) => [status.id, checksOf(status)]));
 }
 
 /**
  * The account's instances that fail either check, or have no verdict on it. This takes two calls, because EC2 combines filters
  * with AND (EC2 API Reference, DescribeInstanceStatus, which lists `insufficient-data` for both filters).
  */
-export async function findImpairedInstances(client: EC2Client): Promise<ImpairedInstances> {
+export async function findImpairedInstances(
+  client: EC2Client,
+  lister: Ec2Lister,
+  known?: KnownInstances,
+): Promise<ImpairedInstances> {
   const found = new Map<InstanceId, StatusChecks>();
-  for (const name of ['instance-status.status', 'system-status.status']) {
-    const filters = { Filters: [{ Name: name, Values: ['impaired', 'insufficient-data'] }] };
-    try {
-      for (const status of await statuses(client, filters, PAGE)) {
-        if (status.InstanceId) found.set(instanceId(status.InstanceId), checksOf(status));
-      }
-    } catch (error) {
-      throw translateEc2Error(error);
-    }
-  }
+  for (const Name of ['instance-status.status', 'system-status.status'])
+    for (const status of await matching(
+      client,
+      lister,
+      { Name, Values: ['impaired', 'insufficient-data'] },
+      known,
+    ))
+      found.set(status.id, checksOf(status));
   const undecided = new Set(
     [...found].flatMap(([id, checks]) => (areStatusChecksInconclusive(checks) ? id : [])),
   );
@@ -65,13 +60,13 @@ export async function findImpairedInstances(client: EC2Client): Promise<Impaired
  */
 export async function instancesWithImpairedVolumes(
   client: EC2Client,
+  lister: Ec2Lister,
   ids: readonly InstanceId[],
 ): Promise<ReadonlySet<InstanceId>> {
-  const failing = { Filters: [{ Name: 'attached-ebs-status.status', Values: ['impaired'] }] };
-  const found =
-    ids.length <= AT_ONCE
-      ? await known(client, ids)
-      : await statuses(client, failing, PAGE).catch((error) => Promise.reject(translateEc2Error(error)));
+  const failing = { Name: 'attached-ebs-status.status', Values: ['impaired'] };
+  const found = await (ids.length <= AT_ONCE
+    ? statusesOf(client, ids)
+    : matching(client, lister, failing, async () => ids));
   const impaired = new Set(found.map((it) => it.AttachedEbsStatus?.Status === 'impaired' && it.InstanceId));
   return new Set(ids.filter((id) => impaired.has(id)));
 }
@@ -94,14 +89,12 @@ const CLOSED = /^\[(?:completed|cancell?ed)\]/i;
 /** The open scheduled events of some running instances, or of all in the account. */
 export async function describeScheduledEvents(
   client: EC2Client,
+  lister: Ec2Lister,
   ids?: readonly InstanceId[],
+  known?: KnownInstances,
 ): Promise<ReadonlyMap<InstanceId, readonly ScheduledEvent[]>> {
-  const byCode = { Filters: [{ Name: 'event.code', Values: EVENT_CODES }] };
-  const all =
-    ids === undefined
-      ? [...(await statuses(client, byCode, PAGE).catch((error) => Promise.reject(translateEc2Error(error))))]
-      : [];
-  for (const some of splitIntoChunks(ids ?? [], AT_ONCE)) all.push(...(await known(client, some)));
+  const byCode = { Name: 'event.code', Values: EVENT_CODES };
+  const all = await (ids === undefined ? matching(client, lister, byCode, known) : statusesOf(client, ids));
   const found = new Map<InstanceId, readonly ScheduledEvent[]>();
   for (const { InstanceId, Events = [] } of all) {
     const open = Events.flatMap(({ Code: code, NotBefore, NotAfter, Description = '' }) => {
@@ -122,33 +115,34 @@ const checksOf = (status: InstanceStatus): StatusChecks => ({
   system: check(status.SystemStatus),
 });
 
-const known = async (client: EC2Client, ids: readonly InstanceId[]): Promise<readonly InstanceStatus[]> => {
-  if (ids.length === 0) return [];
-  try {
-    return await statuses(client, { InstanceIds: [...ids] });
-  } catch (error) {
-    if (ec2ErrorKindOf(error) !== 'unknown-instance') throw translateEc2Error(error);
-    const named = new Set(error instanceof Error ? (error.message.match(/i-[0-9a-z]+/g) ?? []) : []);
-    const others = ids.filter((id) => !named.has(id));
-    if (others.length < ids.length) return known(client, others);
-    // The message names no ID, so the unknown ones are found by bisection.
-    if (ids.length === 1) return [];
-    const half = Math.ceil(ids.length / 2);
-    return [...(await known(client, ids.slice(0, half))), ...(await known(client, ids.slice(half)))];
-  }
+type StatusFilter = { Name: string; Values: string[] };
+
+const describe = async (client: EC2Client, input: DescribeInstanceStatusCommand['input']) => {
+  const { InstanceStatuses = [], NextToken } = await client.send(new DescribeInstanceStatusCommand(input));
+  const items = InstanceStatuses.flatMap((it) =>
+    it.InstanceId ? { ...it, id: instanceId(it.InstanceId) } : [],
+  );
+  return { items, next: NextToken };
 };
 
-const statuses = async (
-  client: EC2Client,
-  input: { InstanceIds: string[] } | { Filters: { Name: string; Values: string[] }[] },
-  pageSize?: number,
-): Promise<readonly InstanceStatus[]> => {
-  const found: InstanceStatus[] = [];
-  const paging = pageSize === undefined ? { client } : { client, pageSize };
-  for await (const page of paginateDescribeInstanceStatus(paging, input)) {
-    found.push(...(page.InstanceStatuses ?? []));
-  }
-  return found;
+const byIds = (client: EC2Client, Filters?: StatusFilter[]) => ({
+  maxIds: AT_ONCE,
+  named: async (ids: readonly string[]) =>
+    (await describe(client, { InstanceIds: [...ids], ...(Filters && { Filters }) })).items,
+});
+
+const statusesOf = (client: EC2Client, ids: readonly InstanceId[]) => describeKnownIds(byIds(client), ids);
+
+/** Returns the account's statuses that match, or only those of the known instances if EC2 lists too slowly. */
+const matching = (client: EC2Client, lister: Ec2Lister, filter: StatusFilter, known?: KnownInstances) => {
+  const listing = {
+    ...byIds(client, [filter]),
+    action: 'ec2:DescribeInstanceStatus',
+    subject: filter.Name,
+    page: (NextToken: string | undefined) =>
+      describe(client, { Filters: [filter], MaxResults: PAGE, NextToken }),
+  };
+  return known ? lister.allOrKnown(listing, known) : lister.all(listing);
 };
 
 const CHECKS: ReadonlyMap<string, CheckStatus> = new Map(

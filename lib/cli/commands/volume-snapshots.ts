@@ -1,3 +1,4 @@
+import type { ApiParams, ApiResult } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
 import { toCamelCaseJson } from '../camel.js';
 import type { Command, CommandContext } from '../command.js';
@@ -7,39 +8,50 @@ import { snapshotSetsText } from '../render/snapshots.js';
 import type { ControlPlaneClient } from '../target/target.js';
 import { TIMEOUT_FLAG, timeoutOptionMs } from './group-wait.js';
 
-/** Returns the IDs of the EC2 groups that have logical IDs. A destroyed group is not among them, and is found only by its name. */
-const petGroups = async (target: ControlPlaneClient): Promise<readonly string[]> => {
-  const { Groups } = await target.call('Group.List', {});
-  const pets: string[] = [];
-  for (const { ID } of Groups) {
-    const { LogicalIDs, InstancePlugin } = await target.call('Group.DescribeGroup', { ID });
-    if (LogicalIDs !== undefined && InstancePlugin === undefined) pets.push(ID);
+/** How often a listing of a large account is continued. Each attempt takes up to two minutes. */
+const MAX_LISTING_ATTEMPTS = 3;
+
+/** Reads every page of the sets of one group, or of all. */
+const readSnapshotSets = async (target: ControlPlaneClient, params: ApiParams<'Volume.Snapshots'>) => {
+  const sets: ApiResult<'Volume.Snapshots'>['Sets'][number][] = [];
+  let After: string | undefined;
+  for (let attempt = 1; ; ) {
+    try {
+      const { Sets, Next } = await target.call('Volume.Snapshots', { ...params, ...(After && { After }) });
+      sets.push(...Sets);
+      if (Next === undefined) return sets;
+      After = Next;
+    } catch (error) {
+      const isCut = error instanceof CommandFailure && error.code === 'Unanswered';
+      if (!isCut || attempt === MAX_LISTING_ATTEMPTS) throw error;
+      attempt += 1;
+    }
   }
-  return pets;
 };
 
 export const listSnapshotsCommand: Command = {
   name: 'snapshots',
   summary: "list the snapshots of pets' disks, newest first",
-  words: [
-    { name: 'ID', help: 'a group, also a destroyed one (default: all groups of pets)', optional: true },
-  ],
-  examples: ['holdfast volume snapshots db'],
+  words: [{ name: 'ID', help: 'a group (default: all groups, also destroyed ones)', optional: true }],
+  flags: [{ flags: '--pet <logical-id>', help: 'only of this pet' }],
+  examples: ['holdfast volume snapshots db', 'holdfast volume snapshots db --pet main'],
   run: async (context, given) => {
-    const [id] = given.words;
-    const target = await context.target();
-    const groups = [];
-    for (const ID of id === undefined ? await petGroups(target) : [id])
-      groups.push({ ID, Sets: (await target.call('Volume.Snapshots', { ID })).Sets });
-    const shown = groups.filter(({ Sets }) => Sets.length > 0);
-    const texts = shown.map(
-      ({ ID, Sets }) => `${id === undefined ? `Group ${ID}\n` : ''}${snapshotSetsText(Sets, context)}`,
+    const [[ID], Pet] = [given.words, given.text('pet')];
+    const params = { ...(ID !== undefined && { ID }), ...(Pet !== undefined && { Pet }) };
+    const sets = (await readSnapshotSets(await context.target(), params)).map((set) => ({
+      Group: ID ?? '',
+      ...set,
+    }));
+    const groups = [...new Set(sets.map(({ Group }) => Group))]
+      .sort()
+      .map((id) => ({ id, own: sets.filter(({ Group }) => Group === id) }));
+    const texts = groups.map(
+      ({ id, own }) => `${ID === undefined ? `Group ${id}\n` : ''}${snapshotSetsText(own, context)}`,
     );
+    const scope = `${Pet === undefined ? '' : ` of "${Pet}"`}${ID === undefined ? '' : ` of group "${ID}"`}`;
     return {
-      text: texts.join('\n\n') || `no snapshots${id === undefined ? '' : ` of group "${id}"`}`,
-      json: {
-        sets: shown.flatMap(({ ID, Sets }) => Sets.map((set) => toCamelCaseJson({ Group: ID, ...set }))),
-      },
+      text: texts.join('\n\n') || `no snapshots${scope}`,
+      json: { sets: groups.flatMap(({ own }) => own.map(toCamelCaseJson)) },
     };
   },
 };
@@ -59,7 +71,7 @@ export const takeSnapshotCommand: Command = {
     const target = await context.targetToChange();
     const ordered = await target.call('Volume.Snapshot', {
       ID,
-      ...(Pet && { Pet }),
+      ...(Pet !== undefined && { Pet }),
       RequestId: context.world.random.id(),
     });
     const sets = await pollUntil(
@@ -73,12 +85,16 @@ export const takeSnapshotCommand: Command = {
             ({ LogicalID }) => `${LogicalID}: it ended in the state error`,
           ),
         ];
-        if (failures.length > 0)
-          throw new CommandFailure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
         const completed = Sets.filter(({ State }) => State === 'completed');
         const done = new Set(completed.map(({ LogicalID }) => LogicalID)).size;
         const begun = Sets.length === 0 ? 'not begun' : `${done} of ${plural(ordered.Pets, 'set')} completed`;
-        return done < ordered.Pets ? `${ordered.Set}: ${begun}` : completed;
+        if (done + failures.length < ordered.Pets) return `${ordered.Set}: ${begun}`;
+        if (failures.length === 0) return completed;
+        const others =
+          done === 0
+            ? ''
+            : `; ${plural(done, 'other pet has', 'other pets have')} one: holdfast volume snapshots ${ID}`;
+        throw new CommandFailure('Refused', `no snapshot was taken of ${failures.join('; ')}${others}`);
       },
     );
     return {

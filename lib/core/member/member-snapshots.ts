@@ -10,6 +10,19 @@ export interface TakenSnapshotSet {
   readonly ids: readonly string[];
 }
 
+/**
+ * Why a snapshot was not taken or deleted. `later`: EC2 has throttled the call or has not answered it, so it may have taken effect.
+ * `busy`: one of the volumes had a snapshot within the last 15 seconds. `denied`: a policy forbids the call.
+ */
+export interface SnapshotFailure {
+  readonly kind: 'later' | 'busy' | 'denied' | 'refused';
+  readonly reason: string;
+}
+
+/** Whether a repeated call may succeed within seconds. */
+export const isTransientSnapshotFailure = ({ kind }: SnapshotFailure): boolean =>
+  kind === 'later' || kind === 'busy';
+
 /** The state of a member's snapshots. Only the lease holder writes it. */
 export interface MemberSnapshots {
   /** When the member's first set of EBS snapshots became due. */
@@ -25,16 +38,27 @@ export interface MemberSnapshots {
   readonly scheduledAt?: Instant;
   /** When the snapshots that must precede the member's removal were seen to be complete. */
   readonly readyAt?: Instant;
-  /** Why the last set has failed. A completed set clears it, and with `isTransient` or `deniedSince` an accepted call does. */
-  readonly failure?: string;
-  /** With `failure`: EC2 has throttled the call, or has not answered it. */
-  readonly isTransient?: true;
-  /** With `failure`: a policy has denied each call since this time. */
-  readonly deniedSince?: Instant;
-  /** When to retry the deletion of expired snapshots, after the call was denied, throttled or not answered. */
+  /** The last set's failure. A completed set clears it, and so does an accepted call after one that was denied or could pass. */
+  readonly failed?: SnapshotFailure & { readonly since: Instant };
+  /** When to delete the pet's expired snapshots. It stays set until a whole listing has been acted on. */
   readonly expiryAt?: Instant;
-  /** The time of the newest manual snapshot request that was handled, and EC2's error if it failed. */
-  readonly manual?: { readonly at: Instant; readonly failure?: string };
+  /** The time of the newest manual snapshot request that was handled, with its snapshots or EC2's error. */
+  readonly manual?: { readonly at: Instant; readonly ids?: readonly string[]; readonly failure?: string };
   /** When the snapshot set before the member's termination was attempted. */
   readonly lastAt?: Instant;
 }
+
+/** The fields in which 0.13.0 stores a failure. */
+interface ReleasedFailure {
+  readonly failure?: string;
+  readonly isTransient?: true;
+  readonly deniedSince?: Instant;
+}
+
+/** Gives a stored state today's shape. */
+export const migrateMemberSnapshots = (stored: MemberSnapshots & ReleasedFailure): MemberSnapshots => {
+  const { failure: reason, isTransient, deniedSince, ...rest } = stored;
+  if (reason === undefined) return rest;
+  const kind = isTransient ? 'later' : deniedSince === undefined ? 'refused' : 'denied';
+  return { ...rest, failed: { kind, reason, since: deniedSince ?? rest.triedAt ?? 0 } };
+};

@@ -1,8 +1,8 @@
 /** Decides by their tags which unrecorded volumes belong to a pet, as after the loss of the table. */
 
-import type { LogicalId } from '../base/ids.js';
+import type { LogicalId, VolumeId } from '../base/ids.js';
 import type { Revision } from '../spec/group-spec.js';
-import { highestRankedVolumes, isPendingVolume } from './pet-restore.js';
+import { highestRankedVolumes, isPendingVolume, type PetRestore } from './pet-restore.js';
 import { type VolumeDescription, type VolumeOrder, type VolumeRecord, volumesTaggedFor } from './volume.js';
 
 interface ClaimFacts {
@@ -34,5 +34,29 @@ export const volumesClaimedByPet = (
       !volume || tie || volume.state === 'creating' || isPendingVolume(volume) ? [] : { name, volume },
     ),
     lacking: claims.flatMap(({ name, highest }) => (mayHaveLost && highest.length === 0 ? name : [])),
+  };
+};
+
+/** The volumes that a group's record names. */
+export interface KnownVolumes {
+  readonly ids: readonly VolumeId[];
+  /** Each pet has all its volumes on record, so nothing is adopted or created, and the account need not be searched by tags. */
+  readonly areEnough: boolean;
+}
+
+/**
+ * Returns the volumes that can be read by ID.
+ * @param names the volumes that each pet needs.
+ */
+export const knownVolumesOf = (
+  { volumes = [], restores = [] }: ClaimFacts['group'] & { readonly restores?: readonly PetRestore[] },
+  slots: readonly string[],
+  names: readonly string[],
+): KnownVolumes => {
+  const recorded = new Set(volumes.map(({ slot, name }) => `${slot} ${name}`));
+  const returning = restores.flatMap(({ parts }) => parts.flatMap((it) => ('volume' in it ? it.volume : [])));
+  return {
+    ids: [...volumes.map(({ id }) => id), ...returning],
+    areEnough: slots.every((slot) => names.every((name) => recorded.has(`${slot} ${name}`))),
   };
 };

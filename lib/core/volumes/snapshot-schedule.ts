@@ -11,7 +11,12 @@ import {
   MAX_READ_LAG_MS,
   wasEverHealthy,
 } from '../member/instance.js';
-import type { MemberSnapshots, SnapshotSetReason, TakenSnapshotSet } from '../member/member-snapshots.js';
+import {
+  isTransientSnapshotFailure,
+  type MemberSnapshots,
+  type SnapshotSetReason,
+  type TakenSnapshotSet,
+} from '../member/member-snapshots.js';
 import { type SnapshotDescription, type SnapshotPolicy, snapshotSetState } from './snapshots.js';
 
 /** A user's request for a manual snapshot of one pet's volumes or, without `slot`, of every pet's. */
@@ -24,12 +29,13 @@ export interface SnapshotSetRequest {
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
-const RETRY_MS = 5 * MINUTE_MS;
+/** The delay before a refused set is requested again. */
+export const SNAPSHOT_RETRY_MS = 5 * MINUTE_MS;
 /**
  * The least time between two snapshot sets. AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go,
  * pull request 1284).
  */
-const SET_GAP_MS = 16_000;
+export const SET_GAP_MS = 16_000;
 /** A member may be removed for this long after the snapshots taken for its removal have completed. */
 export const SNAPSHOT_FRESH_MS = 15 * MINUTE_MS;
 /** A snapshot request expires if no pass has handled it within this time. */
@@ -96,7 +102,8 @@ export interface DueSnapshotSet {
 
 interface SetFacts {
   readonly policy: SnapshotPolicy | undefined;
-  readonly requests: readonly SnapshotSetRequest[];
+  /** The oldest request that is still open for the member's pet. */
+  readonly request?: SnapshotSetRequest | undefined;
   /** The member's removal waits for a new set of snapshots. */
   readonly isAwaited: boolean;
 }
@@ -106,22 +113,25 @@ interface SetFacts {
  * only a few at once.
  */
 export const nextSnapshotSet = (
-  { snapshots = {}, logicalId, launchedAt }: InstanceRecord,
-  { policy, requests, isAwaited }: SetFacts,
+  { snapshots = {}, launchedAt, disks }: InstanceRecord,
+  { policy, request, isAwaited }: SetFacts,
 ): DueSnapshotSet | undefined => {
-  const { since, triedAt = 0, pending = [], scheduledAt, failure, manual, lastAt = 0 } = snapshots;
+  const { since, triedAt = 0, pending = [], scheduledAt, failed, lastAt = 0 } = snapshots;
   const afterGap = Math.max(triedAt, lastAt) + SET_GAP_MS;
-  const request = requests.find(
-    ({ at, slot = logicalId }) => slot === logicalId && at >= launchedAt && at > (manual?.at ?? 0),
-  );
-  if (request !== undefined) return { reason: 'manual', at: afterGap, request };
+  // An instance that was launched after the request serves it once it has the pet's volumes.
+  if (request !== undefined && (launchedAt <= request.at || disks?.since !== undefined))
+    return { reason: 'manual', at: afterGap, request };
   if (policy === undefined || since === undefined || pending.length > 0) return undefined;
-  const earliest = Math.max(afterGap, failure === undefined ? 0 : triedAt + RETRY_MS);
-  if (isAwaited) return { reason: 'replacement', at: snapshots.isTransient ? afterGap : earliest };
+  const earliest = Math.max(
+    afterGap,
+    failed === undefined || failed.kind === 'busy' ? 0 : triedAt + SNAPSHOT_RETRY_MS,
+  );
+  if (isAwaited)
+    return { reason: 'replacement', at: failed && isTransientSnapshotFailure(failed) ? afterGap : earliest };
   // The interval counts from a whole minute, as sweeps do. Otherwise each set would start a minute later than the last.
   const due =
     scheduledAt === undefined ? 0 : scheduledAt - (scheduledAt % MINUTE_MS) + policy.everySeconds * 1000;
-  return { reason: 'scheduled', at: Math.max(earliest, due, lastAt + RETRY_MS) };
+  return { reason: 'scheduled', at: Math.max(earliest, due, lastAt + SNAPSHOT_RETRY_MS) };
 };
 
 /**
@@ -139,11 +149,12 @@ export const snapshotsAfterListing = (
     const state = snapshotSetState(set.ids.map((id) => listed.find((it) => it.id === id)?.state ?? unlisted));
     if (state === 'pending') continue;
     const pending = after.pending?.filter((it) => it !== set);
-    const failure = `${set.ids.join(', ')} ended in the state error, or was deleted`;
+    const reason = `${set.ids.join(', ')} ended in the state error, or was deleted`;
+    const failed = { kind: 'refused', reason, since: now } as const;
     after = {
       ...after,
       pending: pending?.length ? pending : undefined,
-      ...(state === 'error' ? { failure, isTransient: undefined } : withCompleted(after, set, now)),
+      ...(state === 'error' ? { failed } : withCompleted(after, set, now)),
     };
   }
   return after;
@@ -154,9 +165,9 @@ const withCompleted = ({ good }: MemberSnapshots, set: TakenSnapshotSet, now: In
   // holds only the changes, and is quick.
   const isOutOfDate = good === undefined && now - set.at > SNAPSHOT_FRESH_MS;
   return {
-    failure: undefined,
+    failed: undefined,
     good: good !== undefined && good.at > set.at ? good : set,
-    ...(set.reason === 'scheduled' && { scheduledAt: set.at }),
+    ...(set.reason === 'scheduled' && { scheduledAt: set.at, expiryAt: now }),
     ...(set.reason === 'replacement' && !isOutOfDate && { readyAt: now }),
   };
 };
@@ -169,11 +180,11 @@ export const nextSnapshotListingAt = ({ at }: TakenSnapshotSet, isAwaited: boole
 /** When a member's snapshots count as overdue: the first has not come, or one was missed and the next is late too. */
 export const snapshotsOverdueAt = (
   { everySeconds }: SnapshotPolicy,
-  { since, good, pending, failure }: MemberSnapshots,
+  { since, good, pending, failed }: MemberSnapshots,
 ): Instant | undefined => {
   if (since === undefined) return undefined;
   if (good !== undefined) return Math.max(good.at, since) + 2 * everySeconds * 1000 + 15 * MINUTE_MS;
   // The first set may be pending for a day. That counts from its request, because `since` outlasts a rollback of the control plane.
-  const [first] = failure === undefined ? (pending ?? []) : [];
+  const [first] = failed === undefined ? (pending ?? []) : [];
   return first === undefined ? since + HOUR_MS : Math.max(since, first.at) + 24 * HOUR_MS;
 };

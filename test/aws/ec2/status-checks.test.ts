@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ec2Lister } from '../../../lib/aws/ec2/ec2-lister.js';
 import { instancesWithImpairedVolumes } from '../../../lib/aws/ec2/status-checks.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { aCloud } from '../../local/a-cloud.js';
@@ -14,6 +15,7 @@ it.each([3, 101])('finds the one of %i instances with an impaired volume, in one
   others.impair(failed, 'system');
   const found = await instancesWithImpairedVolumes(
     cloud.clients('us').ec2,
+    ec2Lister(),
     [stalled, failed, ...rest].map(instanceId),
   );
   expect([...found]).toEqual([stalled]);

@@ -12,6 +12,12 @@ describe('snapshotsOverdueAt', () => {
 
   it('allows one hour if no first set is pending, or if one has failed', () => {
     expect(snapshotsOverdueAt(policy, { since: HOUR })).toBe(2 * HOUR);
-    expect(snapshotsOverdueAt(policy, { since: HOUR, pending, failure: 'error' })).toBe(2 * HOUR);
+    expect(
+      snapshotsOverdueAt(policy, {
+        since: HOUR,
+        pending,
+        failed: { kind: 'refused', reason: 'error', since: HOUR },
+      }),
+    ).toBe(2 * HOUR);
   });
 });

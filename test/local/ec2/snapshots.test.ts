@@ -106,7 +106,7 @@ describe('a listing of snapshots', () => {
     const foreign = ec2.others.snapshotVolume(volume);
     fault({ kind: 'empty-page', times: 1 });
     expect(await port.ofGroup(group)).toHaveLength(13);
-    expect(await port.ofSets(group, { slots: ['b'] })).toHaveLength(1);
+    expect(await port.ofSets(group)).toHaveLength(12);
     expect(await port.ofGroup(groupId('d'))).toEqual([]);
     expect([await port.groupOf(foreign), await port.groupOf('snap-0abc')]).toEqual(['db', undefined]);
     const theirs = ec2Snapshots({ client, stack: 'our' });

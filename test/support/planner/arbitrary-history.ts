@@ -195,7 +195,11 @@ const drawSnapshots: Draw = ({ member, revision, recently, pick }) =>
     snapshots: {
       since: member.launchedAt,
       ...(revision.volumes === undefined && { losesData: true }),
-      ...pick<MemberSnapshots>({}, { readyAt: recently() }, { failure: 'denied' }),
+      ...pick<MemberSnapshots>(
+        {},
+        { readyAt: recently() },
+        { failed: { kind: 'refused', reason: 'denied', since: member.launchedAt } },
+      ),
     },
   };
 

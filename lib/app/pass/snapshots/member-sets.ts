@@ -11,12 +11,17 @@ import {
   firstSnapshotDueAt,
   hasDisksUnderOneHourOld,
 } from '../../../core/volumes/snapshot-schedule.js';
-import { type SnapshotPolicy, snapshotSetName } from '../../../core/volumes/snapshots.js';
-import type { SnapshotProvider } from '../../../ports/snapshots.js';
+import {
+  type SnapshotDescription,
+  type SnapshotPolicy,
+  snapshotSetName,
+} from '../../../core/volumes/snapshots.js';
+import { ListingCutError } from '../../../ports/listings.js';
+import type { TakeSnapshotsOutcome } from '../../../ports/snapshots.js';
 import { applyMemberEvents, type PassState } from '../pass-state.js';
 
 export const SNAPSHOT_CALL_MS = 15_000;
-const LONGEST_FAILURE = 300;
+export const LONGEST_SNAPSHOT_FAILURE = 300;
 
 /**
  * Returns the group's snapshot schedule, or `undefined` in observe-only mode. It also applies while the group is destroyed, so that
@@ -47,7 +52,7 @@ export const markSnapshotCoverage = async (state: PassState): Promise<void> => {
     // While snapshots are off, the member's start time is cleared, so that a schedule which is turned on again does not count as
     // late for the gap.
     if (!isOn)
-      return since !== undefined && { kind: 'snapshots', change: { since: undefined, failure: undefined } };
+      return since !== undefined && { kind: 'snapshots', change: { since: undefined, failed: undefined } };
     if (!canSnapshot(member) || now < firstSnapshotDueAt(member)) return undefined;
     const described = state.attached?.get(member.id);
     const losesData =
@@ -65,7 +70,7 @@ export const requestSnapshotSet = async (
   member: InstanceRecord,
   reason: SnapshotSetReason,
   name?: string,
-): ReturnType<SnapshotProvider['take']> => {
+): Promise<TakeSnapshotsOutcome> => {
   const { runtime, group, attached } = state;
   const { id: instance, logicalId: slot = '' } = member;
   const now = runtime.clock.now();
@@ -84,6 +89,31 @@ export const requestSnapshotSet = async (
     others,
     isYoung: hasDisksUnderOneHourOld(member, now),
   });
-  if (answer.kind !== 'taken') return { ...answer, reason: truncateText(answer.reason, LONGEST_FAILURE) };
+  if (answer.kind !== 'taken')
+    return { ...answer, reason: truncateText(answer.reason, LONGEST_SNAPSHOT_FAILURE) };
   return answer.ids.length > 0 ? answer : { kind: 'refused', reason: 'EC2 found no disk for a set' };
+};
+
+/** The time that one pass spends on a listing of snapshots. It holds the group's lease meanwhile, which would delay a repair. */
+export const SNAPSHOT_LISTING_MS = 9_000;
+
+/** Returns the snapshots of the set with this name, or `undefined` if a later pass has to finish the search. */
+export type SetSearch = (name: string) => Promise<readonly SnapshotDescription[] | undefined>;
+
+/**
+ * Creates a pass's search for the sets that unanswered calls may have taken. It lists each name once for all pets. A listing that
+ * fails counts as empty, because a second set does less harm than none.
+ */
+export const newSetSearch = ({ runtime, group }: PassState): SetSearch => {
+  const searches = new Map<string, ReturnType<SetSearch>>();
+  const search: SetSearch = (name) =>
+    runtime.snapshots.ofSets(group.id, { name, forMs: SNAPSHOT_LISTING_MS }).catch((error: unknown) => {
+      if (runtime.failures.callOf(error)?.action !== 'ec2:DescribeSnapshots') throw error;
+      return error instanceof ListingCutError ? undefined : [];
+    });
+  return (name) => {
+    const found = searches.get(name) ?? search(name);
+    searches.set(name, found);
+    return found;
+  };
 };

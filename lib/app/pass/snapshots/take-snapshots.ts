@@ -1,8 +1,10 @@
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
-import { freezeInForce } from '../../../core/group/freeze.js';
 import { FAR_FUTURE } from '../../../core/group/group-record.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
+import { isTransientSnapshotFailure } from '../../../core/member/member-snapshots.js';
 import type { Plan } from '../../../core/plan.js';
+import { isRolloutRunning } from '../../../core/rollout.js';
+import type { DetachedSet } from '../../../core/volumes/snapshot-requests.js';
 import {
   canSnapshot,
   type DueSnapshotSet,
@@ -10,15 +12,19 @@ import {
   nextSnapshotListingAt,
   nextSnapshotSet,
   SNAPSHOT_FRESH_MS,
-  SNAPSHOT_REQUEST_TTL_MS,
   snapshotsAfterListing,
 } from '../../../core/volumes/snapshot-schedule.js';
-import { expiredSnapshots, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
+import { petOfSnapshot } from '../../../core/volumes/snapshots.js';
+import type { TakeSnapshotsOutcome } from '../../../ports/snapshots.js';
 import { hasTimeBeforeDeadline, type PassState, publishPassEvent } from '../pass-state.js';
 import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
+import { loadDetachedSets, openRequestOf, takeDetachedSets } from './detached-sets.js';
+import { expireSnapshots, nextSnapshotExpiryAt } from './expire-snapshots.js';
 import {
   activeSnapshotPolicy,
+  newSetSearch,
   requestSnapshotSet,
+  type SetSearch,
   SNAPSHOT_CALL_MS,
   saveMemberSnapshotState,
 } from './member-sets.js';
@@ -28,41 +34,43 @@ const MAX_SETS = 20;
  * The age at which a pending set of snapshots is first polled. Hardly any completes sooner, so the reconcile passes right after a
  * launch need no such call.
  */
-const FIRST_LISTING_MS = 10_000;
+const FIRST_POLL_MS = 10_000;
 /** The delay before taking the snapshots that a reconcile pass had to skip because of its limit or its deadline. */
 const NEXT_SETS_MS = 15_000;
 
-/**
- * The interval at which a failed deletion of expired snapshots is retried. It is below `FAILURE_SERIES_TTL_MS`, so that `holdfast
- * status` keeps showing the failing call.
- */
-const EXPIRY_RETRY_MS = 3 * 60_000;
-
-/** A policy may hold single snapshots, so an expiry ends only after this many denials. */
-const MAX_DENIALS = 10;
-
-const wasDenied = ({ runtime }: PassState, call: string): boolean =>
-  runtime.failures.soFar().some(({ action, kind }) => action === call && kind === 'denied');
-
 const takesSets = ({ group, runtime }: PassState): boolean => group.watch === 'watched' && !runtime.observes;
 
-const awaitedBy = ({ waits }: Plan): ReadonlySet<InstanceId> =>
-  new Set(waits.flatMap(({ reason, work }) => (reason === 'snapshot' && work.instances) || []));
+/**
+ * Returns the members whose removal needs a set: those that wait for one, and the pet that a rollout replaces next. That pet's set
+ * is taken in advance, once, so that the waits of a rollout do not add up.
+ */
+const awaitedBy = ({ group: { rollout }, records }: PassState, { waits }: Plan): ReadonlySet<InstanceId> => {
+  const waitingFor = (why: string) =>
+    waits.flatMap(({ reason, work }) => (reason === why && work.instances) || []);
+  const awaited = waitingFor('snapshot');
+  if (!isRolloutRunning(rollout)) return new Set(awaited);
+  const [next] = waitingFor('budget');
+  const { losesData, readyAt = 0 } = records.find(({ id }) => id === next)?.snapshots ?? {};
+  return new Set(
+    next !== undefined && losesData && readyAt < rollout.startedAt ? [...awaited, next] : awaited,
+  );
+};
 
 /** Returns the next snapshot set of each member. The sets that a user or a removal waits for come first. */
 const nextSets = (
   state: PassState,
   plan: Plan,
+  detached?: readonly DetachedSet[],
 ): readonly (DueSnapshotSet & { readonly member: InstanceRecord })[] => {
   const now = state.runtime.clock.now();
-  const requests = (state.group.setRequests ?? []).filter(({ at }) => now < at + SNAPSHOT_REQUEST_TTL_MS);
-  const [policy, awaited] = [activeSnapshotPolicy(state), awaitedBy(plan)];
+  const [policy, awaited] = [activeSnapshotPolicy(state), awaitedBy(state, plan)];
   return state.records
     .filter(canSnapshot)
     .flatMap((member) => {
       // A wait for a snapshot is ignored if this pass has just seen one complete, because the plan was made before that.
       const isAwaited = awaited.has(member.id) && now >= (member.snapshots?.readyAt ?? 0) + SNAPSHOT_FRESH_MS;
-      const set = nextSnapshotSet(member, { policy, requests, isAwaited });
+      const request = detached && openRequestOf(state, member.logicalId, detached);
+      const set = nextSnapshotSet(member, { policy, request, isAwaited });
       return set ? { ...set, member } : [];
     })
     .sort((a, b) => Number(a.reason === 'scheduled') - Number(b.reason === 'scheduled') || a.at - b.at);
@@ -74,171 +82,149 @@ const nextSets = (
  */
 export const takeAndExpireSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
   if (!takesSets(state)) return;
-  const listing = await undefinedIfAwsCallFails(state, followPending(state));
+  const wasFailing = state.records.some(({ snapshots }) => snapshots?.expiryAt !== undefined);
+  await undefinedIfAwsCallFails(state, followPending(state));
+  const [detached, search] = [await loadDetachedSets(state), newSetSearch(state)];
+  const mayGoOn = await takeMemberSets(state, nextSets(state, plan, detached), search);
   const now = state.runtime.clock.now();
-  const due = nextSets(state, plan).filter(({ at }) => at <= now);
-  for (const { member, ...set } of due.slice(0, MAX_SETS))
-    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS) || !(await takeSet(state, member, set))) return;
-  if (listing !== undefined) await expireSets(state, listing);
+  for (const { at, request } of nextSets(state, plan, detached))
+    if (request !== undefined)
+      state.retryAt = Math.min(state.retryAt ?? FAR_FUTURE, at > now ? at : now + NEXT_SETS_MS);
+  await takeDetachedSets(state, detached, search, { mayCall: mayGoOn });
+  // A pass that is due again at once leaves the listing to that one, because a removal may be waiting.
+  if (
+    mayGoOn &&
+    !plan.waits.some(({ reason }) => reason === 'snapshot' && (state.retryAt ?? FAR_FUTURE) <= now)
+  )
+    await expireSnapshots(state, { wasFailing });
+};
+
+/** @returns `false` if the pass has no time left, or EC2 throttles or does not answer. */
+const takeMemberSets = async (
+  state: PassState,
+  sets: ReturnType<typeof nextSets>,
+  search: SetSearch,
+): Promise<boolean> => {
+  const now = state.runtime.clock.now();
+  for (const { member, ...set } of sets.filter(({ at }) => at <= now).slice(0, MAX_SETS))
+    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS) || !(await takeSet(state, member, set, search)))
+      return false;
+  return true;
 };
 
 /**
- * Requests one snapshot set and records the answer.
+ * Requests one snapshot set and records the answer. A user's request stays open while its call is throttled or unanswered, and the
+ * call is repeated only if EC2 does not list its set.
  * @returns `false` if EC2 throttles or does not answer.
  */
 const takeSet = async (
   state: PassState,
   member: InstanceRecord,
-  { reason, request }: DueSnapshotSet,
+  set: DueSnapshotSet,
+  search: SetSearch,
 ): Promise<boolean> => {
-  const { id, logicalId, snapshots: { pending = [], failure: known } = {} } = member;
+  const { id, logicalId, snapshots: { triedAt = 0 } = {} } = member;
+  const { reason, request } = set;
+  if (request !== undefined && triedAt >= request.at) {
+    const listed = await search(request.set);
+    if (listed === undefined) return false;
+    const ids = listed.filter((it) => petOfSnapshot(it) === logicalId).map((it) => it.id);
+    if (ids.length > 0) return recordAnswer(state, member, { ...set, at: triedAt }, { kind: 'taken', ids });
+    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return false;
+  }
   const at = state.runtime.clock.now();
   await saveMemberSnapshotState(state, id, { triedAt: at });
-  const answer = await requestSnapshotSet(state, member, reason, request?.set);
+  return recordAnswer(
+    state,
+    member,
+    { ...set, at },
+    await requestSnapshotSet(state, member, reason, request?.set),
+  );
+};
+
+const recordAnswer = async (
+  state: PassState,
+  { id, logicalId, snapshots: { pending = [], failed: known } = {} }: InstanceRecord,
+  { reason, request, at }: DueSnapshotSet,
+  answer: TakeSnapshotsOutcome,
+): Promise<boolean> => {
+  const about = { instance: id };
   if (answer.kind === 'taken') {
     const { ids } = answer;
-    const hadCallFailed = member.snapshots?.deniedSince !== undefined || member.snapshots?.isTransient;
     await saveMemberSnapshotState(state, id, {
       pending: [...pending, { at, reason, ids }],
       // An accepted call ends a denial, a throttle or a silence. Any other failure stays until a set has completed.
-      ...(hadCallFailed && { failure: undefined, isTransient: undefined, deniedSince: undefined }),
-      ...(request && { manual: { at: request.at } }),
+      ...(known?.kind !== 'refused' && { failed: undefined }),
+      ...(request && { manual: { at: request.at, ids } }),
     });
     if (reason !== 'scheduled')
-      await publishPassEvent(state, 'snapshot.taken', `${reason} set of ${logicalId}: ${ids.join(', ')}`, {
-        instance: id,
-      });
+      await publishPassEvent(
+        state,
+        'snapshot.taken',
+        `${reason} set of ${logicalId}: ${ids.join(', ')}`,
+        about,
+      );
     return true;
   }
-  const failure = answer.reason;
-  const isTransient = answer.kind === 'later' || undefined;
-  const isDenied = !isTransient && wasDenied(state, 'ec2:CreateSnapshots');
-  const deniedSince = isDenied ? (member.snapshots?.deniedSince ?? at) : undefined;
+  const { kind } = answer;
+  if (request !== undefined && isTransientSnapshotFailure(answer)) return kind !== 'later';
   await saveMemberSnapshotState(
     state,
     id,
-    request ? { manual: { at: request.at, failure } } : { failure, isTransient, deniedSince },
+    request
+      ? { manual: { at: request.at, failure: answer.reason } }
+      : { failed: { ...answer, since: known?.kind === kind ? known.since : at } },
   );
   if (request !== undefined || known === undefined)
-    await publishPassEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {
-      instance: id,
-    });
-  return answer.kind === 'refused';
+    await publishPassEvent(
+      state,
+      'snapshot.failed',
+      `${reason} set of ${logicalId}: ${answer.reason}`,
+      about,
+    );
+  return kind !== 'later';
 };
 
-/** The result of listing a group's snapshots, with the members whose old snapshots must now be checked for expiry. */
-interface Listing {
-  readonly listed: readonly SnapshotDescription[];
-  readonly expiring: readonly InstanceRecord[];
-}
-
 /**
- * Polls pending sets of snapshots, including those of terminated members, and records those that have completed or failed. When a
- * scheduled set completes, its pet's old snapshots become due for expiry.
+ * Polls pending sets of snapshots by their IDs, including those of terminated members, and records those that have completed or
+ * failed.
  */
-const followPending = async (state: PassState): Promise<Listing | undefined> => {
+const followPending = async (state: PassState): Promise<void> => {
   const { runtime, group } = state;
-  const isOld = ({ at }: { readonly at: Instant }) => runtime.clock.now() - at >= FIRST_LISTING_MS;
-  const repeated = state.records.filter(
-    (it) => (it.snapshots?.expiryAt ?? FAR_FUTURE) <= runtime.clock.now(),
-  );
-  const open = state.records.filter((it) => it.snapshots?.pending?.some(isOld) || repeated.includes(it));
-  if (open.length === 0 || !hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return undefined;
-  const slots = [...new Set(open.map(({ logicalId = '' }) => logicalId))];
-  const listed = await runtime.snapshots.ofSets(group.id, { slots });
+  const isOld = ({ at }: { readonly at: Instant }) => runtime.clock.now() - at >= FIRST_POLL_MS;
+  const open = state.records.filter((it) => it.snapshots?.pending?.some(isOld));
+  if (open.length === 0 || !hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return;
+  const ids = open.flatMap(({ snapshots }) => snapshots?.pending ?? []).flatMap((set) => set.ids);
+  const listed = await runtime.snapshots.byIds(group.id, ids);
   const now = runtime.clock.now();
-  const expiring: InstanceRecord[] = [];
-  for (const member of open) {
-    const { id, logicalId = '', snapshots: before = {} } = member;
+  for (const { id, logicalId = '', snapshots: before = {} } of open) {
     const after = snapshotsAfterListing(before, listed, now);
     await saveMemberSnapshotState(state, id, after);
     if (after.readyAt !== before.readyAt) state.retryAt = now;
-    if (after.scheduledAt !== before.scheduledAt || repeated.includes(member)) expiring.push(member);
-    if (after.failure !== undefined && before.failure === undefined)
-      await publishPassEvent(state, 'snapshot.failed', `a set of ${logicalId}: ${after.failure}`, {
+    if (after.failed !== undefined && before.failed === undefined)
+      await publishPassEvent(state, 'snapshot.failed', `a set of ${logicalId}: ${after.failed.reason}`, {
         instance: id,
       });
   }
-  return { listed, expiring };
 };
 
-/**
- * Deletes the members' expired snapshots. After a failure only one member retries, which is enough for `holdfast status` to show
- * the failing call. The other members catch up when their next snapshots complete.
- */
-const expireSets = async (state: PassState, { listed, expiring }: Listing): Promise<void> => {
-  const wasFailing = state.records.some(({ snapshots }) => snapshots?.expiryAt !== undefined);
-  let failed: InstanceRecord | undefined;
-  for (const member of expiring) {
-    const outcome = await deleteExpired(state, member.logicalId ?? '', listed, { wasFailing });
-    if (outcome === 'failed' || outcome === 'denied') failed = member;
-    if (outcome === 'failed' || outcome === 'stopped') break;
-  }
-  if (expiring.length === 0) return;
-  const expiryAt = state.runtime.clock.now() + EXPIRY_RETRY_MS;
-  for (const { id, snapshots } of state.records)
-    if (id === failed?.id || snapshots?.expiryAt !== undefined)
-      await saveMemberSnapshotState(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
-};
-
-/** Deletes one pet's expired snapshots, and stops as soon as a user's command has changed the group. */
-const deleteExpired = async (
-  state: PassState,
-  slot: string,
-  listed: readonly SnapshotDescription[],
-  { wasFailing }: { readonly wasFailing: boolean },
-): Promise<'done' | 'denied' | 'stopped' | 'failed'> => {
-  const { group, revision, runtime } = state;
-  const policy = activeSnapshotPolicy(state);
-  if (!policy || freezeInForce(group, runtime.clock.now()) || group.restores?.length) return 'stopped';
-  // Snapshots that the spec names are kept, because a new pet needs them. They are excluded up front, so that they do not count
-  // towards the limit on deletions.
-  const staying = new Set(revision.volumes?.flatMap(({ snapshot }) => snapshot ?? []));
-  const deleted = new Set<string>();
-  let denials = 0;
-  while (denials < MAX_DENIALS) {
-    const expired = expiredSnapshots(policy, slot, listed, staying);
-    const id = expired.find((it) => !deleted.has(it.id))?.id;
-    if (id === undefined) break;
-    if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return 'stopped';
-    if ((await runtime.store.read(group.id))?.intent !== group.intent) return 'stopped';
-    const answer = await runtime.snapshots.remove(id);
-    if (answer.kind === 'taken') {
-      runtime.log.info('a snapshot has expired', { group: group.id, snapshot: id });
-      deleted.add(id);
-      continue;
-    }
-    if (answer.kind === 'later') return 'failed';
-    const isDenied = wasDenied(state, 'ec2:DeleteSnapshot');
-    if (!isDenied || (!wasFailing && denials === 0))
-      await publishPassEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
-        what: id,
-      });
-    if (isDenied) denials += 1;
-    staying.add(id);
-  }
-  return denials > 0 ? 'denied' : 'done';
-};
-
-/** Returns when a snapshot set is due, or a pending one has to be listed again. */
+/** Returns when a snapshot set or an expiry is due, or a pending set has to be polled again. */
 export const nextReconcileTimeForSnapshots = (state: PassState, plan: Plan, now: Instant): Instant => {
   if (!takesSets(state)) return FAR_FUTURE;
-  const awaited = awaitedBy(plan);
+  const awaited = awaitedBy(state, plan);
   const firsts = activeSnapshotPolicy(state)
     ? state.records
         .filter((it) => canSnapshot(it) && it.snapshots?.since === undefined)
         .map(firstSnapshotDueAt)
     : [];
-  const listings = state.records.flatMap(({ id, snapshots }) =>
+  const polls = state.records.flatMap(({ id, snapshots }) =>
     (snapshots?.pending ?? []).map((set) => nextSnapshotListingAt(set, awaited.has(id), now)),
   );
-  const expiries = state.records.flatMap(({ snapshots }) => snapshots?.expiryAt ?? []);
   const sets = [...firsts, ...nextSets(state, plan).map(({ at }) => at)];
-  const repeats = expiries.map((at) => (at > now ? at : now + EXPIRY_RETRY_MS));
   return Math.min(
     FAR_FUTURE,
-    ...listings,
-    ...repeats,
+    ...polls,
+    nextSnapshotExpiryAt(state, now),
     ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)),
   );
 };

@@ -36,6 +36,8 @@ export interface DataCauseDetails {
   'snapshot-failing': {
     /** The member whose termination waits for the snapshot; absent if a scheduled snapshot is late. */
     readonly instances?: string;
+    /** No call has failed: the snapshot is only slow. */
+    readonly isPending?: true;
   };
   'repair-pending': {
     /** The members that are stopped, among those that a repair will terminate, separated by spaces. */
