@@ -46,6 +46,8 @@ export interface MemberSnapshots {
   readonly manual?: { readonly at: Instant; readonly ids?: readonly string[]; readonly failure?: string };
   /** When the snapshot set before the member's termination was attempted. */
   readonly lastAt?: Instant;
+  /** One snapshot of that set, which restores the data from before a release. */
+  readonly lastId?: string;
 }
 
 /** The fields in which 0.13.0 stores a failure. */

@@ -41,7 +41,10 @@ export const snapshotBeforeTermination = async (
     }
     const answer = unavailable ?? (await requestSnapshotSet(state, member, 'replacement'));
     if (answer.kind === 'later') unavailable = answer;
-    await saveMemberSnapshotState(state, member.id, { lastAt: state.runtime.clock.now() });
+    await saveMemberSnapshotState(state, member.id, {
+      lastAt: state.runtime.clock.now(),
+      ...(answer.kind === 'taken' && { lastId: answer.ids[0] }),
+    });
     const [event, outcome] =
       answer.kind === 'taken'
         ? (['snapshot.taken', answer.ids.join(', ')] as const)
