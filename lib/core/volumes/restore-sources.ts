@@ -16,6 +16,7 @@ import {
   type VolumeRecord,
   volumesTaggedFor,
 } from './volume.js';
+import { attainableVolume } from './wanted-shape.js';
 
 export interface RestoreRequest {
   readonly from: readonly string[];
@@ -263,9 +264,12 @@ export const requireSpaceForRankTag = (
 const withRestoredSize = (
   source: Extract<RestoreSource, { at: Instant }>,
   own: readonly PetVolume[],
-  { groupVolumes }: RestoreFacts,
+  { groupVolumes, recorded }: RestoreFacts,
 ): RestoreSource => {
-  const { declared, sizeGib } = source;
-  const present = groupVolumes.find(({ id }) => own.some((it) => it.id === id && it.name === declared.name));
-  return { ...source, sizeGib: Math.max(sizeGib, declared.sizeGib ?? 0, present?.sizeGib ?? 0) };
+  const { sizeGib } = source;
+  const { id } = own.find(({ name }) => name === source.declared.name) ?? {};
+  const present = groupVolumes.find((it) => it.id === id);
+  const record = recorded.find((it) => it.id === id);
+  const declared = attainableVolume(source.declared, record, present);
+  return { ...source, declared, sizeGib: Math.max(sizeGib, declared.sizeGib ?? 0, present?.sizeGib ?? 0) };
 };
