@@ -67,6 +67,14 @@ export const MORE_BELIEFS: readonly Belief[] = [
     seen: (trail) => secondsOf(trail, 'spot'),
   },
   {
+    name: 'Spot with a customer key',
+    says: 'whether RunInstances on Spot can use a customer managed key without a grant for AWSServiceRoleForEC2Spot',
+    source: 'the EC2 User Guide demands that grant, and does not say whether RunInstances is exempt',
+    observed: 'a group whose disk has a key of `volumeKeys`',
+    expected: 'open question',
+    seen: ({ answers }) => answers.spotWithKey,
+  },
+  {
     name: 'notice of an interruption',
     says: 'EC2 announces two minutes before that it takes a Spot instance back',
     source: 'EC2 User Guide, "Spot Instance interruption notices": best effort',

@@ -27,6 +27,7 @@ import { GROWING, playGrowth } from './volume-growth.js';
 
 const BEFORE_APP = 'node --import tsx test/account/before-app.ts';
 const REGISTRY = 'registry';
+const KEYED_SPOT = 'keyed-spot';
 /** An experiment takes a minute to begin, and EC2 waits for two. */
 const LONGEST_INTERRUPTION_MS = 600_000;
 
@@ -47,6 +48,7 @@ export async function playMore(life: Life): Promise<void> {
     (await outputOf(clients.cloudformation, watchStackOf(stack), 'TargetGroup'));
   if (targets) await part('balanced', () => playBalanced(life, targets));
   await part('spot', () => playSpot(life));
+  if (trail.steps.spot?.to !== undefined) await part(KEYED_SPOT, () => askOfSpotWithKey(life));
   const { subnet, addresses } = await placeOf(life, 3);
   await part(REGISTRY, () => playEnsemble(life, subnet, addresses));
   // Each is sure of its end only after a minute.
@@ -97,6 +99,26 @@ async function playSpot(life: Life): Promise<void> {
   });
   await keepHistory(life, 'spot');
 }
+
+/** Launches a Spot instance whose disk has a customer managed key, which only `volumeKeys` grants. */
+const askOfSpotWithKey = (life: Life): Promise<void> =>
+  ask(life, 'spotWithKey', async () => {
+    const KmsKeyId = await outputOf(life.clients.cloudformation, life.stack, 'PetKeyArn');
+    const document = oneDocument(life, KEYED_SPOT, {
+      InstanceMarketOptions: { MarketType: 'spot' },
+      BlockDeviceMappings: [{ DeviceName: '/dev/sdf', Ebs: { VolumeSize: 1, Encrypted: true, KmsKeyId, DeleteOnTermination: true } }],
+    });
+    try {
+      await commit(life, KEYED_SPOT, document);
+      return 'healthy';
+    } catch (error) {
+      life.signal.throwIfAborted();
+      const { Groups } = await life.plane.call('Group.List', {});
+      if (!Groups.some(({ ID }) => ID === KEYED_SPOT)) throw error;
+      const { State } = await life.plane.call('Group.DescribeGroup', { ID: KEYED_SPOT });
+      return `not healthy: ${State.Problems.map(({ Name, Diagnosis }) => Diagnosis?.Kind ?? Name).join(', ')}`;
+    }
+  });
 
 /** Three members of etcd are founded, rolled, and lose one. */
 async function playEnsemble(life: Life, subnet: string, addresses: readonly string[]): Promise<void> {
