@@ -106,7 +106,12 @@ const askOfSpotWithKey = (life: Life): Promise<void> =>
     const KmsKeyId = await outputOf(life.clients.cloudformation, life.stack, 'PetKeyArn');
     const document = oneDocument(life, KEYED_SPOT, {
       InstanceMarketOptions: { MarketType: 'spot' },
-      BlockDeviceMappings: [{ DeviceName: '/dev/sdf', Ebs: { VolumeSize: 1, Encrypted: true, KmsKeyId, DeleteOnTermination: true } }],
+      BlockDeviceMappings: [
+        {
+          DeviceName: '/dev/sdf',
+          Ebs: { VolumeSize: 1, Encrypted: true, KmsKeyId, DeleteOnTermination: true },
+        },
+      ],
     });
     try {
       await commit(life, KEYED_SPOT, document);
