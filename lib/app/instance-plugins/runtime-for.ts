@@ -43,4 +43,5 @@ const NO_PINS: LaunchValueResolver = {
   spotSource: async () => undefined,
   subnets: async () => [],
   interfaces: async () => [],
+  interfacesWithAddresses: async () => [],
 };

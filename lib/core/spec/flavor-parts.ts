@@ -12,6 +12,15 @@ export const mapFlavorParts = (flavor: JsonObject, change: (part: JsonObject) =>
   return change(flavor);
 };
 
+/** Returns a flavor as a list of one, or the parts of a combo. */
+export const flavorPartsOf = (flavor: PluginSpec): readonly PluginSpec[] => {
+  const parts = isJsonObject(flavor.properties) ? flavor.properties.Flavors : flavor.properties;
+  if (!Array.isArray(parts)) return [flavor];
+  return parts
+    .filter(isJsonObject)
+    .flatMap(({ Plugin, Properties = null }) => flavorPartsOf({ plugin: String(Plugin), properties: Properties }));
+};
+
 /**
  * Returns the flavor whose health check applies to the members. For a `combo` whose other parts only add boot commands, as the
  * `userData` of a `StatefulGroup` does, that is its first part.

@@ -22,3 +22,13 @@ export interface InterfaceDescription extends NetworkInterface {
     readonly endsWithIt: boolean;
   };
 }
+
+/** A network interface that has an address, as its primary or as a secondary one. */
+export interface InterfaceWithAddress extends Pick<NetworkInterface, 'id' | 'subnet' | 'address'> {
+  /** AWS services describe their interfaces, such as `ELB app/shop/50dc6c495c0c9188`. */
+  readonly description: string;
+  /** The instance that the interface is attached to. */
+  readonly instance?: InstanceId;
+  /** The address is that instance's primary one, and its termination releases it. */
+  readonly isInstanceAddress: boolean;
+}

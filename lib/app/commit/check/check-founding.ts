@@ -1,10 +1,27 @@
 import type { InputIssue } from '../../../core/base/issue.js';
+import { getAtPath } from '../../../core/base/json-path.js';
+import { flavorPartsOf } from '../../../core/spec/flavor-parts.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { clusterPathIfGroupCanFound } from '../../health/ended-cluster.js';
 import type { Runtime } from '../../runtime.js';
+import type { CommitEffects } from '../commit-effects.js';
 import type { CommitOrigin } from '../origin.js';
 
 const FLAVOR_ISSUE_PATH = 'Properties.Flavor';
+
+/**
+ * Refuses a new group of the flavor `cluster` without `Quorum`. It would get `majority`, under which a repair can terminate a
+ * shard's last copy. A known group passes, also a destroyed one, and so does one that adopts instances or volumes.
+ */
+export const unstatedQuorumIssues = ({ record, adoption, volumes, parsed }: CommitEffects): readonly InputIssue[] => {
+  if (record !== undefined || adoption.ids.length > 0 || volumes?.petVolumes.length) return [];
+  const isUnstated = flavorPartsOf(parsed.spec.flavor).some(
+    ({ plugin, properties }) => plugin === 'cluster' && getAtPath(properties, ['Quorum']) === undefined,
+  );
+  const message =
+    'a new group of the flavor "cluster" needs "Quorum": set "majority" if each member has all data, "shards" if each has a part, or "leader" for a primary with replicas';
+  return isUnstated ? [{ path: `${FLAVOR_ISSUE_PATH}.Properties`, message }] : [];
+};
 
 /**
  * Refuses properties that cannot found a cluster, and changes to properties that are immutable in a running cluster. Only the

@@ -2,13 +2,17 @@ import type { LogicalId } from '../../base/ids.js';
 import type { InstanceDescription } from '../../member/instance.js';
 import { GROUP_TAG } from '../../member/tags.js';
 import type { Revision } from '../../spec/group-spec.js';
-import type { NetworkInterface } from '../../spec/network-interface.js';
+import type { InterfaceWithAddress, NetworkInterface } from '../../spec/network-interface.js';
+import { sanitizedLine } from '../../text/plain-text.js';
 
-/** Says what holds a pet's address or network interface, and what to do. It never advises terminating a group's member. Without `holder`, no instance has it. */
+/** The text is stored with each waiting launch. */
+const MAX_DESCRIPTION_LENGTH = 60;
+
+/** Says what holds a pet's address or network interface, and what to do. It never advises terminating a group's member. Without `holder`, it is unknown. */
 export const addressHolderText = (
   slot: LogicalId | undefined,
   own: NetworkInterface | undefined,
-  holder: InstanceDescription | undefined,
+  holder: InstanceDescription | InterfaceWithAddress | undefined,
 ): string => {
   const what = own === undefined ? `address ${slot}` : `network interface ${own.id} of ${slot}`;
   const fix = own === undefined ? 'remove the address from LogicalIDs' : 'name another';
@@ -16,6 +20,11 @@ export const addressHolderText = (
     const by =
       own === undefined ? 'by a network interface without an instance: free it' : 'elsewhere: detach it';
     return `${what} is in use ${by}, or ${fix}`;
+  }
+  if ('isInstanceAddress' in holder) {
+    const description = holder.description && ` ("${sanitizedLine(holder.description).slice(0, MAX_DESCRIPTION_LENGTH)}")`;
+    const of = holder.instance === undefined ? '' : ` of ${holder.instance}`;
+    return `${what} is in use by network interface ${holder.id}${description}${of}: free it, or ${fix}`;
   }
   const { [GROUP_TAG]: group, Name: name } = holder.tags;
   if (group !== undefined) return `${what} is in use by ${holder.id} of group "${group}": ${fix}`;
