@@ -24,6 +24,7 @@ groups:
       Flavor:
         Plugin: cluster
         Properties:
+          Quorum: majority
           Init: |
             set -eo pipefail
             id mongodb || useradd -r mongodb

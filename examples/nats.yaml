@@ -24,6 +24,7 @@ groups:
       Flavor:
         Plugin: cluster
         Properties:
+          Quorum: majority
           Init: |
             set -e
             # An automatic update would restart all members on one morning.

@@ -17,6 +17,7 @@ groups:
       Flavor:
         Plugin: cluster
         Properties:
+          Quorum: majority
           # Only the founder may bootstrap. Autopilot must not remove servers, because one with Volumes returns.
           Init: |
             set -e

@@ -21,6 +21,7 @@ groups:
       Flavor:
         Plugin: cluster
         Properties:
+          Quorum: majority
           Init: |
             set -eo pipefail
             # An automatic update would change the version outside any rollout.

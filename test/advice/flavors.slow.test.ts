@@ -33,7 +33,7 @@ const KUBERNETES: Subject = {
   flavor: { Cluster, Endpoint: 'kube.example.com:6443' },
   votes: true,
 };
-const COMMANDS = { Init: 'start', Members: 'list', Leave: 'leave', Remove: 'remove' };
+const COMMANDS = { Quorum: 'majority', Init: 'start', Members: 'list', Leave: 'leave', Remove: 'remove' };
 const inCombo = ({ plugin, flavor = {} }: Subject): Subject => ({
   plugin: 'combo',
   variant: `with ${plugin}`,

@@ -27,6 +27,8 @@ export interface SchemaFinding {
   readonly inclusive?: boolean | undefined;
   /** For an invalid key of a map: the findings about the key's text. */
   readonly issues?: readonly SchemaFinding[] | undefined;
+  /** For a value that fits no alternative of a union: the findings of each, with paths below that value. */
+  readonly errors?: readonly (readonly SchemaFinding[])[] | undefined;
 }
 
 /**
@@ -49,6 +51,12 @@ export const schemaMistakes = (
       return ofKey.map(({ message }) => ({ path, message: `the key ${message}` }));
     }
     const wrong = valueAtPath(value, path);
+    // If only one alternative of a union is an object, the mistake is in one of its keys.
+    const [meant, other] = (finding.errors ?? []).filter((all) => all.some((it) => it.path.length > 0));
+    if (isJsonObject(wrong) && meant !== undefined && other === undefined) {
+      const below = meant.map((it) => ({ ...it, path: [...finding.path, ...it.path] }));
+      return schemaMistakes(below, value, jsonSchema);
+    }
     const rule = /^[a-z]/.test(finding.message) ? finding.message : ruleOf(finding);
     if (wrong === undefined) return [{ path, message: `is missing; it ${rule}` }];
     const right = rule === finding.message ? undefined : rightSpelling(finding.expected, wrong);

@@ -1,3 +1,6 @@
+import type { Revision } from '../../../core/spec/group-spec.js';
+import { truncatedListText } from '../../../core/text/first-of.js';
+import { MAX_LISTED_PER_LINE } from '../check/volume-losses.js';
 import type { CommitEffects } from '../commit-effects.js';
 
 /** Dollars for a GiB and month in us-east-1. Source: Amazon EBS pricing, standard tier. */
@@ -12,6 +15,19 @@ const INTERVAL_UNITS = [
 const intervalText = (seconds: number): string => {
   const [letter, size] = INTERVAL_UNITS.find(([, unit]) => seconds % unit === 0) ?? ['s', 1];
   return `${seconds / size}${letter}`;
+};
+
+const petsOf = ({ spec: { allocation } }: Revision): readonly string[] =>
+  allocation.kind === 'size' ? [] : allocation.logicalIds;
+
+/** Returns a plan line about the snapshots of removed pets. They never expire, because only a pet's next set deletes its older ones. */
+export const explainRemovedPetSnapshots = ({ before, revision }: CommitEffects): readonly string[] => {
+  if (before?.spec.snapshots === undefined) return [];
+  const removed = petsOf(before).filter((slot) => !petsOf(revision).includes(slot));
+  if (removed.length === 0) return [];
+  return [
+    `The snapshots of ${truncatedListText(removed, MAX_LISTED_PER_LINE)} no longer expire, and cost about $${SNAPSHOT_GIB_PRICE} a month for each written GiB until you delete them: holdfast volume snapshots ${revision.spec.id}`,
+  ];
 };
 
 /**
