@@ -11,7 +11,14 @@ import type { World } from '../support/world.js';
 
 const OPTIONS = { alone: true, models: true };
 const NEW = { ImageId: 'ami-0def' };
-const COMMANDS = { Quorum: 'majority', Init: 'start', Members: 'list', Leave: 'leave', Stop: 'stop', Remove: 'true' };
+const COMMANDS = {
+  Quorum: 'majority',
+  Init: 'start',
+  Members: 'list',
+  Leave: 'leave',
+  Stop: 'stop',
+  Remove: 'true',
+};
 
 type More = NonNullable<Parameters<typeof pets>[2]>;
 const volume = (Mount: string, name = 'data') => ({

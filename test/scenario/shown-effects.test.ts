@@ -28,7 +28,10 @@ scenario(
     await scale(6);
     const { message, data }: ApiError = await world
       .api('Group.SetSize', { ID, Size: 3, ...confirming(plan) })
-      .then(() => expect.unreachable(), (error) => error);
+      .then(
+        () => expect.unreachable(),
+        (error) => error,
+      );
     expect(message).toContain('The plan is now: Terminating 3 instances');
     expect((await world.record(ID)).held?.size).toBe(6);
 
@@ -69,7 +72,9 @@ scenario(
     const stale = /^ConfirmationNeeded: .*The plan is now: Performing a rolling update on 3 instances/;
     expect(await answerOf(world.api('Group.Rollback', { ID, ...confirming(rollback) }))).toMatch(stale);
     for (const plan of Groups)
-      expect(await answerOf(world.api('Group.CommitGroups', { ...revert, ...confirming(plan) }))).toMatch(stale);
+      expect(await answerOf(world.api('Group.CommitGroups', { ...revert, ...confirming(plan) }))).toMatch(
+        stale,
+      );
     expect((await world.record(ID)).revision).toBe(2);
   },
   ALONE,

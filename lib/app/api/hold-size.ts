@@ -23,7 +23,15 @@ const DEFAULT_SIZE_PIN_DURATION = '1h';
  */
 export const pinGroupSize = (
   runtime: Runtime,
-  { ID, Size, For = DEFAULT_SIZE_PIN_DURATION, Pretend, RequestId, BasedOn, Effects }: ApiParams<'Group.SetSize'>,
+  {
+    ID,
+    Size,
+    For = DEFAULT_SIZE_PIN_DURATION,
+    Pretend,
+    RequestId,
+    BasedOn,
+    Effects,
+  }: ApiParams<'Group.SetSize'>,
   scaling: ScalingSpec,
   basis: CommitPrecondition,
 ): Promise<GroupCommitResult> =>
@@ -42,7 +50,9 @@ export const pinGroupSize = (
       const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
       const terminates = Math.max(0, (await countMembersAndLaunches(runtime, record)) - Size);
       const lines = [
-        ...(terminates > 0 ? [`Terminating ${plural(terminates, 'instance')} to reduce the group size to ${Size}`] : []),
+        ...(terminates > 0
+          ? [`Terminating ${plural(terminates, 'instance')} to reduce the group size to ${Size}`]
+          : []),
         `Stays ${words}`,
       ];
       const effects = planEffects({ terminates });
@@ -63,7 +73,10 @@ const countMembersAndLaunches = async ({ store }: Runtime, record: GroupRecord):
   const members = (await store.instances(record.id)).filter(
     (it) => isLiveMember(it) && it.warm === undefined && !retained.includes(it.id),
   );
-  return record.orders.reduce((sum, it) => sum + (it.kind === 'launch' && !it.warm ? it.count : 0), members.length);
+  return record.orders.reduce(
+    (sum, it) => sum + (it.kind === 'launch' && !it.warm ? it.count : 0),
+    members.length,
+  );
 };
 
 /**

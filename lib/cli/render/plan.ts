@@ -20,7 +20,8 @@ export const planLinesWithoutWarnings = ({
  * Converts a plan for `--json`. It omits `BasedOn` and `Effects`, which no option accepts, so that `--pretend` prints the same JSON
  * as the real command.
  */
-export const planAsJson = ({ BasedOn: _, Effects: __, ...plan }: GroupCommitResult) => toCamelCaseObject(plan);
+export const planAsJson = ({ BasedOn: _, Effects: __, ...plan }: GroupCommitResult) =>
+  toCamelCaseObject(plan);
 
 export const warningLines = (
   warnings: readonly string[],

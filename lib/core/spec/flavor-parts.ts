@@ -18,7 +18,9 @@ export const flavorPartsOf = (flavor: PluginSpec): readonly PluginSpec[] => {
   if (!Array.isArray(parts)) return [flavor];
   return parts
     .filter(isJsonObject)
-    .flatMap(({ Plugin, Properties = null }) => flavorPartsOf({ plugin: String(Plugin), properties: Properties }));
+    .flatMap(({ Plugin, Properties = null }) =>
+      flavorPartsOf({ plugin: String(Plugin), properties: Properties }),
+    );
 };
 
 /**

@@ -13,7 +13,12 @@ const FLAVOR_ISSUE_PATH = 'Properties.Flavor';
  * Refuses a new group of the flavor `cluster` without `Quorum`. It would get `majority`, under which a repair can terminate a
  * shard's last copy. A known group passes, also a destroyed one, and so does one that adopts instances or volumes.
  */
-export const unstatedQuorumIssues = ({ record, adoption, volumes, parsed }: CommitEffects): readonly InputIssue[] => {
+export const unstatedQuorumIssues = ({
+  record,
+  adoption,
+  volumes,
+  parsed,
+}: CommitEffects): readonly InputIssue[] => {
   if (record !== undefined || adoption.ids.length > 0 || volumes?.petVolumes.length) return [];
   const isUnstated = flavorPartsOf(parsed.spec.flavor).some(
     ({ plugin, properties }) => plugin === 'cluster' && getAtPath(properties, ['Quorum']) === undefined,

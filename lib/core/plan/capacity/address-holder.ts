@@ -22,7 +22,8 @@ export const addressHolderText = (
     return `${what} is in use ${by}, or ${fix}`;
   }
   if ('isInstanceAddress' in holder) {
-    const description = holder.description && ` ("${sanitizedLine(holder.description).slice(0, MAX_DESCRIPTION_LENGTH)}")`;
+    const description =
+      holder.description && ` ("${sanitizedLine(holder.description).slice(0, MAX_DESCRIPTION_LENGTH)}")`;
     const of = holder.instance === undefined ? '' : ` of ${holder.instance}`;
     return `${what} is in use by network interface ${holder.id}${description}${of}: free it, or ${fix}`;
   }
