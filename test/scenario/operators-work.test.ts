@@ -20,7 +20,7 @@ const web = (properties: Record<string, Json> = {}, InstanceType = 't3.small', s
   cattle(ID, size, { run: { InstanceType }, properties });
 
 const pipeline = (world: World, flags: readonly string[]) => async (spec: SpecDocument) => {
-  const folder = await testFolder();
+  const folder = testFolder();
   await writeFile(join(folder, 'web.json'), JSON.stringify(spec));
   return cliIn(world, folder)(['group', 'commit', 'web.json', ...flags]);
 };

@@ -46,7 +46,7 @@ scenario(
 const release = (InstanceType: string) =>
   cattle(ID, 4, {
     run: { InstanceType },
-    properties: { Updating: { Checkpoints: [25, 75].map((AtPercent) => ({ AtPercent, Wait: 'approval' })) } },
+    properties: { Updating: { Checkpoints: ['25%', '75%'].map((At) => ({ At, Wait: 'approval' })) } },
   });
 
 const untilApprovalIsDue = (world: World) =>

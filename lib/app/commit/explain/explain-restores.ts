@@ -4,7 +4,7 @@ import type { CommitEffects } from '../commit-effects.js';
 import type { CommitFindings } from '../findings.js';
 
 /**
- * Lists the volume restores that are in progress, and warns of those that the commit cancels. It also warns of members that cannot
+ * Warns of the volume restores that are in progress, and of those that the commit cancels. It also warns of members that cannot
  * launch because of volumes left by an unfinished restore.
  */
 export const explainVolumeRestores = ({ record, revision, volumes }: CommitEffects): CommitFindings => {
@@ -31,9 +31,8 @@ export const explainVolumeRestores = ({ record, revision, volumes }: CommitEffec
         : `The ${restoreText(it)} is open, and goes on, although ${it.slot} is not declared`,
     );
   return {
-    says: open.slice(0, MAX_LISTED_PER_LINE),
     risks: [...open, ...ended],
-    warnings: [...ended, ...blocked].slice(0, MAX_LISTED_PER_LINE),
+    warnings: [...ended, ...blocked, ...open].slice(0, MAX_LISTED_PER_LINE),
   };
 };
 

@@ -1,6 +1,8 @@
 import type { LogicalId } from '../../base/ids.js';
+import type { GroupRecord } from '../../group/group-record.js';
 import type { InstanceDescription } from '../../member/instance.js';
 import { GROUP_TAG } from '../../member/tags.js';
+import type { LaunchOrder } from '../../order.js';
 import type { Revision } from '../../spec/group-spec.js';
 import type { InterfaceWithAddress, NetworkInterface } from '../../spec/network-interface.js';
 import { sanitizedLine } from '../../text/plain-text.js';
@@ -30,6 +32,22 @@ export const addressHolderText = (
   const { [GROUP_TAG]: group, Name: name } = holder.tags;
   if (group !== undefined) return `${what} is in use by ${holder.id} of group "${group}": ${fix}`;
   return `${what} is in use by ${holder.id}${name ? ` ("${name}")` : ''}: terminate that, or ${fix}`;
+};
+
+/**
+ * Returns the volumes of the first pet whose address is taken, separated by spaces. A cluster's data may name the member's address,
+ * and a pet with a network interface can change that without its logical ID, so neither has any.
+ */
+export const movableVolumesOf = (
+  { group, revision }: { readonly group: Pick<GroupRecord, 'volumes'>; readonly revision: Revision },
+  launches: readonly LaunchOrder[],
+): string => {
+  if (revision.quorum !== undefined || revision.interfaces !== undefined) return '';
+  const [slot] = launches.flatMap((it) => (it.heldBy === undefined ? [] : (it.slot ?? []))).sort();
+  return (group.volumes ?? [])
+    .filter((it) => it.slot === slot && revision.volumes?.some(({ name }) => name === it.name))
+    .map(({ id }) => id)
+    .join(' ');
 };
 
 /** The key of the document that declares the addresses of a group's pets. */
