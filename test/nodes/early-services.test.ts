@@ -29,21 +29,21 @@ describeOnNodes('a service that the image starts', () => {
     await cluster.world.booted(pet());
     return (await cluster.on(pet(), script)).split('\n');
   };
-  const start = async (store: Store, image: TestImage, early: { BeforeServices?: true } = {}) => {
+  const start = async (store: Store, image: TestImage, early: { BeforeServices?: boolean } = {}) => {
     cluster = await clusterInUse(store, `${store.flavor} beside an early service`, { image });
     await cluster.declare('formed', { disks: true, ...early });
   };
   afterEach(() => cluster?.stop());
 
-  it('has the files that it wrote before the user data ran archived on the volume', async () => {
-    await start(PET, EAGER);
+  it('has the files that it wrote before the user data ran archived on the volume, with BeforeServices: false', async () => {
+    await start(PET, EAGER, { BeforeServices: false });
     expect(await inside('cat /srv/ledger/story')).toEqual(['script']);
     expect(await inside('tar -xOzf /srv/ledger/lost+found/root-disk-*.tar.gz')).toEqual(['service']);
     expect(cluster.world.console(pet())).toContain('wrote to /srv/ledger before the volume was mounted');
   });
 
-  it('writes only to the volume with BeforeServices: at a launch, a reboot and a replacement', async () => {
-    await start(PET, EAGER, { BeforeServices: true });
+  it('writes only to the volume by default: at a launch, a reboot and a replacement', async () => {
+    await start(PET, EAGER);
     const { world } = cluster;
     const first = pet();
     expect(await inside('cat /srv/ledger/story')).toEqual(['service', 'script']);

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json } from '../base/json.js';
-import { getAtPath } from '../base/json-path.js';
+import { getAtPath, keysAtPath } from '../base/json-path.js';
 import type { ValuesResolvedAtCommit } from './group-spec.js';
 import { imageForInstanceType } from './instance-types.js';
 
@@ -47,6 +47,14 @@ export const rootDeviceToEncrypt = (
   const root = [mappings].flat().find((it) => isJsonObject(it) && it.DeviceName === device);
   const isStated = getAtPath(root, ['Ebs', 'Encrypted']) !== undefined;
   return isStated || hasLaunchTemplate(properties) ? undefined : device;
+};
+
+/** Returns what the instance's volumes state as `BeforeServices`. They are mounted together, so one `true` decides. */
+export const statedBeforeServices = (properties: Json): boolean | undefined => {
+  const stated = keysAtPath([properties], ['Volumes'])
+    .map((name) => getAtPath(properties, ['Volumes', name, 'BeforeServices']))
+    .filter((it) => typeof it === 'boolean');
+  return stated.length === 0 ? undefined : stated.includes(true);
 };
 
 /** The IDs of the images that an instance's properties name, for all pinned types. */

@@ -11,7 +11,7 @@ export { ADDRESSES, ID };
 interface Declared {
   readonly InstanceType?: string;
   readonly disks?: boolean;
-  readonly BeforeServices?: true;
+  readonly BeforeServices?: boolean;
   readonly flavor?: Readonly<Record<string, Json>>;
   readonly properties?: Readonly<Record<string, Json>>;
 }
