@@ -56,7 +56,6 @@ petStory('names the holder of an address, and moves the pet to another with its 
   expect((await pets.commit({ names: [FREE] })).Plan).not.toContain('other data');
   await world.settle(ID, 1_800);
   expect(pets.served()).toEqual(['newest']);
-  console.log((await pets.holdfast('volume ls')).text, await status(pets));
 });
 
 petStory('offers the newest snapshot of a deleted volume, and never an empty volume', async (pets) => {
@@ -70,7 +69,6 @@ petStory('offers the newest snapshot of a deleted volume, and never an empty vol
   await world.api('Group.Thaw', { ID });
   await pets.minutes(20);
   const text = await status(pets);
-  console.log((await pets.holdfast('status')).text);
   expect(text).toContain(`volume restore ${ID} ${pets.snapshots().at(-1)?.id ?? snapshot}`);
   expect(text).not.toContain('volume forget');
   await runRestoreIn(pets, text);
@@ -93,7 +91,6 @@ petStory(
     await pets.commit({ subnets, volumes: TWO_VOLUMES });
     await pets.minutes(5);
     const text = await status(pets);
-    console.log((await pets.holdfast('status')).text);
     expect(text).toContain('its volumes are in two zones');
     await runRestoreIn(pets, text);
     expect(pets.served()).toEqual(['good', 'good']);
