@@ -96,3 +96,19 @@ petStory(
     expect(pets.served()).toEqual(['good', 'good']);
   },
 );
+
+petStory('shows one entry for a volume that is deleted during a rollout', async (pets) => {
+  const { world } = pets;
+  await pets.start();
+  const [volume] = pets.inUse();
+  await pets.commit({ run: { InstanceType: 't3.large' } });
+  const deleteOnceDetached = (): unknown =>
+    world.cloud.ec2.volumes()[0]?.attachment
+      ? world.clock.at(world.now() + 100, deleteOnceDetached)
+      : world.others.deleteVolume(volume?.id ?? '');
+  deleteOnceDetached();
+  await pets.minutes(18);
+  const text = await status(pets);
+  expect(text.match(/db: \w+ \w+/g)).toEqual(['db: volume missing']);
+  await runRestoreIn(pets, text);
+});
