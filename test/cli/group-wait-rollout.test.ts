@@ -68,7 +68,7 @@ describe('holdfast group wait during a rollout', () => {
       tty: true,
       answers: oneByOne([updating({}), updating({ Replaced: 2 }), done]),
     });
-    expect(ran.err).toBe('');
+    expect(ran.err).toBe('target: local cloud at http://127.0.0.1:4580\n');
     expect(ran.spun).toEqual([
       'web: updating, revision 3 to 4: 1 of 3 new, 0 old; rolling',
       'web: updating, revision 3 to 4: 2 of 3 new, 0 old; rolling',
