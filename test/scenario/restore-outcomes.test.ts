@@ -151,7 +151,7 @@ describe('a held restore', () => {
     pets.world.faults.remove(fault);
     await pets.minutes(5);
     expect([pets.served(), await states(pets)]).toEqual([['bad'], ['failed']]);
-  });
+  }, { except: { deadLetters: true } });
 
   petStory('stays open while its pet is down', async (pets) => {
     const snapshot = await withBadData(pets);
