@@ -14,14 +14,19 @@ describe('imports', () => {
 
   it.each([
     ['a value', "import { a } from '../a.js';"],
-    ['a type', "import type {\n  A,\n} from '../a.js';"],
     ['an inline type', "type B = import('../a.js').A;"],
-    ['a re-export', "export type { A } from '../a.js';"],
+    ['a re-export', "export { a } from '../a.js';"],
     ['a lazy import', "const { a } = await import('../a.js');"],
   ])('form a cycle when %s closes it', (_, text) => {
     expect(
       cyclesOf({ 'lib/a.ts': "import './b.js';", 'lib/b.ts': "import './x/c.js';", 'lib/x/c.tsx': text }),
     ).toEqual(['lib/a.ts -> lib/b.ts -> lib/x/c.tsx -> lib/a.ts']);
+  });
+
+  it('form no cycle through `import type`', () => {
+    expect(cyclesOf({ 'a.ts': "import './b.js';", 'b.ts': "import type {\n  A,\n} from './a.js';" })).toEqual(
+      [],
+    );
   });
 
   it('form no cycle when two files share a third', () => {

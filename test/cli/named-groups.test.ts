@@ -39,7 +39,9 @@ describe('a group name pattern', () => {
     expect(none).toMatchObject({ exitCode: 1, err: expect.stringContaining('no group matches "db-*"') });
     expect(named(none, 'Group.Freeze')).toEqual([]);
     const some = await run('freeze svc-? --reason x', { answers });
-    expect(some.out).toBe('Froze svc-a, svc-b until thawed\n');
+    expect(some.out).toBe(
+      'Froze svc-a, svc-b until thawed (on the local cloud; for AWS, add --stack NAME)\n',
+    );
   });
 
   it('restarts the matching groups in turn, each after the previous one has converged', async () => {

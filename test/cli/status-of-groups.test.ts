@@ -27,7 +27,10 @@ describe('holdfast status GROUP', () => {
       await run('status web', fleet(GROUPS)),
       await run('status db-a --json', fleet(GROUPS)),
     ];
-    expect([web.exitCode, web.out]).toEqual([0, 'All is well: 1 group, 1 converged\n']);
+    expect([web.exitCode, web.out]).toEqual([
+      0,
+      'All is well: 1 group, 1 converged (on the local cloud; for AWS, add --stack NAME)\n',
+    ]);
     expect([db.exitCode, documentOf(db)]).toMatchObject([
       6,
       { ok: false, counts: { blocked: 1, ok: 0 }, items: [{ group: 'db-a' }] },
@@ -36,7 +39,7 @@ describe('holdfast status GROUP', () => {
 
   it('takes several groups and patterns', async () => {
     expect((await run('status web db-?', fleet(GROUPS))).out).toContain(
-      'In all: 3 groups, 2 blocked, 1 converged',
+      'In all: 3 groups, 2 blocked, 1 converged (on the local cloud; for AWS, add --stack NAME)',
     );
   });
 
