@@ -4,7 +4,7 @@ import { ApplicationLoadBalancer } from 'aws-cdk-lib/aws-elasticloadbalancingv2'
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import type * as Holdfast from '../../../lib/index.js';
-import { COMMANDS } from '../../support/cluster-commands.js';
+import { COMMANDS_WITHOUT_QUORUM as COMMANDS } from '../../support/cluster-commands.js';
 import { appLikeOurs, fakeBundles } from '../../support/synthesized.js';
 
 type Props = Partial<Holdfast.InstanceGroupProps>;
