@@ -128,7 +128,12 @@ const suspendedRolloutProblem = (rollout: Rollout): Problem => {
   // cause of this stop.
   const lastFailure = failures > 0 ? rollout.lastFailure : undefined;
   const progress = progressText(rollout);
-  if (waitsForApproval(rollout)) return { name: 'awaiting approval', why: progress };
+  if (waitsForApproval(rollout))
+    return {
+      name: 'awaiting approval',
+      why: progress,
+      cause: { kind: 'awaiting-approval', revision: rollout.to },
+    };
   if (rollout.failedRevision !== undefined && status !== 'stopped')
     return {
       name: 'rollout failed',

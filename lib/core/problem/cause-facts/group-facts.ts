@@ -36,7 +36,10 @@ export interface GroupCauseDetails {
   /** A running rollout has kept a pet out of service for ten minutes. */
   'pet-down': NoCauseDetails;
   'rollout-without-capacity': NoCauseDetails;
-  'awaiting-approval': NoCauseDetails;
+  'awaiting-approval': {
+    /** The revision that the approval is for; absent if an earlier release has stored the problem. */
+    readonly revision?: number;
+  };
   'rolled-back': FailedRolloutDetails & {
     /** The size that the restored revision declared, if the rollback kept a different size. */
     readonly count?: number;

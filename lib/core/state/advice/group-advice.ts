@@ -71,6 +71,12 @@ const keepGroup = ({ group }: AdviceContext) =>
 const ABANDONED_INTERFACE_NOTE =
   'If the failed deployment gave a member a new address, that member cannot be launched again: its network interface has left the stack, and still holds the address. Keep the name of the member, and give it another free address of the same subnet: it is replaced, and keeps its volumes. Then delete the old interface';
 
+/** The command names the revision, so that it cannot approve a later release. */
+const adviceToApproveRollout = (it: CauseWithAdviceContext<'awaiting-approval'>) => {
+  const step = adviceToResumeRollout(it, 'continues the rollout', 'approve');
+  return it.revision === undefined ? step : { ...step, command: `${step.command} ${it.revision}` };
+};
+
 export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
   frozen: ({ group, kept }) => [adviceToEndFreeze(group, kept?.freeze)],
   'fleet-frozen': ({ kept }) => [adviceToEndFreeze(undefined, kept?.freeze)],
@@ -113,10 +119,7 @@ export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
       adviceToResumeRollout(it, 'tries again, once the quota or the capacity allows the new instances'),
     ),
   ],
-  'awaiting-approval': (it) => [
-    adviceToResumeRollout(it, 'continues the rollout', 'approve'),
-    adviceToRollBack(it),
-  ],
+  'awaiting-approval': (it) => [adviceToApproveRollout(it), adviceToRollBack(it)],
   'rolled-back': (it) =>
     fixDrain(it)
       ? [
