@@ -1,3 +1,4 @@
+import { isMap, isScalar, parseDocument } from 'yaml';
 import { firstNonBlankLine, runnableScriptText } from '../core/spec/boot-text.js';
 import { quotedValue } from '../core/text/schema-issues.js';
 
@@ -40,9 +41,22 @@ const startWarning = (text: string): string | undefined => {
   if (!UNDERSTOOD.some((start) => start.test(text))) {
     return `begins with ${quotedValue(firstNonBlankLine(text))}, which cloud-init does not run: write "#!/bin/sh" as its first line`;
   }
-  return /^\s*#cloud-config/i.test(text) && /\n#!\//.test(text)
+  if (!/^\s*#cloud-config(?![\w-])/i.test(text)) return undefined;
+  return /\n#!\//.test(text)
     ? 'begins with "#cloud-config", and the script that follows is no part of that: cloud-init does not run it'
-    : undefined;
+    : cloudConfigWarning(text);
+};
+
+/** cloud-init reads YAML 1.1 with PyYAML, which accepts a repeated key. It drops a part that is invalid, or is no mapping. */
+const cloudConfigWarning = (text: string): string | undefined => {
+  const { errors, contents } = parseDocument(text, { version: '1.1', uniqueKeys: false });
+  const line = errors[0]?.linePos?.[0].line;
+  if (errors.length > 0)
+    return `has invalid YAML${line === undefined ? '' : ` in its line ${line}`}, so cloud-init runs none of it: correct that`;
+  const isEmpty = contents === null || (isScalar(contents) && contents.value === null);
+  return isEmpty || isMap(contents)
+    ? undefined
+    : 'begins with "#cloud-config", but has no keys, so cloud-init runs none of it: list commands under "runcmd:"';
 };
 
 const templateWarning = (text: string): string | undefined => {
