@@ -412,6 +412,18 @@ export const LAUNCH_STORIES: Stories<LaunchCauseKind> = {
       steps: ['account dependency'],
     },
   ],
+  'boot-failed': {
+    group: pets(ID, ['one'], {
+      instance: { Volumes },
+      flavor: { Init: ['#!/bin/sh', 'dnf install -y app'] },
+    }),
+    begin: (world) => ({
+      account: { dependency: lossUnder(world, { kind: 'boot-fails' }) },
+      mayLoseData: () => true,
+    }),
+    shows: 'its boot script failed',
+    steps: ['account dependency', `group destroy-instance ${ID}`],
+  },
   'hook-failing': {
     begin: async (world) => {
       await world.commit(cattle(ID, 1, { properties: { Hooks: { BeforeService: { Timeout: '2m' } } } }));

@@ -129,6 +129,7 @@ const take = async (
     await remedies.passes?.();
     return until === undefined ? OPEN_WAIT_MS : Date.parse(until) - plane.clock.now() + BOOT_MS;
   }
+  if (kind === 'inspect' && command === '') return 0;
   if (kind === 'account') {
     await remedies.account?.[target]?.();
     return EFFECT_MS;

@@ -283,6 +283,7 @@ describe('comboFlavor', () => {
       'vanilla-look',
       'vanilla-stop',
       'vanilla-first-boot',
+      'vanilla-writes',
       'parrot-look',
     ]);
   });

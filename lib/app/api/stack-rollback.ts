@@ -19,6 +19,7 @@ import {
 import { configHashOf, hashedConfigParts } from '../../core/spec/config-hash.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { replaceAllocation } from '../../core/spec/with-allocation.js';
+import { instanceKeptAfterRollout } from '../../core/volumes/newer-data.js';
 import type { ApiParams, GroupCommitResult, SpecDocument } from '../api-types.js';
 import { unchangedGroupPrecondition } from '../commit/basis.js';
 import { changeToStoreResponse } from '../commit/commit-change.js';
@@ -231,12 +232,32 @@ const undoCandidatesFor = async (
     });
   }
   const displaced = await displacedVolume(runtime, group, updates, current, properties);
-  if (displaced === undefined) return { inTurn, changed };
+  if (displaced !== undefined)
+    return {
+      inTurn: inTurn.filter(({ unrestoredKeys }) => unrestoredKeys.includes('Instance')),
+      changed,
+      danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}". Destroy the group before you deploy that name again`,
+    };
+  const kept = hasSameConfig(properties, current.properties)
+    ? undefined
+    : instanceKeptAfterRollout(group, current, await runtime.store.instances(id));
+  if (kept === undefined) return { inTurn, changed };
   return {
-    inTurn: inTurn.filter(({ unrestoredKeys }) => unrestoredKeys.includes('Instance')),
+    inTurn: inTurn
+      .filter((it) => hasSameConfig(it.properties, current.properties))
+      .map((it) => withoutRollbackPolicy(it, current)),
     changed,
-    danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}". Destroy the group before you deploy that name again`,
+    danger: `${kept.id} may be upgrading the data of ${kept.logicalId}, which older software must not get; see holdfast status ${id}`,
   };
+};
+
+/** Keeps `Updating` too if its earlier value has another `OnFailure`, which would end the protection of the newer data. */
+const withoutRollbackPolicy = (undo: UndoCommit, current: Revision): UndoCommit => {
+  const { Updating, ...others } = Object(undo.properties);
+  if ((Updating?.OnFailure ?? 'pause') === 'pause') return undo;
+  const { Updating: inForce } = Object(current.properties);
+  const properties = { ...others, ...(inForce && { Updating: inForce }) };
+  return { ...undo, properties, unrestoredKeys: [...undo.unrestoredKeys, 'Updating'] };
 };
 
 /**

@@ -1,5 +1,6 @@
 import type { GroupId, InstanceId, Instant, RolloutId } from '../../core/base/ids.js';
 import { isWaitingToJoin } from '../../core/cluster/cluster.js';
+import { hasFailedBootScript } from '../../core/member/boot-script.js';
 import { graceEndAfterCopy } from '../../core/member/copy.js';
 import { type InstanceRecord, isLiveMember } from '../../core/member/instance.js';
 import { overrideHealthWithUserReports } from '../../core/member/reported.js';
@@ -100,7 +101,9 @@ export const checkRolloutHealth = async (
   const isWaiting = proving.some(
     (record) => isWaitingToJoin(cluster, record) || heldForStaleData.includes(record.id),
   );
-  if (isDue || isWaiting || now - check.startedAt >= MAX_CHECK_LOOP_MS) return settled;
+  // It also ends when a boot script has just failed, so that a pass reports that.
+  const hasNewFailure = next.filter(hasFailedBootScript).length > proving.filter(hasFailedBootScript).length;
+  if (isDue || isWaiting || hasNewFailure || now - check.startedAt >= MAX_CHECK_LOOP_MS) return settled;
   const isRunning = [...reports.values()].some(({ running }) => running);
   const boot = rollout.boot ?? expectedBootTime(records, updating);
   const seconds = secondsUntilNextCheck(next, updating, boot, now);

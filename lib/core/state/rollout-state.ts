@@ -21,6 +21,7 @@ import {
   waitsForApproval,
 } from '../rollout.js';
 import { containsMessage } from '../text/repeats.js';
+import { addNewerDataToProblem } from '../volumes/newer-data.js';
 import { progressIfUnchanged, type RolloutProgress } from './rollout-progress.js';
 
 /** The part of a group's status that describes its rollout. It is empty after a success, a later commit or an acknowledgement. */
@@ -53,7 +54,8 @@ export const rolloutStatusFields = (
     isRevisionWithdrawn(group, rollout.from);
   const cause = targetWorks && { cause: { ...given, targetWorks } };
   const why = isRolloutSuspended(rollout) ? withFallback(group, found.why) : found.why;
-  return { rollout: { status, stuck, problem: { ...found, why, ...back, ...cause } } };
+  const problem = addNewerDataToProblem({ ...found, why, ...back, ...cause }, group, rollout);
+  return { rollout: { status, stuck, problem } };
 };
 
 /**

@@ -47,6 +47,16 @@ export const firstBootResultDocument: NodeDocument = defineDocument({
   script: documentScript(import.meta.url, './first-boot.sh'),
 });
 
+/** The search is a document of its own, because it can take longer than a health check waits for the boot script's result. */
+export const volumeWritesDocument: NodeDocument = defineDocument({
+  name: 'vanilla-writes',
+  kind: 'look',
+  description: "Searches a pet's volumes for a file that its instance has written",
+  parameters: {},
+  timeoutSeconds: 30,
+  script: documentScript(import.meta.url, './writes.sh'),
+});
+
 export const vanillaCheckCommand = (check: HealthCheck): NodeCommand => {
   const { HTTP, TCP, Command = '' } = check;
   const { timeout, interval, threshold } = healthCheckLimitsOf(check);

@@ -136,6 +136,9 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
       return [{ kind, ms: luck.from(10, 280) * 1000, forMs }];
     case 'root-disk-full':
       return [{ kind, forMs }];
+    case 'boot-fails':
+      return [{ kind, times }];
+    case 'slow-start':
     case 'slow-join':
       return [{ kind, ms: luck.from(5, 60) * 1000, times }];
     case 'events':

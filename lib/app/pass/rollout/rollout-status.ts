@@ -16,7 +16,8 @@ export const rolloutStatus = (
   plan: Plan,
   now: Instant,
 ): Pick<GroupStatus, 'rollout' | 'rolledBack' | 'rolloutProgress'> => {
-  const { group, revision, records } = state;
+  const { revision, records } = state;
+  const group = { ...state.group, status: { ...state.group.status, downPets: plan.downPets } };
   const { rollout } = plan;
   if (!isRolloutRunning(rollout)) return rolloutStatusFields(group, rollout, undefined, now);
   const alarm = rolloutAlarmObstacle(rollout, revision.spec.updating.alarms, state.alarms);

@@ -8,6 +8,7 @@ import { countsTowardsGroupSize, isStoppedOrStandby } from '../../member/standin
 import type { Problem } from '../../problem/problem.js';
 import { rollbackTarget } from '../../revision/rollback-target.js';
 import { isRolloutRunning } from '../../rollout.js';
+import { addNewerDataToProblem } from '../../volumes/newer-data.js';
 import type { PlanSituation } from '../facts/situation.js';
 import { countsAsInService } from './shortfall.js';
 
@@ -123,11 +124,12 @@ export const petDownProblem = (situation: PlanSituation): Problem | undefined =>
     !rollout.isRollback &&
     !('why' in rollbackTarget(group)) &&
     now.reached(pet.rolloutAt + DIVERGED_AFTER_MS);
-  return {
+  const problem: Problem = {
     name: 'pet down',
     why: `${downPetsText(pets)}; in the rollout to revision ${rollout.to}, ${state}`,
     cause: { kind: 'pet-down', since: pet.since },
     ...(successor && { instance: successor.id }),
     ...(isSuspect && { canRollBack: true }),
   };
+  return addNewerDataToProblem(problem, group, rollout);
 };

@@ -11,6 +11,20 @@ export interface FailedRolloutDetails {
   readonly stuckOn?: 'drain';
 }
 
+/** A pet on whose volumes a release may have written, so that no older software starts there by itself. */
+export interface NewerDataDetails {
+  /** `kept`: repair leaves its instance. `down`: it waits for another instance of the release. */
+  readonly state: 'kept' | 'down' | 'healthy';
+  /** The kept instance. */
+  readonly instance?: string;
+  /** One snapshot of the set that was taken before the release. */
+  readonly snapshot?: string | undefined;
+}
+
+interface NewerDataFacts {
+  readonly newerData?: NewerDataDetails;
+}
+
 interface LoadSourceFacts {
   /** The source of the load in words, such as `queue jobs`. */
   readonly resource: string;
@@ -26,15 +40,16 @@ export interface GroupCauseDetails {
   'observe-only': NoCauseDetails;
   /** A user has overridden the repair circuit breaker, until the cause's `retryAt`. */
   'breaker-overridden': NoCauseDetails;
-  'rollout-failed': FailedRolloutDetails & {
-    /** The failed rollout is a rollback, and has verified an instance of its target. */
-    readonly targetWorks?: true;
-  };
+  'rollout-failed': FailedRolloutDetails &
+    NewerDataFacts & {
+      /** The failed rollout is a rollback, and has verified an instance of its target. */
+      readonly targetWorks?: true;
+    };
   /** The rollout makes no progress. If `stuckOn` names no obstacle, all it lacks is a running Step Functions execution. */
-  'rollout-stuck': StuckRolloutObstacle | { readonly stuckOn?: undefined };
-  'rollout-stopped': NoCauseDetails;
+  'rollout-stuck': NewerDataFacts & (StuckRolloutObstacle | { readonly stuckOn?: undefined });
+  'rollout-stopped': NewerDataFacts;
   /** A running rollout has kept a pet out of service for ten minutes. */
-  'pet-down': NoCauseDetails;
+  'pet-down': NewerDataFacts;
   'rollout-without-capacity': NoCauseDetails;
   'awaiting-approval': {
     /** The revision that the approval is for; absent if an earlier release has stored the problem. */

@@ -39,6 +39,7 @@ interface FailedBootFacts {
   readonly resource?: string;
   /** The answer to a target group's health check, if the instances fail only because of it. */
   readonly targetAnswer?: TargetGroupCheckResponse;
+  readonly hasScriptFailed?: true;
 }
 
 /**
@@ -89,10 +90,12 @@ export interface LaunchCauseDetails {
   'launch-refused': Partial<RefusedValueFacts>;
   'never-healthy': FailedBootFacts &
     OutageDetails & {
-      /** The value of `Repair.Grace`. The planner leaves it out, and the reconcile pass fills it in. */
+      /** The grace of the newest instance. The planner leaves it out, and the reconcile pass fills it in. */
       readonly graceSeconds?: number;
       /** The revision has had a healthy instance, so the fault is probably outside it. */
       readonly hasBooted?: true;
+      /** The pet's boot script has not failed, so its software may need more time to recover its data. */
+      readonly mayBeRecovering?: true;
       /** The instance has turned itself off, or its provider has terminated it. */
       readonly hasEnded?: true;
       /**
@@ -101,6 +104,11 @@ export interface LaunchCauseDetails {
        */
       readonly sizeKey?: string;
     };
+  /** A pet's boot script has failed, and nothing else checks the pet, or it is the second failure of a first deployment. */
+  'boot-failed': {
+    /** The pet has no health check, so it is not replaced. */
+    readonly isUnchecked?: true;
+  };
   'hook-failing': NoCauseDetails;
   throttled: NoCauseDetails;
   'address-in-use': {

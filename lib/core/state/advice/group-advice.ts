@@ -1,4 +1,5 @@
 import type { GroupCauseKind } from '../../problem/cause.js';
+import { adviceForNewerData } from './boot-advice.js';
 import {
   type AdviceByCause,
   type AdviceContext,
@@ -92,6 +93,7 @@ export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
     const drain = fixDrain(it);
     if (drain)
       return [drain, asFollowUpStep(resume), adviceToTerminateInstance(it, 'it may end without a drain')];
+    if (it.newerData) return adviceForNewerData(it, it.newerData, { isSuspended: true });
     if (it.targetWorks && it.because === undefined) return [resume, adviceToReadBootOutput(it)];
     if (it.because === undefined)
       return [adviceToRollBack(it) ?? correctConfig(it), adviceToReadBootOutput(it), resume];
@@ -104,14 +106,23 @@ export const GROUP_ADVICE: AdviceByCause<GroupCauseKind> = {
       !isEdited && correctConfig(it),
     ];
   },
-  'rollout-stuck': adviceForStuckRollout,
-  'pet-down': (it) => [
-    adviceToReadBootOutput(it),
-    adviceToRollBack(it),
-    adviceToDescribeGroup(it),
-    adviceToWait('the rollout continues if its successor becomes healthy within Updating.HealthTimeout'),
-  ],
-  'rollout-stopped': (it) => [adviceToResumeRollout(it, 'continues the rollout'), adviceToRollBack(it)],
+  'rollout-stuck': (it) =>
+    it.newerData ? adviceForNewerData(it, it.newerData, { isSuspended: false }) : adviceForStuckRollout(it),
+  'pet-down': (it) =>
+    it.newerData
+      ? adviceForNewerData(it, it.newerData, { isSuspended: false })
+      : [
+          adviceToReadBootOutput(it),
+          adviceToRollBack(it),
+          adviceToDescribeGroup(it),
+          adviceToWait(
+            'the rollout continues if its successor becomes healthy within Updating.HealthTimeout',
+          ),
+        ],
+  'rollout-stopped': (it) =>
+    it.newerData
+      ? adviceForNewerData(it, it.newerData, { isSuspended: true })
+      : [adviceToResumeRollout(it, 'continues the rollout'), adviceToRollBack(it)],
   'rollout-without-capacity': (it) => [
     adviceToRollBack(it),
     ...aroundResume(

@@ -1,0 +1,82 @@
+/** Gathers the facts for the marks of `lib/core/volumes/newer-data.ts`, and stores the marks. */
+
+import { contentHash } from '../../../core/base/content-hash.js';
+import type { InstanceId } from '../../../core/base/ids.js';
+import type { Json } from '../../../core/base/json.js';
+import { classifyMembers } from '../../../core/member/classify.js';
+import { terminatingInstances } from '../../../core/order.js';
+import { fallbackRevisionOf } from '../../../core/revision/untried.js';
+import {
+  markNewerData,
+  protectsNewerData,
+  releaseInstancesWithVolumes,
+  type WriteFindings,
+  wasSeenOnline,
+} from '../../../core/volumes/newer-data.js';
+import { isMemberRunning } from '../../health/ask-health.js';
+import { runHealthProbe } from '../../health/run-probe.js';
+import { loadLastConvergedRevision } from '../look/observation-of.js';
+import { hasTimeBeforeDeadline, type PassState, saveGroupRecord } from '../pass-state.js';
+import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
+
+/** The node ends its search after 20 seconds. */
+const SEARCH_MS = 23_000;
+
+/** Updates the marks of the volumes that a release may have written. It runs before each plan that could repair their pets. */
+export const updateNewerDataMarks = async (state: PassState): Promise<void> => {
+  const { group, revision, records } = state;
+  if (group.volumes === undefined || group.watch !== 'watched') return;
+  const older = protectsNewerData(group, revision)
+    ? fallbackRevisionOf(group, revision, await loadLastConvergedRevision(state))
+    : undefined;
+  const volumes = markNewerData(group, older, records, older ? await readWriteFindings(state) : new Map());
+  if (contentHash(volumes as unknown as Json) !== contentHash(group.volumes as unknown as Json))
+    await saveGroupRecord(state, { volumes }, false);
+};
+
+const readWriteFindings = async (state: PassState): Promise<ReadonlyMap<InstanceId, WriteFindings>> => {
+  const { group, revision, records, runtime } = state;
+  const ending = terminatingInstances(group.orders);
+  const booting = releaseInstancesWithVolumes(group, records).filter(
+    (it) => isMemberRunning(it) && !it.everHealthy && !ending.has(it.id),
+  );
+  if (booting.length === 0) return new Map();
+  const due = classifyMembers(records, group, revision, runtime.clock.now())
+    .filter(({ member }) => booting.includes(member))
+    .filter(({ bucket, member }) => bucket === 'unhealthy' || group.rollout?.failed.includes(member.id))
+    .map(({ member }) => member.id);
+  const unseen = booting.filter((it) => !wasSeenOnline(group, it)).map(({ id }) => id);
+  const online =
+    unseen.length > 0 ? await undefinedIfAwsCallFails(state, runtime.shell.online(unseen)) : undefined;
+  const checks =
+    due.length > 0 ? await undefinedIfAwsCallFails(state, runtime.instances.statusChecks(due)) : undefined;
+  const written = await searchForWrites(state, due);
+  return new Map(
+    booting.map(({ id }) => {
+      const failedCheck = (['system', 'instance'] as const).find(
+        (it) => checks?.get(id)?.[it] === 'impaired',
+      );
+      return [id, { isOnline: online?.has(id), hasWritten: written.get(id), failedCheck }];
+    }),
+  );
+};
+
+const SEARCH_ANSWER = /^volumes (written|unwritten)\nend 1\n?$/;
+
+/** Returns whether each node that answers has written to its volumes. */
+const searchForWrites = async (
+  state: PassState,
+  ids: readonly InstanceId[],
+): Promise<ReadonlyMap<InstanceId, boolean>> => {
+  const { runtime } = state;
+  // Every flavor mounts its volumes with the same script, so the search of `vanilla` serves them all.
+  const command = runtime.flavors.find('vanilla')?.volumeWrites?.();
+  if (command === undefined || ids.length === 0 || !hasTimeBeforeDeadline(state, SEARCH_MS)) return new Map();
+  const { answer } = await runHealthProbe({ ...runtime, waitMs: SEARCH_MS }, { kind: 'each', command }, ids);
+  return new Map(
+    [...(answer.kind === 'output' ? answer.byInstance : [])].flatMap(([id, { exitCode, stdout }]) => {
+      const verdict = exitCode === 0 ? SEARCH_ANSWER.exec(stdout)?.[1] : undefined;
+      return verdict === undefined ? [] : [[id, verdict === 'written'] as const];
+    }),
+  );
+};
