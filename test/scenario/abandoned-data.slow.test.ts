@@ -186,13 +186,14 @@ describe('a restore', () => {
     expect(attachedNames(world)).toEqual(['second']);
   });
 
-  story('for another logical ID needs no entry, but the older file that undoes it does', async (world) => {
+  story('for another logical ID needs an entry, and so does the older file that undoes it', async (world) => {
     await deploy(world, pet(HOME));
     await world.advance(600);
     const [From] = /snap-\w+/.exec(JSON.stringify(await world.api('Volume.Snapshots', { ID }))) ?? [];
     await world.api('Volume.Restore', { ID, From: [From ?? ''], Pet: 'b' });
     await world.advance(120);
-    const { Plan } = await world.commit(pet(HOME, ['b']));
+    expect(await neededFor(world, pet(HOME, ['b']))).toBe('pet a');
+    const { Plan } = await world.commit(await abandoning(world, pet(HOME, ['b'])));
     expect(Plan).toContain('1 volume stays with the data');
     await world.settle(ID);
     expect(await neededFor(world, pet(HOME))).toBe('pet b');

@@ -47,18 +47,16 @@ describe('a merge over an edit', () => {
   };
   const CONFLICT = /the edit by user\/alice .*conflict at Scaling.Max \(live: 20\)/;
 
-  it.each([{ tag: 'y' }, { max: 10 }])(
-    'is refused for %j, and only warned of without Strict',
-    async (keys) => {
-      await edited();
-      for (const more of [{}, { Pretend: true }, { Confirm: true }])
-        await expect(merge(web(keys), more)).rejects.toThrow(CONFLICT);
-      expect((await merge(web(keys), { Strict: false }))?.Warnings).toEqual([
-        expect.stringMatching(CONFLICT),
-      ]);
-      expect(await stored()).toEqual(web(keys));
-    },
-  );
+  it.each([{ tag: 'y' }, { max: 10 }])('is refused for %j, and asked about without Strict', async (keys) => {
+    await edited();
+    for (const more of [{}, { Pretend: true }, { Confirm: true }])
+      await expect(merge(web(keys), more)).rejects.toThrow(CONFLICT);
+    await expect(merge(web(keys), { Strict: false })).rejects.toMatchObject({ name: 'ConfirmationNeeded' });
+    expect((await merge(web(keys), { Strict: false, Confirm: true }))?.Warnings).toEqual([
+      expect.stringMatching(CONFLICT),
+    ]);
+    expect(await stored()).toEqual(web(keys));
+  });
 
   it('passes with the live value', async () => {
     await edited();
@@ -83,7 +81,7 @@ describe('a merge over an edit', () => {
   it('does not show a value that may be a secret', async () => {
     await merge(web());
     await edit(cattle(ID, 3, { flavor: { Init: ['hunter2'] } }));
-    const plan = (await merge(web({ tag: 'y' }), { Strict: false }))?.Plan;
+    const plan = (await merge(web({ tag: 'y' }), { Strict: false, Pretend: true }))?.Plan;
     expect(plan).toContain('Flavor.Properties.Init (live: not shown)');
     expect(plan).not.toContain('hunter2');
   });
@@ -230,7 +228,9 @@ it('a strict merge never changes a key that its file did not change, and its rep
       for (const [step, keys, size] of all) {
         const before = await live();
         if (step === 'edit' || step === 'commit')
-          await (step === 'edit' ? edit : commit)(web({ ...before, ...keys }));
+          await (step === 'edit'
+            ? edit(web({ ...before, ...keys }))
+            : commit(web({ ...before, ...keys }), { Confirm: true }));
         else if (step === 'scale') await scale(size);
         else if (step === 'converge') await converge();
         else if (step === 'rollback')

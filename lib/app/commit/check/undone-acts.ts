@@ -5,8 +5,10 @@
 
 import type { InputIssue } from '../../../core/base/issue.js';
 import type { Json } from '../../../core/base/json.js';
-import { areEqualAtPath, changedPaths } from '../../../core/base/json-path.js';
+import { areEqualAtPath, changedPaths, type KeyPath } from '../../../core/base/json-path.js';
 import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
+import { isSettingPath, isSizePath } from '../../../core/revision/compare-documents.js';
+import { revisionOriginOf } from '../../../core/revision/origin.js';
 import { STOPPED_BY_USER_REASON } from '../../../core/rollout.js';
 import { hashedConfigParts } from '../../../core/spec/config-hash.js';
 import type { StoredSpec } from '../../../core/spec/group-spec.js';
@@ -37,6 +39,11 @@ export const conflictIssue = ({ path, text, remedy }: ConflictLine): InputIssue 
 /** Whether `group rollback` has made this rollback's revision. An automatic rollback records no target in `restores`. */
 export const isOperatorRollback = ({ restores, ofStack, reverts }: CommittedRevision): boolean =>
   restores !== undefined && !ofStack && !reverts;
+
+/** Whether overwriting these keys undoes a person's change. A size does not count, because a shrink has its own question. */
+export const undoesOperator = (entry: CommittedRevision | undefined, paths: readonly KeyPath[]): boolean =>
+  (entry === undefined || revisionOriginOf(entry) !== 'rollback' || isOperatorRollback(entry)) &&
+  paths.some((path) => isSettingPath(path) && !isSizePath(path));
 
 /**
  * Reports a conflict if the document would resume managing a group that an operator has unwatched. A group's first file has no
