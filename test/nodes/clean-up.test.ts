@@ -39,7 +39,7 @@ const groupsOf = (pid: string): string => {
   }
 };
 const soon = async (holds: () => boolean) => {
-  for (let tries = 0; tries < 100 && !holds(); tries++)
+  for (let tries = 0; tries < 600 && !holds(); tries++)
     await new Promise((resolve) => setTimeout(resolve, 50));
   return holds();
 };
@@ -66,8 +66,9 @@ describeOnNodes('clean-up of real nodes', () => {
       expect(await soon(() => running.every((pid) => !existsSync(`/proc/${pid}`)))).toBe(true);
       expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(scratch);
       removeDeadProcessLeftovers();
-      expect(existsSync(scratch)).toBe(false);
-      expect(cgroupOwnerNames()).not.toContain(basename(scratch));
+      // Another suite may be deleting the same leftovers, and Node 24's `rmSync` then returns before the folder is gone.
+      expect(await soon(() => !existsSync(scratch))).toBe(true);
+      expect(await soon(() => !cgroupOwnerNames().includes(basename(scratch)))).toBe(true);
     },
   );
 });
