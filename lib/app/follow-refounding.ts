@@ -2,11 +2,15 @@
 
 import { ConflictError } from '../core/base/errors.js';
 import type { Instant } from '../core/base/ids.js';
-import type { ClusterRecoveryOrRestore, RunningRecoveryOrRestore } from '../core/cluster/identity.js';
+import type { RunningRecoveryOrRestore } from '../core/cluster/identity.js';
+import { endedRefounding } from '../core/cluster/recovery.js';
 import { groupEvent } from '../core/group/group-event.js';
 import type { GroupRecord } from '../core/group/group-record.js';
 import { isLiveMember } from '../core/member/instance.js';
+import { clusterPathIfGroupCanFound } from './health/ended-cluster.js';
+import { loadRevision } from './load-revision.js';
 import { type NodeCommandOutcome, nodeCommandOutcome } from './node-outcome.js';
+import { undefinedIfAwsCallFails } from './pass/unless-call-fails.js';
 import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
@@ -55,26 +59,26 @@ export const publishRecoveryOrRestoreOutcome = async (
   await publishEvents(runtime, [groupEvent(runtime.clock.now(), name, group, reason, { instance })]);
 };
 
-export const markRecoveryOrRestoreFinished = ({
-  open: _,
-  ...closed
-}: ClusterRecoveryOrRestore): ClusterRecoveryOrRestore => closed;
-
 /**
  * Marks the group's running recovery or restore as finished once its node has a result. Only the caller whose conditional write
  * succeeds publishes the event.
  * @returns whether the operation is still running.
  */
-export const followRecoveryOrRestore = async (
-  runtime: Runtime,
-  { id, intent, refounding }: GroupRecord,
-): Promise<boolean> => {
+export const followRecoveryOrRestore = async (runtime: Runtime, group: GroupRecord): Promise<boolean> => {
+  const { id, intent, refounding } = group;
   const open = refounding?.open;
   if (refounding === undefined || open === undefined) return false;
   const outcome = await readRecoveryOrRestoreOutcome(runtime, refounding.at, open);
   if (outcome === undefined) return true;
+  const path = clusterPathIfGroupCanFound(runtime, await loadRevision(runtime, group));
+  const claim =
+    path === undefined ? undefined : await undefinedIfAwsCallFails({ runtime }, runtime.clusters.claim(path));
   try {
-    await runtime.store.command(id, { refounding: markRecoveryOrRestoreFinished(refounding) }, { intent });
+    await runtime.store.command(
+      id,
+      { refounding: endedRefounding(refounding, outcome.failure, claim?.id) },
+      { intent },
+    );
   } catch (error) {
     if (error instanceof ConflictError) return true;
     throw error;

@@ -230,6 +230,18 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     omits: /subnet|network|start i-/,
     steps: ['account abandoned'],
   },
+  'recovery-failed': {
+    group: etcd(),
+    begin: async (world, [one, other, survivor]) => {
+      for (const id of [one, other]) world.others.terminate(id);
+      await world.advance(300);
+      const allow = fault(world, { kind: 'deny', operation: 'PutParameter' });
+      await world.api('Flavor.Recover', { ID, Instance: survivor, Confirm: ID }).catch(() => {});
+      return { account: { recovery: allow }, mayLoseData: () => true };
+    },
+    shows: /recovery failed.*cannot write \S+\/cluster/s,
+    steps: ['account recovery', `flavor recover ${ID}`],
+  },
   'parameters-lost': {
     group: etcd(),
     begin: async (world) => ({ account: { parameters: await deleteParameters(world.cloud) } }),

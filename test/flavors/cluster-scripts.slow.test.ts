@@ -17,7 +17,7 @@ const STAND_INS = `
   curl() { echo 'curl 8.0'; }
   sync() { :; }
   df() { echo; echo '100% 1% 0 /data'; }
-  retry() { :; }
+  retry() { [ "$2" != put_parameter ] || "\${@:2}"; }
   mountpoint() { :; }
   sleep() { eval "$WAITING"; }
   metadata() { if [ "$1" = instance-id ]; then echo "$ID"; else echo "$ADDRESS"; fi; }
@@ -284,6 +284,42 @@ describe('the documents of the flavor cluster', () => {
       return member.run(clusterFlavor.recover?.(commands, { ...context, loss }, member)).exitCode;
     });
     expect(exitCodes).toEqual([65, 0]);
+  });
+
+  describe('in a recovery', () => {
+    const PUBLISHED = `cat "$STORE"/*_cluster | grep -o 'Value":"[^"]*'`;
+    const commands = (Recover: string) => ({ ...COMMANDS, Members: 'false', Stop: 'touch stopped', Recover });
+
+    it('publish the new ID before Recover runs', () => {
+      const member = aSite(true).launch(A);
+      member.run(clusterFlavor.recover(commands(`${PUBLISHED} >id`), context, member));
+      expect(member.read('id')).toMatch(/"r\d+-\d+\n/);
+    });
+
+    it.each([
+      [1, ''],
+      [65, undefined],
+    ])(
+      'put the old ID back after exit code %i, and stop the server unless Recover has refused',
+      (code, stopped) => {
+        const { launch } = aSite(true);
+        const member = launch(A);
+        const { exitCode } = member.run(clusterFlavor.recover(commands(`exit ${code}`), context, member));
+        expect([exitCode, member.read('stopped')]).toEqual([code, stopped]);
+        expect(member.check('false')?.reason.includes('no quorum')).toBe(code === 1);
+        expect(launch(A).read('var/lib/holdfast/cluster')).toContain("Origin='returned'");
+      },
+    );
+
+    it.each([
+      ['stop a member of the old cluster', 'r1-1', {}, 0, 'stopped\n'],
+      ['leave a member of the recovered cluster', 'i-1', {}, 0, ''],
+      ['report a server that keeps running', 'r1-1', { Stop: 'exit 65', Members: 'true' }, 1, ''],
+    ])('%s', (_, id, more, exitCode, stdout) => {
+      const member = aSite(true).launch(A);
+      const task = clusterFlavor.fence({ ...commands('true'), ...more }, context, { id, isRunning: false });
+      expect(member.run(task)).toMatchObject({ exitCode, stdout });
+    });
   });
 
   it('report a full disk, and whether a member has voted', () => {

@@ -191,6 +191,21 @@ describe('etcd', () => {
     });
   });
 
+  it('opens no client port before it has published the new ID', () => {
+    const node = member();
+    node.run('recover', 'etcd() { echo "$*" >"$Here/flags"; idle_server "$Here/started-$BASHPID"; }');
+    expect(node.sh('cat flags')).toMatch(/--listen-client-urls http:..127.0.0.1:12379$/);
+  });
+
+  it.each([
+    ['stops a member of the old cluster', 'new', ''],
+    ['leaves a member of the recovered cluster', 'old', 'running'],
+  ])('has a fence that %s', (_, id, running) => {
+    const node = member();
+    const { status } = node.run('fence', `Recovered=${id}`);
+    expect([status, node.sh('ls running'), node.sh(STATE)]).toEqual([0, running, UNCHANGED]);
+  });
+
   it('switches if the ID was written, although no write was answered', () => {
     const node = member();
     const stubs = `put_parameter() { echo "$2" >"$Here/cluster"; false; }
@@ -238,8 +253,10 @@ describe('ZooKeeper', () => {
     Start=0
     meanwhile() { :; }
     ask() { false; }
-    is_member() { :; }; stop_server() { :; }; server_pid() { echo $$; }; nodes() { echo 5; }; serves() { false; }
-    start_server() { Since=$SECONDS; }
+    is_member() { :; }; server_pid() { echo $$; }; nodes() { echo 5; }; serves() { false; }
+    stop_server() { touch "$Home/stopped"; }
+    start_server() { rm "$Home/stopped"; Since=$SECONDS; cat "$Here/cluster" >>"$Here/opened"; }
+    ip() { :; }; setpriv() { exec sleep 600; }; unshare() { Since=$SECONDS; run_trial; }
     servers() { [ -n "\${Since:-}" ] && { meanwhile; ((SECONDS - Since >= Start)); } && echo '1 10.0.0.1 participant'; }
     download() { mkdir "$Here/version-2" && touch "$Here/version-2/snapshot.100000000" && tar -czf "$1" -C "$Here" version-2; }`;
   const server = () =>
@@ -266,7 +283,7 @@ describe('ZooKeeper', () => {
 
   it.each([
     ['never serves', 'Start=9999', 55],
-    ['keeps exiting', 'Start=9999; server_pid() { :; }', 0],
+    ['exits', 'Start=9999; while_starting() { false; }', 0],
     ['may not write its ID', 'put_parameter() { false; }', 0],
   ])("keeps the group's ID on its volume if the server %s", (_, stubs, minutes) => {
     const node = server();
@@ -275,23 +292,59 @@ describe('ZooKeeper', () => {
       'old\nold',
       minutes,
     ]);
+    expect(node.sh('ls opened holdfast/zookeeper/stopped')).toBe('holdfast/zookeeper/stopped');
   });
 
   it.each([
-    ['leader', 65, /^old$/, 'stopped\nstopped'],
-    ['follower', 0, /^([0-9a-f]{16})\n\1$/, 'stopped'],
+    ['recover', ''],
+    ['restore', 'serves() { :; }'],
+  ])('starts the server for clients only after %s has published the new ID', (name, stubs) => {
+    const node = server();
+    node.run(name, stubs);
+    expect(node.sh('cat opened')).toMatch(/^[0-9a-f]{16}$/);
+  });
+
+  it('keeps systemd from starting the server of an unfinished recovery', () => {
+    const node = server();
+    node.sh('mkdir -p systemd/system');
+    node.run('recover', 'put_parameter() { false; }');
+    expect(node.sh('cat systemd/system/*/*')).toMatch(/ConditionPathExists=!\S+\/cluster.new$/);
+  });
+
+  it("names AWS's error if the new ID is refused", () => {
+    const stubs = `put_parameter() { false; }; ssm() { echo '{"__type":"AccessDeniedException"}'; false; }`;
+    expect(server().run('recover', stubs).stderr).toContain(
+      'cannot write /kv/cluster: AccessDeniedException',
+    );
+  });
+
+  it.each([
+    ['stops a server of another ensemble', 'new', 'stopped'],
+    ['leaves a server of the recovered ensemble', 'old', ''],
+  ])('has a fence that %s', (_, id, said) => {
+    const node = server();
+    expect(node.run('fence', `Recovered=${id}; server_pid() { false; }`)).toMatchObject({
+      status: 0,
+      stdout: said,
+    });
+    expect(node.sh('ls holdfast/zookeeper | grep stopped; ls data')).toBe(`${said}\nversion-2`.trim());
+  });
+
+  it.each([
+    ['leader', 65, /^old$/, 'stopped'],
+    ['follower', 0, /^([0-9a-f]{16})\n\1$/, ''],
   ])('yields only to another leader if a former peer is a %s after the start', (mode, status, ids, stops) => {
     const node = server();
-    const stubs = `Start=600; stop_server() { echo stopped >>"$Here/stops"; }
+    const stubs = `Start=600
       mode() { if [ "$1" = 10.0.0.1 ]; then echo leader; elif [ "$1" = 10.0.0.3 ] && [ -n "\${Since:-}" ]; then echo ${mode}; fi; }`;
     expect(node.run('recover', stubs).status).toBe(status);
     expect(node.sh(IDS)).toMatch(ids);
-    expect(node.sh('cat stops')).toBe(stops);
+    expect(node.sh('ls holdfast/zookeeper | grep stopped')).toBe(stops);
   });
 
   it('keeps the former configuration through two recoveries that do not finish', () => {
     const node = server();
-    for (const _ of [1, 2]) expect(node.run('recover', 'Start=9999; server_pid() { :; }').status).toBe(1);
+    for (const _ of [1, 2]) expect(node.run('recover', 'Start=9999').status).toBe(1);
     const former = 'sed -n s/^dynamicConfigFile=//p holdfast/zookeeper/zoo.cfg.old';
     expect(node.sh(`grep -c participant "$(${former})"`)).toBe('3');
   });
@@ -304,7 +357,7 @@ describe('ZooKeeper', () => {
       'down',
       /cannot read$/,
     ],
-    ['the instance that ran it', '', 'down', /data voter\n.*server is down$/],
+    ['the instance that ran it', '', 'none', /data voter\n.*after an unfinished recovery$/],
   ])('reports the server of %s after an unfinished recovery', (_, stubs, mode, notes) => {
     const node = server();
     const look = () => node.run('look', `report_disk() { :; }; recent_log() { :; }; ${stubs}`);
@@ -321,7 +374,7 @@ describe('ZooKeeper', () => {
   ])('yields to %s in a second recovery', (_, leader) => {
     const node = server();
     node.sh('cd holdfast/zookeeper; sort -r -o zoo.cfg.dynamic zoo.cfg.dynamic');
-    node.run('recover', 'Start=9999; server_pid() { :; }');
+    node.run('recover', 'Start=9999');
     // ZooKeeper writes no final newline.
     node.sh('printf server.4=10.0.0.4:2888:3888:participant >>"$(echo holdfast/zookeeper/*ffffffff)"');
     const second = node.run('recover', `mode() { [ "$1" != ${leader} ] || echo leader; }`);
@@ -331,7 +384,7 @@ describe('ZooKeeper', () => {
   it('leaves no configuration to start alone with after it has yielded', () => {
     const node = server();
     expect(node.run('recover', 'mode() { echo leader; }').status).toBe(65);
-    expect(node.sh('ls holdfast/zookeeper')).toBe('myid\nzoo.cfg\nzoo.cfg.old');
+    expect(node.sh('ls holdfast/zookeeper')).toBe('myid\nstopped\nzoo.cfg\nzoo.cfg.old');
     expect(node.run('look', 'report_disk() { :; }').stderr).toContain('data learner');
   });
 
@@ -341,15 +394,29 @@ describe('ZooKeeper', () => {
     expect(node.sh('cat meanwhile')).toContain('still running');
   });
 
+  it('finishes with the same ID in a second recovery, if the first was killed after its write', () => {
+    const node = server();
+    node.run('recover', 'put_parameter() { echo "$2" >"$Here/cluster"; kill -KILL $$; }');
+    const id = node.sh('cat cluster');
+    expect(node.run('look', 'trap wait EXIT; report_disk() { :; }').stdout).toMatch(/^mode none/);
+    expect([node.run('recover', 'mode() { echo leader; }').status, node.sh(IDS)]).toEqual([
+      0,
+      `${id}\n${id}`,
+    ]);
+  });
+
   it.each([
     ['after', 'echo "$2" >"$Here/cluster"', /^([0-9a-f]{16})\n\1$/],
     ['before', ':', /^old\nold$/],
-  ])("has the group's ID at the next health check if the command is killed %s its write", (_, write, ids) => {
-    const node = server();
-    node.run('recover', `put_parameter() { ${write}; kill -KILL $$; }`);
-    node.run('look', 'trap wait EXIT; report_disk() { :; }; ask() { echo "Mode: leader"; }');
-    expect(node.sh(IDS)).toMatch(ids);
-  });
+  ])(
+    "has the group's ID at the next health check if an earlier release was killed %s its write",
+    (_, write, ids) => {
+      const node = server();
+      node.run('recover', `put_parameter() { ${write}; rm "$Home/stopped"; kill -KILL $$; }`);
+      node.run('look', 'trap wait EXIT; report_disk() { :; }; ask() { echo "Mode: leader"; }');
+      expect(node.sh(IDS)).toMatch(ids);
+    },
+  );
 
   it('reports a restore that runs out of space', () => {
     const node = server();
@@ -366,6 +433,8 @@ describe('Galera', () => {
     is_primary() { false; }; stop() { :; }; start() { Since=$SECONDS; }; pgrep() { echo $$; }; status() { echo old; }
     is_synced() { [ -n "\${Since:-}" ] && { meanwhile; ((SECONDS - Since >= Start)); }; }
     sql() { false; }`;
+  const RECORDS =
+    'stop() { echo stop >>"$Here/calls"; }; start() { Since=$SECONDS; echo start >>"$Here/calls"; }';
   const member = () => aNode('mysql', 'mkdir mysql holdfast', STUBS);
 
   it('recovers with a server that needs 50 minutes to start, and tells the health check', () => {
@@ -386,7 +455,27 @@ describe('Galera', () => {
     ['has exited', 'Start=9999; pgrep() { :; }', 0],
   ])('ends a recovery whose server %s', (_, stubs, minutes) => {
     const node = member();
-    expect([node.run('recover', stubs).status, node.minutes()]).toEqual([1, minutes]);
+    const { status } = node.run('recover', `${stubs}; ${RECORDS}`);
+    expect([status, node.minutes(), node.sh('cat calls')]).toEqual([1, minutes, 'stop\nstart\nstop']);
+  });
+
+  it('names the refused write, and starts no server', () => {
+    const node = member();
+    expect(node.run('recover', `put_parameter() { false; }; ${RECORDS}`)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/cannot write \/kv\/cluster: .*$/),
+    });
+    expect(node.sh('cat calls')).toBe('');
+  });
+
+  it.each([
+    ['stops a member of the old cluster', 'new', 'stop'],
+    ['leaves a member that has copied the recovered cluster', 'old', ''],
+  ])('has a fence that %s', (_, id, calls) => {
+    const node = member();
+    node.sh('echo old >holdfast/galera.cluster');
+    const { status } = node.run('fence', `Recovered=${id}; is_down() { :; }; ${RECORDS}`);
+    expect([status, node.sh('cat calls')]).toEqual([0, calls]);
   });
 
   it('refuses a second recovery while the first runs', () => {
@@ -411,5 +500,46 @@ describe('Galera', () => {
     const load = `mariadb() { [[ $* != *schemata* ]] || echo t; [[ $* != *--binary-mode* ]] || { echo "ERROR 1114: The table 'a' is full" >&2; false; }; }`;
     expect(node.run('restore', `${RESTORES}; ${load}`).stderr).toMatch(/drop the databases.*VolumeSize/);
     expect(node.notes()).toBe('holdfast: disk too-small /data');
+  });
+});
+
+describe('a swarm', () => {
+  /** The folder `managers` has the announcements. The engine leads once the file `forced` exists. */
+  const STUBS = `
+    metadata() { echo i-1; }; own_swarm() { echo old; }; nodes() { :; }; restore_tokens() { :; }; repair_overlay() { :; }
+    engine() { [ "$1" = info ] && echo "$Here" || [ -e "$Here/forced" ]; }
+    curl() { ls "$Here/managers" >"$Here/forced"; }
+    halt_engine() { touch "$Here/halted"; }
+    parameters_under() { ls "$Here/managers" | sed 's#.*#/kv/managers/& 10.0.0.9#'; }
+    lookup() { cat "$Here/\${1#/kv/}" 2>/dev/null || return 3; }
+    put_parameter() { echo "$2" >"$Here/\${1#/kv/}"; }
+    delete_parameter() { rm "$Here/\${1#/kv/}"; }`;
+  const manager = () =>
+    aNode('swarm', 'mkdir managers holdfast; touch managers/i-{1,2,3} holdfast/swarm', STUBS);
+  const ALL = 'i-1\ni-2\ni-3';
+
+  it('withdraws the other managers before the survivor leads', () => {
+    const node = manager();
+    expect([node.run('recover').status, node.sh('cat forced')]).toEqual([0, 'i-1']);
+  });
+
+  it.each([
+    ['a withdrawal is refused', 'delete_parameter() { [[ $1 == *i-2 ]] && rm "$Here/managers/i-2"; }', ''],
+    ['the engine refuses', 'curl() { return 22; }', ''],
+    ['the engine does not answer', 'curl() { return 28; }', 'halted'],
+  ])('has no leader, and announces the others again, if %s', (_, stubs, halted) => {
+    const node = manager();
+    const { status } = node.run('recover', stubs);
+    expect([status, node.sh('ls managers'), node.sh('ls forced halted')]).toEqual([1, ALL, halted]);
+  });
+
+  it.each([
+    ['stops a manager that is no longer announced', 'rm managers/i-1', 'halted'],
+    ['leaves an announced manager', ':', ''],
+    ['leaves a node that is still joining', 'rm managers/i-1 holdfast/swarm', ''],
+  ])('has a fence that %s', (_, change, halted) => {
+    const node = manager();
+    node.sh(change);
+    expect([node.run('fence').status, node.sh('ls halted')]).toEqual([0, halted]);
   });
 });

@@ -1,6 +1,8 @@
 import { RefusedError, UnansweredError } from '../../core/base/errors.js';
 import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
+import { membersLeftOutBy } from '../../core/cluster/abandoned.js';
 import type { ClusterRecoveryOrRestore, RunningRecoveryOrRestore } from '../../core/cluster/identity.js';
+import { endedRefounding, LONGEST_REFOUNDING_TEXT } from '../../core/cluster/recovery.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { truncateText } from '../../core/text/issue-path.js';
 import {
@@ -30,8 +32,6 @@ interface RefoundingRequest extends Pick<RunningRecoveryOrRestore, 'kind' | 'ins
   readonly since: Instant;
 }
 
-const LONGEST_STORED_REASON = 400;
-
 /**
  * Runs a recovery or restore, and publishes its outcome if the node finishes within the call. The operation is first stored in
  * every group of the cluster, so that no other member begins one, and reconcile passes accept the new cluster ID even if the node
@@ -52,29 +52,39 @@ export const recreateCluster = async (
   // The IDs are sorted, so that two callers in different groups conflict at the first group.
   const ids = groups.map(({ id }) => id).sort();
   const hasConflict = groups.some(({ status }) => status.identity?.conflict);
-  const rival = path !== undefined && hasConflict && (await runtime.clusters.claim(path)).id;
-  const permitted = { ...begun, ...(rival && { except: rival }) };
-  const stored = { ...open, does: truncateText(does, LONGEST_STORED_REASON) };
-  const update = async (refounding: ClusterRecoveryOrRestore) => {
+  const readId = async () => (path === undefined ? undefined : (await runtime.clusters.claim(path)).id);
+  const from = await (hasConflict ? readId() : undefinedIfAwsCallFails({ runtime }, readId()));
+  const permitted = { ...begun, ...(from !== undefined && { from, ...(hasConflict && { except: from }) }) };
+  const stored = { ...open, does: truncateText(does, LONGEST_REFOUNDING_TEXT) };
+  const update = async (change: (refounding: ClusterRecoveryOrRestore) => ClusterRecoveryOrRestore) => {
     for (const id of ids)
       await undefinedIfAwsCallFails(
         { runtime },
-        updateOwnRefounding(runtime, id, { at: begun.at, instance }, refounding),
+        updateOwnRefounding(runtime, id, { at: begun.at, instance }, change),
       );
+  };
+  const end = async (failure?: string) => {
+    const named = await undefinedIfAwsCallFails({ runtime }, readId());
+    await update((it) => endedRefounding(it, failure, named));
   };
   let ran: NodeCommandState;
   try {
-    for (const id of ids)
-      await saveRefounding(runtime, id, { ...permitted, open: stored }, (it) =>
+    for (const id of ids) {
+      const leftOut = kind === 'recovery' && {
+        leftOut: membersLeftOutBy(instance, await runtime.store.instances(id)),
+      };
+      await saveRefounding(runtime, id, { ...permitted, ...leftOut, open: stored }, (it) =>
         refuseConcurrentRecovery(runtime, it, instance, since),
       );
+    }
     // The other groups' circuit breakers are overridden before the command runs, because it makes all their members fail at once. A
     // retry could not override them afterwards, because the quorum is back by then.
     for (const { id, watch } of partners)
       if (watch === 'watched') await overrideBreakerForRepairs(runtime, id, `the ${kind}`);
     ran = await work();
   } catch (error) {
-    await update(permitted);
+    if (error instanceof RefusedError) await update(() => permitted);
+    else await end(error instanceof Error ? error.message : String(error));
     if (error instanceof UnansweredError)
       await undefinedIfAwsCallFails(
         { runtime },
@@ -83,11 +93,10 @@ export const recreateCluster = async (
     throw error;
   }
   if (!ran.done) {
-    await update({ ...permitted, open: { ...stored, command: ran.command } });
+    await update((it) => ({ ...it, open: { ...stored, command: ran.command } }));
     return ran;
   }
-  const after = path && (await undefinedIfAwsCallFails({ runtime }, runtime.clusters.claim(path)));
-  await update(after && after.id !== undefined ? { ...begun, id: after.id } : permitted);
+  await end();
   await publishRecoveryOrRestoreOutcome(runtime, open, { warnings: ran.warnings });
   return ran;
 };
@@ -163,12 +172,13 @@ const updateOwnRefounding = (
   runtime: Runtime,
   id: GroupId,
   own: { readonly at: Instant; readonly instance: InstanceId },
-  refounding: ClusterRecoveryOrRestore,
+  change: (refounding: ClusterRecoveryOrRestore) => ClusterRecoveryOrRestore,
 ): Promise<void> =>
   runGroupCommand(runtime, {
     read: () => requireKnownGroup(runtime, id),
     decide: async ({ refounding: stored }) => ({
       answer: undefined,
-      ...(stored?.at === own.at && stored.open?.instance === own.instance && { change: { refounding } }),
+      ...(stored?.at === own.at &&
+        stored.open?.instance === own.instance && { change: { refounding: change(stored) } }),
     }),
   });

@@ -27,6 +27,9 @@ export interface ClusterIdentity {
   readonly refoundedAt?: Instant | undefined;
 }
 
+/** The cluster IDs that nodes create. A user may have written anything into the parameter. */
+export const CLUSTER_ID_PATTERN = /^[A-Za-z0-9-]{1,64}$/;
+
 /** A recovery or restore. It is stored before its command is sent, and again when that has finished. */
 export interface ClusterRecoveryOrRestore {
   readonly at: Instant;
@@ -38,6 +41,14 @@ export interface ClusterRecoveryOrRestore {
   readonly id?: string | undefined;
   /** The ID of a rival cluster that the SSM parameter held before the command. That ID must not be taken for the command's result. */
   readonly except?: string | undefined;
+  /** The ID that the SSM parameter held before the command. */
+  readonly from?: string | undefined;
+  /** The group's other members when a recovery began, until every member works again. */
+  readonly leftOut?: readonly InstanceId[] | undefined;
+  /** The members in `leftOut` whose servers have been stopped, or have no data of the old cluster. */
+  readonly fenced?: readonly InstanceId[] | undefined;
+  /** Why a recovery has failed, until every member works again. */
+  readonly failure?: string | undefined;
   /** Set until the node's outcome is known. */
   readonly open?: RunningRecoveryOrRestore;
 }
@@ -148,7 +159,10 @@ const membersProvingFounding = (present: readonly InstanceRecord[], { view, conf
 
 /** Whether a user's recovery or restore explains the ID in the parameter. Each command explains one change. */
 const isRefounded = (known: ClusterIdentity, { refounding, named, now }: IdentityFacts): boolean => {
-  if (refounding === undefined || refounding.isEmpty || refounding.at === known.refoundedAt) return false;
+  if (refounding === undefined || refounding.isEmpty) return false;
+  // A failed recovery of the flavor `cluster` withdraws the ID that it has published.
+  if (refounding.at === known.refoundedAt)
+    return refounding.id === undefined && named === refounding.from && named !== known.id;
   if (refounding.id !== undefined) return named === refounding.id && named !== known.id;
   return named !== known.id && named !== refounding.except && now < refounding.at + REFOUNDING_MS;
 };

@@ -1,6 +1,8 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
+import type { Problem } from '../problem/problem.js';
 import type { UnfoundedCluster } from '../revision/unfounded-cluster.js';
+import { truncateText } from '../text/issue-path.js';
 import type { ClusterView } from './cluster.js';
 import type { ClusterRecoveryOrRestore } from './identity.js';
 
@@ -29,6 +31,13 @@ export interface ClusterTraits {
   readonly restoring?: RestoringMember;
   /** This member has become silent during its recovery or restore. No other member may begin one until it answers or is stopped. */
   readonly silentRestorer?: InstanceId;
+}
+
+/** The cluster whose ID a recovery has published. */
+export interface RecoveredCluster {
+  readonly id: string;
+  /** The recovery's command has not ended yet. */
+  readonly isRunning: boolean;
 }
 
 /** The member on which a restore or recovery runs. The cluster is down meanwhile, at the latest until `until`. */
@@ -82,6 +91,40 @@ export const unresponsiveRestoringMember = (
     ? restorer.id
     : undefined;
 };
+
+/** The longest text that a recovery or restore stores, because the group's record has a size limit. */
+export const LONGEST_REFOUNDING_TEXT = 400;
+
+/**
+ * Returns a recovery or restore as it is stored once its command has ended.
+ * @param named the ID in the SSM parameter after the command; `undefined` if it is missing or was not read.
+ */
+export const endedRefounding = (
+  { open, ...refounding }: ClusterRecoveryOrRestore,
+  failure: string | undefined,
+  named: string | undefined,
+): ClusterRecoveryOrRestore => {
+  if (failure === undefined) return { ...refounding, ...(named !== undefined && { id: named }) };
+  const isPublished = refounding.from !== undefined && named !== undefined && named !== refounding.from;
+  return {
+    ...refounding,
+    ...(isPublished && { id: named }),
+    ...(open?.kind === 'recovery' && { failure: truncateText(failure, LONGEST_REFOUNDING_TEXT) }),
+  };
+};
+
+/** Reports the last recovery if it has failed, until every member works again. */
+export const failedRecoveryProblem = (
+  { failure }: Pick<ClusterRecoveryOrRestore, 'failure'> = {},
+  cluster: ClusterView | undefined,
+): Problem | undefined =>
+  failure === undefined
+    ? undefined
+    : {
+        name: 'recovery failed',
+        why: failure,
+        cause: { kind: 'recovery-failed', ...(cluster?.kind === 'read' && { hasQuorum: true }) },
+      };
 
 export const MANUAL_RECOVERY_RUNBOOK = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
 

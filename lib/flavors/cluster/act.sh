@@ -1,28 +1,22 @@
-# needs: ../node/node.sh load-member.sh state.sh
+# needs: ../node/node.sh ../node/lookup.sh halt.sh load-member.sh state.sh
 # Admits or releases this member, or runs one of the user's commands on it. Exit 65: the member has to stay. Exit 66: another member has to
 # run the command.
 
-# The user's commands may call this.
-# shellcheck disable=SC2317
-holdfast_members() { bash -c "$HOLDFAST_MEMBERS_COMMAND"; }
-
-# run_command: runs the user's command. Its output may hold secrets, so it stays in the node's log.
+# run_command: runs the user's command, and returns this script's exit code.
 run_command() {
   local code
-  export -f holdfast_members
-  HOLDFAST_MEMBERS_COMMAND=$(base64 -d <<<"$Members") MEMBERS=$Names \
-    timeout -k 1 "$Timeout" bash -c "$(base64 -d <<<"$Text")" </dev/null >>/var/log/holdfast.log 2>&1 9>&-
+  run_text "$Timeout" "$Text"
   code=$?
   case $code in
     0) return ;;
     65)
       say "$Action refused with exit code 65"
-      exit 65
+      return 65
       ;;
     124 | 137) say "$Action timed out; its limit is $Timeout s" ;;
     *) say "$Action exited with $code; see /var/log/holdfast.log on $Address" ;;
   esac
-  exit 1
+  return 1
 }
 
 must_put() {
@@ -40,9 +34,18 @@ others_in_quorum() {
   [[ $list != *'"Quorum":true'* ]] || grep -o '"Address":"[0-9.]*' <<<"$list" | cut -d '"' -f 4 | grep -vxF "$Address" | paste -sd ' '
 }
 
-# recover: a new ID makes the data of all other members stale, so they join as new ones. No member is admitted before that.
+# put_back NAME VALUE: returns a parameter to its value before the recovery.
+put_back() {
+  if [ -n "$2" ]; then retry 30 put_parameter "$1" "$2" String; else delete_parameter "$1"; fi
+}
+
+# halt_survivor: stops the server after a failed Recover, which may have made it a leader. The last line of Recover carries the user's Stop.
+halt_survivor() { halt_server "$(base64 -d <<<"$Text" | sed -n 's/^#holdfast-stop //p')"; }
+
+# recover: a new ID makes the data of all other members stale, so they join as new ones. No member is admitted before Recover has ended.
+# The ID is published first, because the server accepts writes as soon as Recover has changed it. A failure puts the old ID back.
 recover() {
-  local id others=''
+  local id named seat why code others=''
   # With one leader, the control plane can count a quorum as lost that Members still shows.
   [[ $Subjects == *overrule ]] || others=$(others_in_quorum) || exit
   if [ -n "$others" ]; then
@@ -51,10 +54,24 @@ recover() {
   fi
   trap 'rm -f "$Stage"' EXIT
   stage 'booting is running Recover'
-  run_command
+  { named=$(lookup "$Path/cluster") || [ $? = 3 ]; } && { seat=$(lookup "$(seat_of "$Address")") || [ $? = 3 ]; } ||
+    { say "cannot read the parameters under $Path"; exit 1; }
   id=r$(date +%s)-$RANDOM
-  must_put "$Path/cluster" "$id"
-  must_put "$(seat_of "$Address")" "$id:survivor"
+  if put_parameter "$Path/cluster" "$id" String && put_parameter "$(seat_of "$Address")" "$id:survivor" String; then
+    [ ! -e "$Halted" ] || { xargs -r systemctl enable -q --now <"$Halted" 9>&-; rm "$Halted"; }
+    why=$(run_command 2>&1)
+    code=$?
+    if [ "$code" = 1 ]; then
+      if halt_survivor; then why+='; its server is stopped'; else why+='; stop its server, which may accept writes'; fi
+    fi
+  else
+    code=1 why="Recover was not run: cannot write the parameters under $Path"
+  fi
+  if [ "$code" != 0 ]; then
+    [ "$(lookup "$Path/cluster")" = "$named" ] || { put_back "$(seat_of "$Address")" "$seat"; put_back "$Path/cluster" "$named"; }
+    say "${why#holdfast: }"
+    exit "$code"
+  fi
   mark_data "$id:survivor" || exit
   echo "Origin=returned Release='' Cluster=$id Abandoned='$Subjects'" | cat "$Started" - | write_durably "$Started"
 }
@@ -95,7 +112,7 @@ exec 9>"/run/holdfast-cluster.$Action"
 flock -w "$Timeout" 9 || exit 1
 case $Action in
   Leave)
-    run_command
+    run_command || exit
     mark_data left
     ;;
   Stop) run_command ;;

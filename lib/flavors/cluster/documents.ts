@@ -1,6 +1,6 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { CLUSTER_PATH_PATTERN } from '../node/boot-script.js';
-import { BASE64_PARAMETER_PATTERN, defineDocument } from '../node/documents.js';
+import { BASE64_PARAMETER_PATTERN, defineDocument, RECOVERED_CLUSTER_PARAMETER } from '../node/documents.js';
 import { compactScript } from '../script/compact-script.js';
 import { documentScript } from '../script/document-script.js';
 
@@ -71,4 +71,18 @@ export const clusterActionDocument: NodeDocument = defineDocument({
   },
   timeoutSeconds: 3_660,
   script: documentScript(import.meta.url, './act.sh'),
+});
+
+export const clusterFenceDocument: NodeDocument = defineDocument({
+  name: 'cluster-fence',
+  kind: 'act',
+  description: 'Stops the server of a member that a recovery has left out',
+  parameters: {
+    Peers: COMMON.Peers,
+    Members: COMMON.Members,
+    Text: { description: 'The command Stop, in base64', pattern: BASE64_PARAMETER_PATTERN },
+    Recovered: RECOVERED_CLUSTER_PARAMETER,
+  },
+  timeoutSeconds: 180,
+  script: documentScript(import.meta.url, './fence.sh'),
 });

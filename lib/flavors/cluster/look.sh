@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/data-folder.sh load-member.sh patroni-certificates.sh state.sh
+# needs: ../node/node.sh ../node/data-folder.sh halt.sh load-member.sh patroni-certificates.sh state.sh
 # Prints the member's stage and, once it has started, the result of the user's Members:
 #   stage <booting|held|waiting|starting|restoring|failed|started> [detail]
 #   invalid <the commands that are not valid bash, with bash's messages>
@@ -63,7 +63,10 @@ fi
 work=$(mktemp -d -p /run) || exit
 trap 'rm -rf "$work"' EXIT
 timeout -k 1 "$Timeout" bash -c "$(base64 -d <<<"$Members")" </dev/null >"$work/out" 2>"$work/error"
-printf 'abandoned %s\nexit %s\n' "$Abandoned" "$?"
+code=$?
+# A second recovery needs a lost quorum, and no other member may be left to report it.
+[[ $code == 0 || ! -e $Halted ]] || { code=0; echo '{"Quorum": false}' >"$work/out"; }
+printf 'abandoned %s\nexit %s\n' "$Abandoned" "$code"
 printf 'error %s\noutput %s\n' "$(tail -c 300 "$work/error" | one_line)" "$(head -c 16000 "$work/out" | one_line)"
 case $Release in stale | chosen) echo 'stale 1' ;; *) echo 'stale 0' ;; esac
 echo 'end 8'

@@ -6,10 +6,11 @@ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 scheme() { if encryption preferred; then echo https; else echo http; fi; }
 
 # port_of ADDRESS: sets `Port` to the client port to use for that member. While a member accepts plaintext on 2379, TLS clients
-# use 2378, because etcd 3.4.23 confuses the two on one port. curl exits with 35 if the port does not speak TLS.
+# use 2378, because etcd 3.4.23 confuses the two on one port. curl exits with 35 if the port does not speak TLS. A recovery sets `Trial` to a
+# port that no client knows.
 port_of() {
-  Port=2379
-  encryption preferred || return 0
+  Port=${Trial:-2379}
+  [ -z "${Trial:-}" ] && encryption preferred || return 0
   if ! encryption required; then
     Port=2378
   elif [ "$1" != 127.0.0.1 ] && [ "$1" != "${Address:-}" ]; then

@@ -49,10 +49,10 @@ replace() {
 # switch_to FOLDER OLD-CLUSTER: starts etcd on FOLDER/new, closed to clients, publishes its id, and only then moves the data. So after a
 # failure the old data has its place and its mark, and the member starts from it. Sets `Why` if it knows the cause of a failure.
 switch_to() {
-  local new='' peers
+  local new='' peers port=12379
   chown -R --reference="$DataDir" "$1" || return
-  launch --data-dir "$1/new" --listen-client-urls "$(client_urls 127.0.0.1)"
-  while_starting "$etcd" reads 127.0.0.1 && read -r new _ < <(status 127.0.0.1)
+  launch --data-dir "$1/new" --listen-client-urls "$(scheme)://127.0.0.1:$port"
+  Trial=$port while_starting "$etcd" reads 127.0.0.1 && read -r new _ < <(Trial=$port status 127.0.0.1)
   end_etcd
   [ -n "$new" ] && echo "$new" >"$1/new/holdfast" && flush || return
   # shellcheck disable=SC2086
@@ -60,7 +60,7 @@ switch_to() {
   [ -z "$peers" ] || { Why="${peers%%$'\n'*} has regained the quorum meanwhile"; return 1; }
   # From here on a signal must not delete the folder; see `find_unfinished`.
   trap - EXIT
-  publish_cluster "$new" || { Why="cannot write $Path/cluster"; return 1; }
+  publish_cluster "$new" || return
   replace "$1" || { publish_cluster "$2"; return 1; }
 }
 

@@ -43,6 +43,11 @@ export const MYSQL_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql
     timeoutSeconds: 3_600,
     script: documentScript(import.meta.url, './recover.sh'),
   },
+  fence: {
+    description: 'Stops a Galera member that a recovery has left out',
+    timeoutSeconds: 180,
+    script: documentScript(import.meta.url, './fence.sh'),
+  },
   backup: {
     description: 'Saves a copy of the data of a Galera cluster to a bucket, and removes old ones',
     timeoutSeconds: 43_200,

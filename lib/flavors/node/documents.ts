@@ -1,3 +1,4 @@
+import { CLUSTER_ID_PATTERN } from '../../core/cluster/identity.js';
 import { DEADLINE_CHECK_SCRIPT, NO_COMMAND_DEADLINE } from '../../core/command-deadline.js';
 import { runnableScriptText } from '../../core/spec/boot-text.js';
 import type { NodeDocument } from '../../ports/flavor.js';
@@ -13,6 +14,12 @@ export const encodeBase64Text = (text: string): string => Buffer.from(text).toSt
 /** Encodes a user's bash command as the value of a parameter with `BASE64_PARAMETER_PATTERN`. */
 export const encodeCommandParameter = (command: string): string =>
   encodeBase64Text(runnableScriptText(command, 'bash'));
+
+/** The parameter of the documents that stop a member which a recovery has left out. */
+export const RECOVERED_CLUSTER_PARAMETER = {
+  description: 'ID of the recovered cluster',
+  pattern: CLUSTER_ID_PATTERN.source,
+};
 
 export interface DocumentDefinition extends Omit<NodeDocument, 'script' | 'expires'> {
   /** Returns the script; build it with `documentScript`. */

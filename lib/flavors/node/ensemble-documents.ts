@@ -1,6 +1,6 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { BACKUP_PARAMETERS, RESTORE_SOURCE_PARAMETER } from './backup.js';
-import { type DocumentDefinition, defineDocument } from './documents.js';
+import { type DocumentDefinition, defineDocument, RECOVERED_CLUSTER_PARAMETER } from './documents.js';
 import { LEAVE_PARAMETERS } from './join.js';
 
 /** The parameters that an operation has in every flavor, beside `Path`. */
@@ -12,6 +12,7 @@ const PARAMETERS = {
   tidy: {},
   leave: LEAVE_PARAMETERS,
   recover: {},
+  fence: { Recovered: RECOVERED_CLUSTER_PARAMETER },
   backup: BACKUP_PARAMETERS,
   restore: { From: RESTORE_SOURCE_PARAMETER },
 } as const;

@@ -28,6 +28,10 @@ export function sharedQuorumFlavorMethods(
       on: 'itself',
       command: command(ensembleDocumentName(name, 'recover'), properties, context),
     }),
+    fence: (properties, context, { id: Recovered }) => ({
+      on: 'itself',
+      command: command(ensembleDocumentName(name, 'fence'), properties, context, { Recovered }),
+    }),
     ...backupAndRestoreMethods(
       command,
       ensembleDocumentName(name, 'backup'),

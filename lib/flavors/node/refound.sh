@@ -26,10 +26,14 @@ in_time() { timeout --foreground -k 10 "$(seconds_left 1)" "$@"; }
 # while_starting PID COMMAND...: repeats COMMAND until it succeeds. Fails when that process has exited, or at the end of the waits.
 while_starting() { until "${@:2}"; do kill -0 "$1" 2>/dev/null && ((EPOCHSECONDS < WaitsEnd)) && sleep 1 || return; done; }
 
-# publish_cluster ID: makes that cluster the group's. A write may succeed although its answer is lost, so a failure is read back.
+# publish_cluster ID: makes that cluster the group's, or sets `Why`. The last attempt is for AWS's error. A write may succeed although its
+# answer is lost, so a failure is read back.
 publish_cluster() {
-  local named
+  local named answer
   retry 30 put_parameter "$Path/cluster" "$1" String && return
+  answer=$(ssm PutParameter "{\"Name\":\"$Path/cluster\",\"Value\":\"$1\",\"Type\":\"String\",\"Overwrite\":true}") && return
+  answer=$(json_field __type <<<"$answer")
+  Why="cannot write $Path/cluster: ${answer:-Parameter Store does not answer}"
   until named=$(lookup "$Path/cluster"); do [ $? = 1 ] && ((EPOCHSECONDS < WaitsEnd)) && sleep 1 || return; done
   [ "$named" = "$1" ]
 }

@@ -18,6 +18,7 @@ export const SWARM_PLANNED_DRAIN_DOCUMENT = 'swarm-drain-planned';
 export const SWARM_TIDY_DOCUMENT = 'swarm-tidy';
 export const SWARM_BIND_DOCUMENT = 'swarm-bind';
 export const SWARM_RECOVER_DOCUMENT = 'swarm-recover';
+export const SWARM_FENCE_DOCUMENT = 'swarm-fence';
 export const SWARM_ROTATE_DOCUMENT = 'swarm-rotate';
 
 /** The most nodes that one `swarm-tidy` removes. */
@@ -77,6 +78,14 @@ export const SWARM_DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     parameters: { Path },
     timeoutSeconds: 290,
     script: documentScript(import.meta.url, './recover.sh'),
+  },
+  {
+    name: SWARM_FENCE_DOCUMENT,
+    kind: 'act',
+    description: 'Stops the engine of a manager that a recovery has left out',
+    parameters: { Path },
+    timeoutSeconds: 180,
+    script: documentScript(import.meta.url, './fence.sh'),
   },
   {
     name: SWARM_ROTATE_DOCUMENT,

@@ -1,11 +1,22 @@
 # needs: ../node/node.sh swarm.sh
-# Repairs a manager's overlay networking after a recovery. Needs `Address`.
+# Stops a manager's engine, or repairs its overlay networking, after a recovery. Needs `Address`.
 
 # has_network_agent: the agent listens for gossip, and lists at least this node as a peer. A swarm may have no network `ingress`.
 has_network_agent() {
   local peers
   peers=$(engine network inspect --format '{{len .Peers}}' ingress 2>/dev/null)
   [ $? != 124 ] && [ "$peers" != 0 ] && answers "$Address" 7946
+}
+
+# halt_engine: stops Docker until a user starts it. Its socket would start it at the next health check.
+halt_engine() {
+  local pid
+  if [ -d /run/systemd/system ]; then
+    systemctl disable -q --now docker.socket 2>/dev/null
+    timeout 100 systemctl disable -q --now docker.service
+  else
+    ! pid=$(cat /var/run/docker.pid 2>/dev/null) || { kill "$pid"; retry 60 test ! -e "/proc/$pid/exe"; }
+  fi
 }
 
 restart_engine() {

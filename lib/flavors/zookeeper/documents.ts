@@ -64,6 +64,11 @@ export const ZOOKEEPER_DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('z
     timeoutSeconds: 3_600,
     script: documentScript(import.meta.url, './recover.sh'),
   },
+  fence: {
+    description: 'Stops a ZooKeeper server that a recovery has left out',
+    timeoutSeconds: 120,
+    script: documentScript(import.meta.url, './fence.sh'),
+  },
   backup: {
     description: 'Saves snapshot and log of a ZooKeeper ensemble to a bucket, and removes old ones',
     timeoutSeconds: 3_600,

@@ -14,17 +14,17 @@ if ! alone; then
   peers=$(sed -n 's/^dynamicConfigFile=//p' "$Home"/zoo.cfg{,"$old"} | uniq | xargs grep -h . | fields | cut -d ' ' -f 2 | grep -vxF "$address")
   note_wait
   stop_server
-  start_alone "$epoch"
+  try_alone "$epoch"
   # The others can regain their quorum during a long start, and may have taken writes. Holdfast then replaces this stopped server, and
   # its successor joins them.
+  ! is_published || peers=''
   for peer in $peers; do
     [ "$(mode "$peer")" = leader ] || continue
-    stop_server
     # With these files, a reboot or a successor could start this server alone, and the others would follow it and lose their writes.
     rm -f "$Home"/{cluster,zoo.cfg.dynamic}*
     flush
     refuse "$peer leads the ensemble again: this member has to be replaced, not the ensemble"
   done
 fi
-tell_all
+open_ensemble
 say "runs alone as server $id"

@@ -32,8 +32,8 @@ if ! { mv "$data/version-2" "$data/version-2.lost-$(date -u +%Y%m%dT%H%M%SZ)" &&
   exit 1
 fi
 chown -R zookeeper: "$data/version-2"
-start_alone "$epoch"
-tell_all
+try_alone "$epoch"
+open_ensemble
 echo "$From" >"$Home/restored"
 flush
 say "runs alone as server $id, restored from $From: $(nodes 127.0.0.1) nodes"

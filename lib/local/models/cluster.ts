@@ -5,7 +5,7 @@ import {
   isEnsembleLeader,
   type SimulatedEnsemble,
 } from './ensembles.js';
-import { simulateMemberStopCommand } from './kept-members.js';
+import { FENCED_RESULT, publishClusterId, simulateMemberStopCommand } from './kept-members.js';
 import { type ElectionTimes, majorityOfVoters } from './leadership.js';
 import {
   appendDataPositionToOutput,
@@ -222,8 +222,12 @@ export const clusterModel = (
     world.setUp(instance, { ensemble: ensemble.id, name: instance, done: true });
   };
 
-  const formAnew = ({ id, address }: SimulatedMachine, path: string): SimulatedEnsemble => {
-    const ensemble = world.found(path, site.random.id(), { name: id, instance: id, address });
+  const formAnew = (
+    { id, address }: SimulatedMachine,
+    path: string,
+    cluster = site.random.id(),
+  ): SimulatedEnsemble => {
+    const ensemble = world.found(path, cluster, { name: id, instance: id, address });
     world.setUp(id, { ensemble: ensemble.id, name: id, done: true });
     return ensemble;
   };
@@ -378,10 +382,15 @@ export const clusterModel = (
         `Recover was not run: Members shows a quorum that includes ${addresses}`,
       );
     }
-    if (node.hasLeader && !led.recover(machine.id)) return failureResult(1, 'Recover exited with 1');
-    const cluster = node.hasLeader ? site.random.id() : formAnew(machine, node.path).id;
     const parameters = site.parameters(machine);
-    await parameters.put(`${node.path}/cluster`, cluster, 'String');
+    const [cluster, before] = [site.random.id(), await parameters.get(`${node.path}/cluster`)];
+    const failure = await publishClusterId(parameters, node.path, cluster);
+    if (failure !== undefined) return failure;
+    if (!node.hasLeader) formAnew(machine, node.path, cluster);
+    else if (!led.recover(machine.id)) {
+      if (before !== undefined) await publishClusterId(parameters, node.path, before);
+      return failureResult(1, 'Recover exited with 1');
+    }
     await parameters.put(seatOf(node.path, node.address), `${cluster}:survivor`, 'String');
     Object.assign(node, { origin: 'returned', release: undefined, cluster, abandoned });
     markData(node, `${cluster}:survivor`);
@@ -398,6 +407,15 @@ export const clusterModel = (
       return failureResult(1, 'Recover was not run, because Init has not succeeded');
     await site.parameters(machine).create(`${node.path}/first`, machine.id);
     return recover(machine, node, abandoned);
+  };
+
+  const fence: SimulatedSsmDocumentHandler = ({ id }, { Recovered }) => {
+    const node = nodes[id];
+    if (node?.stage === 'starting') return failureResult(EXIT_QUORUM_REFUSED, 'is running Init or Recover');
+    if (node?.stage !== 'started' || node.cluster === Recovered) return EMPTY_SUCCESS_RESULT;
+    if (node.hasLeader) led.stop(id, true);
+    else world.stop(id);
+    return FENCED_RESULT;
   };
 
   const act: SimulatedSsmDocumentHandler = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
@@ -426,7 +444,7 @@ export const clusterModel = (
 
   return {
     flavors: ['cluster'],
-    documents: { 'cluster-look': withOldData, 'cluster-act': act },
+    documents: { 'cluster-look': withOldData, 'cluster-act': act, 'cluster-fence': fence },
     boot,
     replication: led.controls,
     copyData: (from, to) => {

@@ -10,6 +10,7 @@ import {
   retryBootStep,
   type SimulatedSsmDocumentHandler,
 } from './machine.js';
+import type { NodeParameterStore } from './node-parameters.js';
 
 interface Return {
   /** The software's data folder. */
@@ -73,3 +74,21 @@ export const simulateMemberStopCommand =
     world.stop(machine.id);
     return EMPTY_SUCCESS_RESULT;
   };
+
+/** Models the document that stops a member which a recovery has left out. */
+export const simulateFenceCommand =
+  (world: EnsembleRegistry): SimulatedSsmDocumentHandler =>
+  ({ id }, { Recovered }) => {
+    if ((world.diskOf(id)?.ensemble ?? Recovered) === Recovered) return EMPTY_SUCCESS_RESULT;
+    world.stop(id);
+    return FENCED_RESULT;
+  };
+
+export const FENCED_RESULT = { ...EMPTY_SUCCESS_RESULT, stdout: 'stopped\n' };
+
+/** Publishes a recovered cluster's ID. @returns the script's failure if Parameter Store refuses that. */
+export const publishClusterId = (parameters: NodeParameterStore, path: string, id: string) =>
+  parameters.put(`${path}/cluster`, id, 'String').then(
+    () => undefined,
+    ({ name }: Error) => failureResult(1, `cannot write ${path}/cluster: ${name}`),
+  );

@@ -1,3 +1,4 @@
+import { FENCED_RESULT } from './kept-members.js';
 import {
   appendDataPositionToOutput,
   EMPTY_SUCCESS_RESULT,
@@ -163,11 +164,13 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
     const others = swarmManagersOf(swarm).filter((it) => it !== node && it.contact.there);
     if (swarm.leadership.kind === 'leads' && others.length > 0)
       return failureResult(1, 'the swarm has a leader: nothing to recover');
+    await parameters.put(`${Path}/managers/${machine.id}`, machine.address, 'SecureString');
+    await parameters.put(`${Path}/first`, machine.id, 'String');
+    for (const instance of (await parameters.under(`${Path}/managers`)).keys())
+      if (instance !== machine.id) await forget(machine, Path, instance);
     swarm.nodes = swarm.nodes.filter((it) => it === node || it.role === 'worker');
     swarm.leadership = { kind: 'leads', leader: node.id, since: site.clock.now() };
     site.changed();
-    await parameters.put(`${Path}/first`, machine.id, 'String');
-    await parameters.put(`${Path}/managers/${machine.id}`, machine.address, 'SecureString');
     let stderr = '';
     for (const [role, token] of Object.entries(swarm.tokens)) {
       const name = `${Path}/${role}-token`;
@@ -176,9 +179,13 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
         stderr += `holdfast: warning: cannot write the ${role} token\n`;
       });
     }
-    for (const instance of (await parameters.under(`${Path}/managers`)).keys())
-      if (instance !== machine.id) await forget(machine, Path, instance);
     return { ...EMPTY_SUCCESS_RESULT, stderr };
+  };
+
+  /** A manager that a recovery has left out belongs to no simulated swarm, so nothing is left to stop. */
+  const fence: SimulatedSsmDocumentHandler = async (machine, { Path = '' }) => {
+    const announced = await site.parameters(machine).get(`${Path}/managers/${machine.id}`);
+    return world.isDone(machine.id) && announced === undefined ? FENCED_RESULT : EMPTY_SUCCESS_RESULT;
   };
 
   return {
@@ -193,6 +200,7 @@ export const swarmModel = (site: SimulationEnvironment): SoftwareModel => {
       'swarm-tidy': tidy,
       'swarm-rotate': rotate,
       'swarm-recover': recover,
+      'swarm-fence': fence,
     },
     boot: swarmBootModel(world),
     settle: world.settle,

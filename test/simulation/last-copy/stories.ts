@@ -1,4 +1,6 @@
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
+import { putParameter } from '../../support/cluster-parameters.js';
+import { completed } from '../../support/completed.js';
 import { LONE_STORIES } from './lone-stories.js';
 import { expectFirstStep } from './operator.js';
 import { ID, SOFTWARE, type Subject, type UnderTest } from './under-test.js';
@@ -54,6 +56,22 @@ const recover = async (it: UnderTest) => {
   it.witness.followRecovery();
   if (!(await it.wait(30, it.isComplete))) throw new Violation('returns', (await it.holdfast('status')).out);
 };
+
+/** Cuts off all members but the first, and recovers from that one. @returns the function that reconnects them. */
+const recoverInPartition = async (
+  { members, models, wait, holdfast, world }: UnderTest,
+  fault?: FaultRule,
+) => {
+  const [survivor, ...others] = members();
+  for (const id of others) models.cutOff(id);
+  await wait(6);
+  const added = fault && world.faults.add(fault);
+  await holdfast(`flavor recover ${ID} --survivor ${survivor}`);
+  if (added !== undefined) world.faults.remove(added);
+  return () => others.map((id) => models.reconnect(id));
+};
+
+const writableClusters = ({ models }: UnderTest) => models.clusters().filter(({ decides }) => decides).length;
 
 const isLoneOnVolumes = ({ size, mount }: Subject) => size === 1 && mount !== undefined;
 
@@ -229,6 +247,31 @@ const INCIDENTS: Readonly<Record<string, Incident>> = {
       await it.holdfast(`group unwatch ${ID}`);
       await it.wait(6);
       await launchWithoutParameters(it, subject);
+    },
+  },
+  'left-out-and-back': {
+    appliesTo: (subject) =>
+      subject.size === 3 && hasNoVolumes(subject) && ['etcd', 'zookeeper', 'mysql'].includes(subject.plugin),
+    play: async (it) => {
+      const reconnect = await recoverInPartition(it);
+      it.witness.followRecovery();
+      reconnect();
+      await it.wait(1);
+      if (writableClusters(it) > 1) throw new Violation('one cluster', 'the old cluster has formed again');
+    },
+  },
+  'overwritten-after-a-failed-recovery': {
+    appliesTo: (subject) => hasNoVolumes(subject) && subject.plugin === 'mysql',
+    play: async (it) => {
+      const { cloud, clock, planes } = it.world;
+      const reconnect = await recoverInPartition(it, { kind: 'deny', operation: 'PutParameter' });
+      const name = `/holdfast/${planes.one.stack}/${ID}/cluster`;
+      const id = cloud.ssm.value(name) ?? '';
+      await completed(clock, () => putParameter(cloud, name, 'another'));
+      reconnect();
+      await it.wait(3);
+      if (writableClusters(it) === 0) throw new Violation('returns', 'the old members were stopped');
+      await completed(clock, () => putParameter(cloud, name, id));
     },
   },
   'deleted-after-a-recovery': {

@@ -4,6 +4,7 @@ import type { SimulatedMachines } from '../../../lib/local/models/index.js';
 export const RULES = {
   'last copy': "Holdfast never terminates the last copy of a cluster's data, unless a user allowed that loss",
   'founded once': 'no member that is launched after the loss of the parameters founds a cluster',
+  'one cluster': 'a recovery leaves one cluster that accepts writes, once its members answer',
   told: '`status` reports the incident, and its first step loses no data',
   returns: 'the steps of `status` bring the cluster back',
 } as const;

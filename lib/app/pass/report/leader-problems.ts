@@ -1,4 +1,5 @@
 import type { Instant } from '../../../core/base/ids.js';
+import { failedRecoveryProblem } from '../../../core/cluster/recovery.js';
 import { unfinishedDataCopy } from '../../../core/member/copy.js';
 import { isLiveMember } from '../../../core/member/instance.js';
 import { findingByName } from '../../../core/problem/lasting-problems.js';
@@ -15,12 +16,13 @@ import type { PassState } from '../pass-state.js';
 import { unconfirmedLeaderProblem } from './failed-beside-leader.js';
 import { staleDataWaitProblem } from './stale-problems.js';
 
-/** The problems of a cluster's leader and replicas. */
+/** The problems of a cluster's leader and replicas, and of a recovery that was to give it a leader. */
 export const leaderAndReplicaProblems = async (
   state: PassState,
   now: Instant,
 ): Promise<readonly (Problem | undefined)[]> => [
-  twoLeadersProblem(state.cluster),
+  twoLeadersProblem(state.cluster, state.revision),
+  failedRecoveryProblem(state.group.refounding, state.cluster),
   await unconfirmedLeaderProblem(state),
   ...failoverProblems(state),
   staleDataWaitProblem(state, now),

@@ -102,8 +102,12 @@ export interface ClusterCauseDetails {
   'members-abandoned': {
     /** The IDs of all members that the recovery left out, separated by spaces. */
     readonly resource: string;
-    /** The IDs of the left-out members that are not stopped, separated by spaces. */
+    /** The IDs of the left-out members whose servers may still run, separated by spaces. */
     readonly instances?: string;
+  };
+  'recovery-failed': {
+    /** The cluster gives a member list again, so it needs no further recovery. */
+    readonly hasQuorum?: true;
   };
   /** The SSM parameter that holds the cluster's ID is missing, or names another cluster. */
   'parameters-lost': ClusterIdentityFacts;

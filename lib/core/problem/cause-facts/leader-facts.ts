@@ -12,6 +12,8 @@ export interface LeaderCauseDetails {
   'two-leaders': {
     /** The members that claim to lead, separated by spaces. */
     readonly instances: string;
+    /** Each leads a cluster with a majority of its own, so none will step down. */
+    readonly isSplit?: true;
   };
   /** A member acts as leader, but cannot be confirmed because other members are on failed hosts and do not answer. */
   'leader-unconfirmed': {
