@@ -20,7 +20,8 @@ describe.skipIf(!hasBrowser)('a confirmation', { timeout: 180_000 }, () => {
     const plane = await startLocalPlane({ strict: false });
     const Updating = { Checkpoints: [{ At: '25%', Wait: 'approval' }] };
     const web = (ImageId: string) => cattle('web', 4, { run: { ImageId }, properties: { Updating } });
-    const api = cattle('api', 3, { properties: { Scaling: { Min: 2, Max: 10 } } });
+    const Track = [{ Metric: { Namespace: 'Api', Name: 'Sessions', Stat: 'Sum' }, PerInstance: 100 }];
+    const api = cattle('api', 3, { properties: { Scaling: { Min: 2, Max: 10, Track } } });
     await plane.api('Group.CommitGroups', { Specs: [api, web('ami-0abc')] });
     await plane.clock.advance(300_000);
     const sent: object[] = [];

@@ -85,7 +85,7 @@ describe.skipIf(!hasBrowser)("a pet's data on the page", { timeout: 240_000 }, (
     expect(await page.textContent('dialog .plan')).toContain(`${restored[0]}, which began as ${shown[0]}`);
     await finish();
 
-    await restore.click();
+    await page.click('.snapshot-sets button');
     await finish();
     expect(new Set(await volumes.locator('tr:has-text("vol-") .volume-data').allTextContents()).size).toBe(5);
     await volumes.scrollIntoViewIfNeeded();
