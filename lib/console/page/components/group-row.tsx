@@ -109,7 +109,8 @@ const Launches = ({ group }: GroupProps) => (
   </span>
 );
 
-const Healthy = ({ group }: GroupProps) => (
+/** The count of healthy instances. Holdfast knows none for a group that it does not watch. */
+const Healthy = ({ group }: GroupProps) => group.state.condition === 'inactive' ? null : (
   <span class="band-healthy">
     <b>
       {group.healthy}/{group.declared}

@@ -41,10 +41,9 @@ export const VolumesPanel = ({ volumes, restorable }: VolumesProps) => {
             <th scope="col">Logical ID</th>
             <th scope="col">Name</th>
             <th scope="col">State</th>
-            <th scope="col">Data</th>
             <th scope="col">Size</th>
             <th scope="col">Monthly</th>
-            <th scope="col">Volume</th>
+            <th scope="col">Volume and its data</th>
           </tr>
         </thead>
         <tbody>
@@ -134,10 +133,12 @@ const Row = ({ volume }: { readonly volume: VolumeRowView }) => (
       <StatusLabel {...STATES[volume.state]} />
       {volume.instance === undefined ? null : <span class="soft code whole"> {volume.instance}</span>}
     </td>
-    <td class="volume-data">{dataText(volume)}</td>
     <td class="whole">{volume.size}</td>
     <td>{volume.monthly === undefined ? null : dollars(volume.monthly)}</td>
-    <td class="code">{volume.id}</td>
+    <td>
+      <span class="code whole">{volume.id}</span>
+      <p class="soft volume-data">{dataText(volume)}</p>
+    </td>
   </tr>
 );
 

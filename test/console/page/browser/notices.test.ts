@@ -21,6 +21,7 @@ it.skipIf(!hasBrowser)(
     );
     expect(await page.textContent('.band:has-text("batch")')).toMatch(/unchecked.*2\/2 running/);
     expect(await page.textContent('.band:has-text("web")')).not.toContain('unchecked');
+    expect(await page.textContent('.band:has-text("old")')).not.toContain('healthy');
     await checkLooks(page, 'unchecked-fleet');
 
     await page.click('.attention .alarm:has-text("unwatched") a');

@@ -118,6 +118,15 @@ describe.skipIf(!hasBrowser)('the page, used by an operator', () => {
     await page.click('.attention a:text-is("etcd")');
     await page.waitForSelector('.group-main .attention:has-text("local-1a")');
     expect(await page.textContent('[aria-label="quorum lost"] code')).toBe('holdfast flavor healthy etcd');
+    await page.click('.rail-all');
+    await page.waitForSelector('.bands');
+    const notice = { level: 'notice', name: 'alarms reach nobody', cause: 'no subscription', next: [] } as const;
+    await expect
+      .poll(() => {
+        server().tell({ kind: 'attention', items: [notice] });
+        return page.textContent('.attention');
+      })
+      .toBe('All groupsalarms reach nobodyno subscription');
   });
 
   it('keeps the focus in a dialog, closes it by Escape and gives the focus back', async () => {
