@@ -130,7 +130,7 @@ const ask = (
       resolve({ status: response.statusCode ?? 0, headers: response.headers });
     });
     sent.on('error', reject);
-    sent.end(method === 'POST' ? '{"kind":"resume","group":"web"}' : undefined);
+    sent.end(method === 'POST' ? '{"kind":"resume","group":"web","revision":2}' : undefined);
   });
 
 describe("the console's stream", () => {
@@ -202,7 +202,7 @@ describe("the console's server", () => {
     const response = await fetch(`${url}${CONSOLE_ACTION_PATH}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', [TOKEN_HEADER]: await tokenOf(url) },
-      body: '{"kind":"resume","group":"web"}',
+      body: '{"kind":"resume","group":"web","revision":2}',
     });
     expect(await response.json()).toEqual({
       ok: true,

@@ -42,7 +42,6 @@ const BY_NAME: ReadonlyMap<string, Look> = new Map([
   ['rolled back', { tone: 'doubt', sign: 'alert' }],
   ['frozen', { tone: 'doubt', sign: 'frost' }],
   ['freeze', { tone: 'busy', sign: 'frost' }],
-  ['restoring', { tone: 'busy', sign: 'turn' }],
   ['evacuation', { tone: 'doubt', sign: 'alert' }],
 ]);
 

@@ -13,7 +13,6 @@ const FAULTS: Readonly<Record<string, (plane: LocalPlane, id: string) => unknown
   stop: ({ cloud }, id) => cloud.ec2.others.stop(id),
   'shut-down': ({ cloud }, id) => cloud.ec2.others.shutDown(id),
   crash: ({ cloud }, id) => cloud.ec2.others.crash(id),
-  impair: ({ cloud }, id) => cloud.ec2.others.impair(id),
 };
 
 const instance = { Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } } };
