@@ -128,6 +128,9 @@ export const comboFlavor = (known: FlavorRegistry): Flavor => {
       return task ?? refuse('none of these flavors can be recovered');
     },
 
+    fence: (properties, context, recovered) =>
+      first(properties, (part) => part.flavor.fence?.(part.properties, context, recovered)),
+
     recovery: (properties) =>
       first(properties, (part) => part.flavor.recover && recoveryMethodOf(part.flavor, part.properties)) ??
       'manual',
