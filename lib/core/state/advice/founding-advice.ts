@@ -15,6 +15,7 @@ const SYMPTOMS: readonly CauseKind[] = [
   'never-healthy',
   'health-unknown',
   'members-failing',
+  'quorum-lost',
   'never-founded',
   'rollout-failed',
 ];
@@ -30,6 +31,7 @@ export const adviceForUnfoundedCluster = (
 ): readonly AdviceStep[] => {
   if (unfounded === undefined || !SYMPTOMS.includes(it.kind)) return usual;
   const check = adviceToCheckMembers(it);
+  const toRename = it.kind === 'never-founded' ? { volumes: [it.resource] } : unfounded;
   return [
     check,
     ...usual.filter(
@@ -53,7 +55,7 @@ export const adviceForUnfoundedCluster = (
     asFollowUpStep(
       adviceOutsideHoldfast(
         'document',
-        `correct Init, the instance's settings or Repair.Grace, then ${newAttemptText(unfounded)}`,
+        `correct Init, the instance's settings or Repair.Grace, then ${newAttemptText(toRename)}`,
       ),
     ),
   ];
