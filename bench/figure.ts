@@ -6,6 +6,8 @@ export interface Figure {
   readonly unit: string;
   /** Absent when nothing was promised: the line informs. */
   readonly limit?: Limit;
+  /** Why the product misses the limit on purpose. The row is published as missed, with this reason. */
+  readonly missedBecause?: string;
   /** What InfraKit needs for the same. */
   readonly infrakit?: number;
   /** What the number is made of. */
@@ -39,6 +41,8 @@ export const isMissed = ({ value, limit }: Figure): boolean => {
   return 'atMost' in limit ? value > limit.atMost || value < (limit.atLeast ?? value) : value >= limit.below;
 };
 
-/** How far a time is from the shortest possible one. */
-export const distanceText = (seconds: number, best: number): string =>
-  `${Math.abs(seconds - best)} s ${seconds < best ? 'under' : 'over'} the limit of ${best} s`;
+export const isUnexplainedMiss = (figure: Figure): boolean =>
+  isMissed(figure) && figure.missedBecause === undefined;
+
+/** Names the shortest possible time. */
+export const bestTimeText = (seconds: number): string => `limit ${seconds} s`;

@@ -1,12 +1,12 @@
 /**
  * `npm run bench [-- NAME…] [--hours N] [--traces DIR] [--markdown | --json] [--write]` runs the named measurements, or all.
- * It exits 1 when a target is missed, except for those in `known-misses.ts`, or a count differs from the docs. `--write` updates the docs instead of comparing.
+ * It exits 1 when a target is missed without a published reason, or a count differs from the docs. `--write` updates the docs instead of comparing.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import type { Measurement } from './figure.js';
-import { isNewMiss } from './known-misses.js';
+import { isUnexplainedMiss, type Measurement } from './figure.js';
+import { measureAccount } from './measure-account.js';
 import { measureBacklog } from './measure-backlog.js';
 import { measureCommit } from './measure-commit.js';
 import { measureConverge } from './measure-converge.js';
@@ -38,6 +38,7 @@ const MEASUREMENTS: readonly Measurement[] = [
   measurePets,
   measureVolumes,
   measureSnapshots,
+  measureAccount,
   measureConverge,
   measureHeal,
   measureSpot,
@@ -117,4 +118,5 @@ for (const report of outdated) {
     `\nthe counts of "${report.name}" differ from bench/README.md; if that is intended, run: npm run bench -- ${report.name} --write\n\n${countsOf(report)}`,
   );
 }
-process.exitCode = outdated.length > 0 || reports.some(({ figures }) => figures.some(isNewMiss)) ? 1 : 0;
+process.exitCode =
+  outdated.length > 0 || reports.some(({ figures }) => figures.some(isUnexplainedMiss)) ? 1 : 0;

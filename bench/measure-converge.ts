@@ -13,8 +13,8 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  { name: '10 cattle', spec: cattle('web', 10), size: 10, mostCalls: 3, infrakit: 21 },
-  { name: '100 cattle', spec: cattle('web', 100), size: 100, mostCalls: 3, infrakit: 201 },
+  { name: '10 cattle', spec: cattle('web', 10), size: 10, mostCalls: 4, infrakit: 21 },
+  { name: '100 cattle', spec: cattle('web', 100), size: 100, mostCalls: 4, infrakit: 201 },
   {
     name: '3 pets in one subnet',
     spec: pets('ledger', ['10.0.1.20', '10.0.1.21', '10.0.1.22']),

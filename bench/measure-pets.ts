@@ -1,10 +1,10 @@
 import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { AWS_TIMINGS, DEAD_MACHINE } from '../test/support/aws-timings.js';
-import { distanceText, type Figure, type Measurement } from './figure.js';
+import { bestTimeText, type Figure, type Measurement } from './figure.js';
 import { CALL_MS } from './measure-fleet.js';
 import { DYNAMO_CALL_MS, EC2_CALL_MS } from './measure-rest.js';
 import { TARGET_HEALTHY_SECONDS } from './repaired-groups.js';
-import { type Failure, type Shape, startServedGroup } from './served-group.js';
+import { type Failure, HOST_RECOVERY_MS, type Shape, startServedGroup } from './served-group.js';
 
 interface Case {
   readonly name: string;
@@ -13,6 +13,7 @@ interface Case {
   /** The seconds of a control plane that notices everything at once and never waits. */
   readonly best: number;
   readonly atMost?: number;
+  readonly missedBecause?: string;
 }
 
 const BOOT = (DEFAULT_EC2_DELAYS.bootMs + AWS_TIMINGS.installMs) / 1000;
@@ -45,6 +46,8 @@ const CASES: readonly Case[] = [
   { ...pet, event: 'terminated', atMost: REPLACEMENT + 5 },
   { ...pet, event: 'host fails' },
   { ...tuned(pet), event: 'host fails', atMost: 580 },
+  { ...pet, event: 'EC2 recovers its host' },
+  { ...tuned(pet), event: 'EC2 recovers its host' },
   { ...tuned(stopping, '5m'), event: 'host fails' },
   { ...pet, event: 'software dies' },
   { ...tuned(pet), event: 'software dies', atMost: 410 },
@@ -53,7 +56,12 @@ const CASES: readonly Case[] = [
   { ...tuned(balanced), event: 'host fails', atMost: 550 },
   { ...balanced, event: 'downtime of a rollout' },
   { ...etcd, event: 'terminated', atMost: REPLACEMENT + 5 },
-  { ...etcd, event: 'host fails' },
+  {
+    ...etcd,
+    event: 'host fails',
+    atMost: 420,
+    missedBecause: 'a default of 2m would terminate members that restart slowly',
+  },
   { ...tuned(etcd), event: 'host fails', atMost: 410 },
   { ...etcd, event: 'software dies' },
   {
@@ -64,6 +72,13 @@ const CASES: readonly Case[] = [
   { ...tuned(primary, '5m'), event: 'host fails' },
   { name: 'etcd, 3 members', shape: ETCD, event: 'rollout', best: 3 * REPLACEMENT },
   { name: 'etcd, 5 members', shape: { ...ETCD, size: 5 }, event: 'rollout', best: 5 * REPLACEMENT },
+  {
+    name: '10 pets without Volumes, snapshots of a minute',
+    shape: { ...PET, size: 10, lacksVolumes: true, snapshotMs: 60_000 },
+    event: 'rollout',
+    best: 10 * REPLACEMENT,
+    atMost: 1_200,
+  },
   { name: 'web, 1 of 4', shape: WEB, event: 'software dies', best: NEW_TARGET },
   {
     name: 'web, 1 of 4, HealthCheck',
@@ -82,7 +97,7 @@ const CASES: readonly Case[] = [
 
 /** `down` is set where clients are served before the repair has ended. */
 const secondsOf = async ({ shape, event }: Case): Promise<{ seconds: number; down?: number }> => {
-  const group = await startServedGroup(shape);
+  const group = await startServedGroup(shape, { recoversHosts: event === 'EC2 recovers its host' });
   try {
     if (event === 'rollout') return { seconds: (await group.roll()).seconds };
     if (event === 'downtime of a rollout') return { seconds: (await group.roll()).short };
@@ -100,15 +115,15 @@ export const measurePets: Measurement = {
   run: async () => {
     const figures: Figure[] = [];
     for (const one of CASES) {
-      const { name, event, best, atMost } = one;
+      const { name, event, best, atMost, missedBecause } = one;
       const { seconds: value, down } = await secondsOf(one);
-      const detail = distanceText(value, best);
       figures.push({
         what: `${name}: ${event}`,
         value,
         unit: 's',
-        detail,
+        detail: bestTimeText(best),
         ...(atMost && { limit: { atMost } }),
+        missedBecause,
       });
       if (down !== undefined)
         figures.push({ what: `${name}: ${event}, time without service`, value: down, unit: 's' });
@@ -117,7 +132,7 @@ export const measurePets: Measurement = {
       figures,
       notes: [
         `The limit assumes instant detection and no wait: ${DEFAULT_EC2_DELAYS.shuttingDownMs / 1000} s to shut a pet down, ${DEFAULT_EC2_DELAYS.bootMs / 1000} s to start an instance, ${AWS_TIMINGS.installMs / 1000} s to install, and ${TARGET_HEALTHY_SECONDS} s until a target is healthy. The limit of the twelve includes their drains.`,
-        `A call is assumed to take ${EC2_CALL_MS} ms to EC2, ${CALL_MS} ms to Systems Manager or a load balancer, and ${DYNAMO_CALL_MS} ms to DynamoDB or SQS. Each event begins 5 s after a sweep. EC2 shows a failed host after ${DEAD_MACHINE.deadCheckMs / 1000} s, and does not recover it. It shuts one down in ${DEAD_MACHINE.deadShutdownMs / 1000} s, or ${DEAD_MACHINE.powerOffMs / 1000} s after Holdfast has cut its power.`,
+        `A call is assumed to take ${EC2_CALL_MS} ms to EC2, ${CALL_MS} ms to Systems Manager or a load balancer, and ${DYNAMO_CALL_MS} ms to DynamoDB or SQS. Each event begins 5 s after a sweep. EC2 shows a failed host after ${DEAD_MACHINE.deadCheckMs / 1000} s. It recovers one, after ${HOST_RECOVERY_MS / 1000} s, only where a row says so. It shuts one down in ${DEAD_MACHINE.deadShutdownMs / 1000} s, or ${DEAD_MACHINE.powerOffMs / 1000} s after Holdfast has cut its power.`,
         'Pets and cluster members have a volume, and pets a `HealthCheck`. Service is read from the simulated software and the load balancer each second. A rollout counts until it has succeeded.',
       ],
     };

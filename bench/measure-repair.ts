@@ -1,6 +1,6 @@
 import { DEFAULT_EC2_DELAYS } from '../lib/local/ec2/world.js';
 import { AWS_TIMINGS } from '../test/support/aws-timings.js';
-import { distanceText, type Figure, type Measured } from './figure.js';
+import { bestTimeText, type Figure, type Measured } from './figure.js';
 import {
   holdfastGroup,
   modelledGroup,
@@ -92,7 +92,7 @@ const measureFailure = async ({ lost, apartMinutes = 0, ...given }: Failure): Pr
   const figure = row(`${name.filter(Boolean).join(', ')}: virtual time to full service`, 's', (it) => it);
   return {
     ...figure,
-    detail: `${distanceText(figure.value, readySeconds(setup))}; ${figure.detail}`,
+    detail: `${bestTimeText(readySeconds(setup))}; ${figure.detail}`,
     ...((size > 1 || launchFirst) && { limit: { atMost } }),
   };
 };
@@ -143,7 +143,7 @@ export const measureRepair = async (): Promise<Measured> => {
     figures,
     notes: [
       "Where software dies, a boot takes 2 minutes and the grace is 10, or 20 for the slow boot. Times count from the load balancer's verdict on the last member, 5 s after a sweep. The limit is one boot that begins at once. The target is one boot plus 90 s, or two boots plus 3 minutes beyond the breaker's limit. A group of one gets no stand-in by default, and then has no target. A shared outage is counted until 30 minutes after its end.",
-      "At [AWS's timings](../docs/reference/figures.md#awss-timings), the software is ready two minutes before the status checks pass. Holdfast waits for those, and the model does not. So a boot counts as 188 s in these targets; with the software's 68 s, both would be missed. The rest is 55 s until the sweep, up to 15 s until a check registers the instance, and 15 s until its target is healthy. The limit and the model include those last 15 s too.",
+      "At [AWS's timings](../docs/reference/figures.md#awss-timings), the software is ready two minutes before the status checks pass. Holdfast waits for those, and the model does not. So a boot counts as 188 s in these targets; with the software's 68 s, both would be missed.",
       'Auto Scaling is a model, written from its User Guide and not compared with the service. It has the same grace, and replaces a tenth of the group at a time. The guide gives no period for its checks, so the model assumes a minute. It starts the next batch at its next check, or after a warmup of one boot. The service may replace fewer instances when all targets fail; the model does not.',
     ],
   };

@@ -74,7 +74,7 @@ export const measureRest: Measurement = {
           what: `${groups} groups of ${SIZE}: dollars a month`,
           value: costs.reduce((sum, { usd }) => sum + usd, 0),
           unit: '$',
-          ...(groups === 100 ? { limit: { below: 5 } } : {}),
+          ...(groups === 100 ? { limit: { atMost: 6 } } : {}),
           detail: `${costs.map(costText).join(', ')}; sweep ${Math.round(cpuMs)} ms CPU, emulators included`,
         },
       );

@@ -56,7 +56,7 @@ export const measureRoll: Measurement = {
 
 const NOTES = [
   `The minimum time of a rollout is (1 + ⌈(n − 1) / MaxUnavailable⌉) × (drain + boot): one instance is replaced first, and the rest in batches. A boot takes ${BOOT_SECONDS} s from the launch until the status checks pass, and a drain ${DRAIN_SECONDS} s; with "no boot" both take no time. At [AWS's timings](../docs/reference/figures.md#awss-timings), the drain is a target group's deregistration delay. The minimum omits the 15 s until a new target is healthy. Calls take no time, so the excess is the delay until a health check finds a healthy instance.`,
-  "EC2 calls exclude the sweep's, and grow with the number of batches. The commit makes three reads and a dry run, and the first and last pass each make a read. Each batch needs one DescribeInstances, TerminateInstances and RunInstances, and one DescribeInstanceStatus for each health check. The first check comes after the boot time of earlier members, and later checks halve the remaining time.",
+  "EC2 calls exclude the sweep's, and grow with the number of batches.",
 ];
 
 /** A store in memory, so that time is spent on Holdfast and not on the emulator of DynamoDB. */

@@ -65,7 +65,7 @@ const cells = (figure: Figure): readonly string[] => [
   figure.limit === undefined ? '' : limitText(figure.limit, figure.unit),
   figure.limit === undefined ? '' : isMissed(figure) ? 'MISSED' : 'ok',
   figure.infrakit === undefined ? '' : String(figure.infrakit),
-  figure.detail ?? '',
+  (isMissed(figure) ? figure.missedBecause : undefined) ?? figure.detail ?? '',
 ];
 
 const limitText = (limit: Limit, unit: string): string => {

@@ -17,11 +17,17 @@ export interface Shape {
   readonly balanced?: true;
   readonly checked?: true;
   readonly hasStopCommand?: true;
+  readonly lacksVolumes?: true;
+  /** The time that a snapshot takes, once the group has started. */
+  readonly snapshotMs?: number;
   /** Further keys of the document's `Properties`. */
   readonly more?: Readonly<Record<string, Json>>;
 }
 
-export type Failure = 'terminated' | 'host fails' | 'software dies';
+export type Failure = 'terminated' | 'host fails' | 'EC2 recovers its host' | 'software dies';
+
+/** The time from a host's failure until its instance has rebooted on another. It is one operator's report; AWS gives no time. */
+export const HOST_RECOVERY_MS = 390_000;
 
 const ID = 'app';
 const LONGEST_SECONDS = 7_200;
@@ -39,7 +45,8 @@ const documentOf = ({ kind, size, more, ...keys }: Shape, ImageId: string, arn: 
       Properties: {
         RunInstancesInput: { ImageId, InstanceType: 't3.small' },
         Subnets: ['subnet-1', 'subnet-2', 'subnet-3'],
-        ...(kind !== 'cattle' && { Volumes: { data: { Mount: MOUNTS[kind], Ebs: { VolumeSize: 20 } } } }),
+        ...(kind !== 'cattle' &&
+          !keys.lacksVolumes && { Volumes: { data: { Mount: MOUNTS[kind], Ebs: { VolumeSize: 20 } } } }),
         ...(arn !== undefined && { TargetGroupARNs: [arn] }),
       },
     },
@@ -73,9 +80,10 @@ const slowDownCalls = ({ cloud, clock, principal }: Plane): void => {
 };
 
 /** Starts the group, and returns it 5 s after a sweep, when the grace of its members is over. */
-export const startServedGroup = async (shape: Shape) => {
+export const startServedGroup = async (shape: Shape, { recoversHosts = false } = {}) => {
   const { checksMs, installMs, drainSeconds } = AWS_TIMINGS;
-  const plane = await startPlane({ callMs: CALL_MS, timing: { checksMs, ...DEAD_MACHINE } });
+  const recoveryMs = recoversHosts ? HOST_RECOVERY_MS : 0;
+  const plane = await startPlane({ callMs: CALL_MS, timing: { checksMs, recoveryMs, ...DEAD_MACHINE } });
   const { clock, cloud } = plane;
   const { ec2, elb } = cloud;
   slowDownCalls(plane);
@@ -121,13 +129,15 @@ export const startServedGroup = async (shape: Shape) => {
   await watch((isFull) => isFull);
   await clock.advance(600_000);
   await plane.toMinute(5_000);
+  if (shape.snapshotMs !== undefined) plane.faults.add({ kind: 'slow-snapshot', ms: shape.snapshotMs });
   return {
+    faults: plane.faults,
     /** Fails the primary or the first member, and watches until full service. */
     fail: (how: Failure) => {
       const id = software.replication.sets().at(-1)?.leader ?? running()[0] ?? '';
       if (how === 'terminated') ec2.others.terminate(id);
-      else if (how === 'host fails') ec2.others.crash(id, 'system');
-      else software.kill(id);
+      else if (how === 'software dies') software.kill(id);
+      else ec2.others.crash(id, 'system');
       return watch((isFull) => isFull);
     },
     destroyInstance: () =>
