@@ -56,7 +56,7 @@ describe("a first deployment whose pet's boot script fails", () => {
     "succeeds if only a checked pet's first instance fails",
     async (world) => {
       const outage = world.faults.add({ kind: 'boot-fails' });
-      world.clock.at(world.now() + 180_000, () => world.faults.remove(outage));
+      world.clock.at(world.now() + 180_000, () => void world.faults.remove(outage));
       const response = await resourceIn(world, CHECKED)('Create');
       expect(response).toMatchObject({ Status: 'SUCCESS' });
       expect(response.minutes).toBeGreaterThan(4);

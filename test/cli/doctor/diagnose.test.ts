@@ -30,6 +30,7 @@ import { startLocalPlane } from '../../support/local-plane.js';
 import { statefulApp } from '../../support/stateful-app.js';
 import { run } from '../world.js';
 
+const TOPIC = 'arn:aws:sns:eu-west-1:123456789012:alarms';
 const clients = await accountClients({ region: 'eu-west-1' });
 const ec2 = mockClient(clients.ec2);
 const iam = mockClient(clients.iam);
@@ -114,7 +115,10 @@ beforeEach(() => {
   lambda.on(GetAccountSettingsCommand).resolves({ AccountLimit: { UnreservedConcurrentExecutions: 1000 } });
   lambda
     .on(GetFunctionConfigurationCommand)
-    .resolves({ Role: LAUNCHER, Environment: { Variables: { HOLDFAST_TOPIC_ARN: 'arn:topic' } } });
+    .resolves({
+      Role: LAUNCHER,
+      Environment: { Variables: { HOLDFAST_TOPIC_ARN: TOPIC, HOLDFAST_SECRETS_KEY_ARN: 'arn:secrets-key' } },
+    });
   ec2.on(EC2.DescribeInstancesCommand).resolves({});
   ec2.on(EC2.DescribeImagesCommand).resolves({});
   ec2
@@ -221,7 +225,7 @@ it.each([
 ])('warns of an alarm topic with the subscriptions %j', async (arns, step) => {
   subscriptions(...arns);
   expect(await lines('alarms')).toMatch(
-    new RegExp(`^warning .*reach nobody. ${step}.*--topic-arn arn:topic `),
+    new RegExp(`^warning .*reach nobody. ${step}.*--region eu-west-1 --topic-arn ${TOPIC} `),
   );
 });
 
@@ -425,6 +429,13 @@ it.each<[DoctorCheckName, string, () => unknown, RegExp]>([
     'a disabled key',
     () => kms.on(DescribeKeyCommand).resolves({ KeyMetadata: { KeyId: '1', KeyState: 'Disabled' } }),
     /^failed .*Disabled/,
+  ],
+  [
+    'secrets',
+    'a control plane without a key',
+    () =>
+      lambda.on(GetFunctionConfigurationCommand).resolves({ Role: LAUNCHER, Environment: { Variables: {} } }),
+    /^not checked .*older than this CLI/,
   ],
 ])('%s: %s', async (check, _, arrange, expected) => {
   arrange();
