@@ -157,15 +157,19 @@ describe('a rollout succeeds', () => {
     });
 });
 
-story('a repair during a paused release needs no working script', async (world) => {
-  await start(world);
-  await world.commit(pets('broken'));
-  await world.advance(15 * MINUTES);
-  answering(world, 'boot failed 0 0');
-  const [lost] = world.members(ID).filter(({ id }) => world.software().serves(id));
-  const healthy = async () => (await world.record(ID)).status.healthy;
-  const before = await healthy();
-  world.others.terminate(lost?.id ?? '');
-  await world.advance(8 * MINUTES);
-  expect([await healthy(), before]).toEqual([before, serving(world)]);
-});
+story(
+  'a failed script in a repair during a paused release is reported, and terminates nothing',
+  async (world) => {
+    await start(world);
+    await world.commit(pets('broken'));
+    await world.advance(15 * MINUTES);
+    answering(world, 'boot failed 0 0');
+    const [lost] = world.members(ID).filter(({ id }) => world.software().serves(id));
+    const healthy = async () => (await world.record(ID)).status.healthy;
+    const before = await healthy();
+    world.others.terminate(lost?.id ?? '');
+    await world.advance(8 * MINUTES);
+    expect([await healthy(), serving(world)]).toEqual([before - 1, before]);
+    expect((await world.view(ID)).State.Problems.map(({ Name }) => Name)).toContain('health unknown');
+  },
+);

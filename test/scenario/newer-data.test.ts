@@ -179,6 +179,15 @@ describe('a release that has not written', () => {
     expect(booted.slice(0, 3)).toEqual([NEW, BROKEN, BROKEN]);
   });
 
+  slow('returns by itself if a broken fix replaces it before its timeout', async (world) => {
+    world.faults.add({ kind: 'boot-fails', image: NEW });
+    await release(world);
+    await minutes(world, 2);
+    await world.commit(server({ image: BROKEN }), { Confirm: true });
+    await untilPaused(world);
+    await untilServing(world, [OLD], 2);
+  });
+
   slow('is not held by the release before it, which has converged', async (world) => {
     await release(world);
     await minutes(world, 1);

@@ -23,12 +23,12 @@ first_boot() {
 }
 
 # search PATH...: prints the first file that was modified since the first boot. A time in the future comes from an archive or a wrong
-# clock, and would count at every boot. The search stays on each volume, and ends after 20 seconds.
+# clock, and would count at every boot. The search stays on each volume.
 search() {
   local path
   for path; do
-    timeout -s KILL "$((SECONDS < 20 ? 20 - SECONDS : 1))" find -H "$path" -xdev -path "$path/lost+found" -prune -o \
-      -newermt "@$since" ! -newermt "@$(($(date +%s) + 60))" -print -quit 2>/dev/null || echo incomplete
+    timeout -s KILL 21 find -H "$path" -xdev -path "$path/lost+found" -prune -o \
+      -newermt "@$since" ! -newermt "@$(($(date +%s) + 60))" -print -quit || echo incomplete
   done
 }
 
@@ -44,7 +44,10 @@ for path in "${paths[@]}"; do
     report unknown
   fi
 done
-# A process that waits for a hung disk cannot be killed, so the script does not wait for its end.
-read -r -t 20 _ < <(search "${mounted[@]}" 2>/dev/null </dev/null)
+# A search of over 20 seconds counts as a write. A process that waits for a hung disk cannot be killed, so it is left behind.
+read -r -t 20 _ < <(
+  exec 2>/dev/null </dev/null
+  search "${mounted[@]}"
+)
 (($? == 1)) && report unwritten
 report written

@@ -87,6 +87,8 @@ os.utime('/srv/data/db', (0, 0))`;
     await run(remount);
     const cold = await search();
     expect(cold.verdict).toBe(cold.seconds < 20 ? 'unwritten' : 'written');
+    await run('find /srv/data -newer /proc/1 >/dev/null');
+    expect(await search()).toMatchObject({ verdict: 'unwritten' });
     const write =
       'dd if=/dev/zero of=/srv/data/lost+found/load bs=1M count=64 oflag=direct conv=notrunc,fsync';
     await run(`${remount}; systemd-run --unit=load sh -c 'while :; do ${write} 2>/dev/null; done'`);

@@ -57,7 +57,7 @@ export const NAMED: Readonly<Record<string, NewerDataStory>> = {
     pets: ['a', 'b'],
     steps: [
       [0, 'a release works'],
-      [20, 'a user stops the rollout'],
+      [60, 'a user stops the rollout'],
       [180, 'an instance is terminated'],
     ],
   },

@@ -1,3 +1,5 @@
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+
 /**
  * Everything that the witnesses take from the control plane's own writes, and not from the cloud. A wrong write could hide behind
  * each of these, so each is limited to what a sentence of docs/internals/protocol allows.
@@ -37,6 +39,9 @@ export class Exceptions {
   readonly isStandIn: (id: string, group: string) => boolean;
   /** Whether a volume's group no longer declares it. A member that has served stays in service without it, until it is declared again. */
   readonly isUndeclared: (volume: string) => boolean;
+  /** The pets whose volumes a release may have written. They stay down with that release, although the steady revision would work. */
+  readonly petsOnNewerData = ({ volumes = [] }: GroupRecord): ReadonlySet<string> =>
+    new Set(volumes.flatMap(({ slot, newerData }) => (newerData ? slot : [])));
 
   constructor(
     isOnRecord: Exceptions['isOnRecord'],
@@ -84,5 +89,8 @@ export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> =
   unheard: ["A member that stops or terminates is known at once, by EC2's event, if that arrives"],
   isReported: ['A member that a user reported is unhealthy for all rules alike'],
   isUndeclared: ['A volume that is no longer declared may be detached from a member that has been healthy'],
+  petsOnNewerData: [
+    'never gets the steady revision by itself once a release may have written to its volumes',
+  ],
   isOnRecord: ["A commit that watches it again adopts what EC2's reads show"],
 };

@@ -125,6 +125,12 @@ export const whyDown = (truth: Truth, plane: Plane, group: GroupRecord, now: num
   const needed = isRolloutRunning(group.rollout)
     ? Math.min(size, rolledSize(properties, group)) - kept
     : size;
-  const inService = truth.members(plane.stack, group.id).filter(({ id }) => truth.isAvailable(id)).length;
-  return inService >= needed ? undefined : `${inService} in service of ${size}, at least ${needed} could be`;
+  const serving = truth.members(plane.stack, group.id).filter(({ id }) => truth.isAvailable(id));
+  const inService = serving.length;
+  const excused = [...truth.exceptions.petsOnNewerData(group)].filter(
+    (slot) => !serving.some(({ id }) => truth.tagsOf(id)?.['infrakit.logical_id'] === slot),
+  );
+  return inService + excused.length >= needed
+    ? undefined
+    : `${inService} in service of ${size}, at least ${needed} could be`;
 };

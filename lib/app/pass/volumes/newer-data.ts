@@ -3,7 +3,8 @@
 import { contentHash } from '../../../core/base/content-hash.js';
 import type { InstanceId } from '../../../core/base/ids.js';
 import type { Json } from '../../../core/base/json.js';
-import { classifyMembers } from '../../../core/member/classify.js';
+import type { GroupRecord } from '../../../core/group/group-record.js';
+import { type ClassifiedMember, classifyMembers } from '../../../core/member/classify.js';
 import { terminatingInstances } from '../../../core/order.js';
 import { fallbackRevisionOf } from '../../../core/revision/untried.js';
 import {
@@ -43,7 +44,7 @@ const readWriteFindings = async (state: PassState): Promise<ReadonlyMap<Instance
   if (booting.length === 0) return new Map();
   const due = classifyMembers(records, group, revision, runtime.clock.now())
     .filter(({ member }) => booting.includes(member))
-    .filter(({ bucket, member }) => bucket === 'unhealthy' || group.rollout?.failed.includes(member.id))
+    .filter((entry) => mayBeTerminatedNow(group, entry))
     .map(({ member }) => member.id);
   const unseen = booting.filter((it) => !wasSeenOnline(group, it)).map(({ id }) => id);
   const online =
@@ -60,6 +61,16 @@ const readWriteFindings = async (state: PassState): Promise<ReadonlyMap<Instance
     }),
   );
 };
+
+/** Whether this pass may terminate the member: it has failed, a later commit has outdated it, or a user has named it. */
+const mayBeTerminatedNow = (
+  { rollout, destroying }: GroupRecord,
+  { bucket, outdated, member: { id } }: ClassifiedMember,
+): boolean =>
+  bucket === 'unhealthy' ||
+  outdated ||
+  rollout?.failed.includes(id) === true ||
+  destroying.some(({ instance }) => instance === id);
 
 const SEARCH_ANSWER = /^volumes (written|unwritten)\nend 1\n?$/;
 
