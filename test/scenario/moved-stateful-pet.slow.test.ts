@@ -9,7 +9,7 @@ import { pet, statefulApp } from '../support/stateful-app.js';
 
 const templateOf = (members: Record<string, string>) => {
   const { app, group } = statefulApp({ name: 'holdfast-a' });
-  group(ID, pet(members));
+  group(ID, { ...pet(members), ...('next' in members && { properties: { Abandon: ['pet main'] } }) });
   return app.synth().getStackByName('Prod').template;
 };
 

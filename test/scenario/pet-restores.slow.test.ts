@@ -258,7 +258,12 @@ describe('a restore', () => {
           0,
           expect.stringMatching(/until you commit this edit: .*subnet of \S+ in eu-west-1b/),
         ]);
-        await pets.commit({ names: next, subnets: ['subnet-2'] });
+        const Abandon = [`pet ${names[0]}`];
+        await pets.commit({
+          names: next,
+          subnets: ['subnet-2'],
+          properties: words === '' ? {} : { Abandon },
+        });
         await pets.minutes(12);
         expect(pets.served()).toEqual(['good']);
         expect(flat((await pets.holdfast('status')).text)).not.toContain('main gets no new instance');

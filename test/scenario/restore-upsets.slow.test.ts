@@ -205,7 +205,7 @@ describe('a restore', () => {
 describe('a pet that a restore has moved', () => {
   for (const [title, words, moved, key] of [
     ['zone', '', { subnets: ['subnet-2'] }, 'Instance'],
-    ['logical ID', ' --pet next', { names: ['next'] }, 'Allocation'],
+    ['logical ID', ' --pet next', { names: ['next'], properties: { Abandon: ['pet main'] } }, 'Allocation'],
   ] as const)
     petStory(
       `keeps its data and its ${title} in the rollback of the deployment that declares it`,

@@ -3,7 +3,7 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import { expect } from 'vitest';
 import { completed } from '../support/completed.js';
-import { ID, type Pets, petDocument, TWO_VOLUMES, withBadData } from '../support/scenario/pet-data.js';
+import { ID, onEc2, type Pets, petDocument, TWO_VOLUMES, withBadData } from '../support/scenario/pet-data.js';
 import { planAnswer } from '../support/scenario/scenario-losses.js';
 import { petStory } from '../support/scenario/scenario-snapshots.js';
 
@@ -29,6 +29,10 @@ petStory('refuses an added address that a load balancer holds', async (pets) => 
   expect(await planAnswer(pets.world, petDocument({ names: [OWN, FREE] }))).toContain(
     `InvalidInput: address ${FREE} is in use by ${HOLDER}`,
   );
+  pets.world.faults.add(onEc2('deny', 'DescribeNetworkInterfaces'));
+  expect((await pets.commit({ names: [OWN, FREE] })).Plan).toContain('were not checked');
+  await pets.minutes(5);
+  expect(await status(pets)).toContain(`address ${FREE} is in use`);
 });
 
 petStory('names the holder of an address, and moves the pet to another with its data', async (pets) => {
@@ -102,10 +106,10 @@ petStory('shows one entry for a volume that is deleted during a rollout', async 
   await pets.start();
   const [volume] = pets.inUse();
   await pets.commit({ run: { InstanceType: 't3.large' } });
-  const deleteOnceDetached = (): unknown =>
-    world.cloud.ec2.volumes()[0]?.attachment
-      ? world.clock.at(world.now() + 100, deleteOnceDetached)
-      : world.others.deleteVolume(volume?.id ?? '');
+  const deleteOnceDetached = () => {
+    if (world.cloud.ec2.volumes()[0]?.attachment) world.clock.at(world.now() + 100, deleteOnceDetached);
+    else world.others.deleteVolume(volume?.id ?? '');
+  };
   deleteOnceDetached();
   await pets.minutes(18);
   const text = await status(pets);

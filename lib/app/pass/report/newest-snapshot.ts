@@ -3,7 +3,9 @@
 import type { Cause } from '../../../core/problem/cause.js';
 import { allFindings } from '../../../core/problem/lasting-problems.js';
 import { volumesTaggedFor } from '../../../core/volumes/volume.js';
+import { ListingCutError } from '../../../ports/listings.js';
 import type { PassState } from '../pass-state.js';
+import { SNAPSHOT_LISTING_MS } from '../snapshots/member-sets.js';
 import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 
 /** A listing can take minutes in a large account, so the problem keeps its result for this long. */
@@ -13,7 +15,7 @@ type VolumeCause = Cause<'volume-lost' | 'volume-conflict'>;
 
 /**
  * Adds the newest completed snapshot of a volume that is lost, or stranded in another zone. A cluster's member gets none, because it
- * cannot be restored alone. A failed listing adds nothing, and the advice then says where to look.
+ * cannot be restored alone. A listing that fails or is cut adds nothing, and the advice then says where to look.
  */
 export const addNewestSnapshotToCause = async <Given extends VolumeCause>(
   state: PassState,
@@ -36,8 +38,13 @@ export const addNewestSnapshotToCause = async <Given extends VolumeCause>(
   }
   const listed = await undefinedIfAwsCallFails(
     state,
-    runtime.snapshots.ofSets(group.id, { slots: [volume.slot] }),
+    runtime.snapshots
+      .ofSets(group.id, { forMs: SNAPSHOT_LISTING_MS })
+      .catch((error: unknown) =>
+        error instanceof ListingCutError ? ('cut' as const) : Promise.reject(error),
+      ),
   );
+  if (listed === 'cut') return cause;
   const own = (listed ?? []).filter((it) => it.volume === volume.id).sort((a, b) => b.at - a.at);
   const newest = own.find((it) => it.state === 'completed');
   // A pending snapshot is newer, so the next pass looks again.
