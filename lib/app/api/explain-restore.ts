@@ -110,7 +110,7 @@ export const editNeededForRestore = (
   const move =
     owner === undefined
       ? ''
-      : `, in place of ${owner} if the pet moves${revision.spec.protect ? ' (that needs Protect: false)' : ''}`;
+      : `, in place of ${owner} if the pet moves (that needs Abandon: [pet ${owner}]${revision.spec.protect ? ' and Protect: false' : ''})`;
   const hasSubnet = poolsForLogicalId(slot, revision).some((it) => (it.zone ?? zone) === zone);
   const edits = [
     !pets.includes(slot) && `declare ${slot} in Allocation.LogicalIDs${move}`,
