@@ -1,4 +1,5 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
+import { expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import type { ClusterCause } from '../../lib/core/problem/cause.js';
 import type { NodeOutput } from '../../lib/ports/flavor.js';
@@ -231,16 +232,20 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     steps: ['account abandoned'],
   },
   'recovery-failed': {
-    group: etcd(),
+    group: pets(ID, PET_ADDRESSES, { plugin: 'zookeeper' }),
     begin: async (world, [one, other, survivor]) => {
-      for (const id of [one, other]) world.others.terminate(id);
+      const reconnect = partition(world, [one, other]);
       await world.advance(300);
       const allow = fault(world, { kind: 'deny', operation: 'PutParameter' });
-      await world.api('Flavor.Recover', { ID, Instance: survivor, Confirm: ID }).catch(() => {});
-      return { account: { recovery: allow }, mayLoseData: () => true };
+      await expect(world.api('Flavor.Recover', { ID, Instance: survivor, Confirm: ID })).rejects.toThrow();
+      allow();
+      reconnect();
+      await world.advance(90);
+      return {};
     },
-    shows: /recovery failed.*cannot write \S+\/cluster/s,
-    steps: ['account recovery', `flavor recover ${ID}`],
+    shows: /recovery failed .* cannot write \S+\/cluster/,
+    omits: /flavor recover/,
+    steps: ['wait'],
   },
   'parameters-lost': {
     group: etcd(),

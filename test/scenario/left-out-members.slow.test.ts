@@ -88,7 +88,7 @@ describe.each(Object.keys(FLAVORS))('a recovery of %s', (plugin) => {
     await failRecovery(world, survivor);
     await world.advance(20);
     expect([await status(world), writable(world)]).toEqual([
-      { exitCode: 6, text: expect.stringContaining('recovery failed') },
+      { exitCode: 6, text: expect.stringMatching(/recovery failed.* it failed on i-/) },
       [],
     ]);
 

@@ -69,6 +69,13 @@ export const recoveriesLeaveOneCluster = (software: Software, { unit, hasData }:
   const route = (verb: 'add' | 'del') =>
     cluster.on(cluster.idAt(SURVIVOR), OTHERS.map((it) => `ip route ${verb} blackhole ${it}`).join('; '));
 
+  /** The two serve without the survivor first. Otherwise Galera would wait for all three members after their return. */
+  const cutOffMajority = async () => {
+    await untilWritten(OTHERS[0]);
+    await untilWritten(OTHERS[0]);
+    await Promise.all(OTHERS.map(cluster.idAt).map(cluster.world.cutOff));
+  };
+
   beforeAll(async () => {
     cluster = await clusterInUse(software, `recoveries of ${software.flavor}`, { sweepMs: 20_000 });
     const Repair = { Grace: '5m', UnhealthyTimeout: '2m' };
@@ -84,8 +91,8 @@ export const recoveriesLeaveOneCluster = (software: Software, { unit, hasData }:
     await startWriters();
     await untilWritten(SURVIVOR);
     await on(survivor, REFUSING_CURL);
-    await Promise.all(others.map(world.cutOff));
     await route('add');
+    await cutOffMajority();
     const isLost = async () => (await world.api('Flavor.Healthy', { ID })).Cluster?.Quorum === 'lost';
     await world.until('a lost quorum', isLost, 180);
     const before = await acknowledgedBy(SURVIVOR);
@@ -117,12 +124,13 @@ export const recoveriesLeaveOneCluster = (software: Software, { unit, hasData }:
     const [survivor, others] = [idAt(SURVIVOR), OTHERS.map(idAt)];
     const earlier = await acknowledgedBy(...OTHERS);
     await world.api('Group.Freeze', { ID, Reason: 'no repair may end the split' });
-    await Promise.all(others.map(world.cutOff));
     await route('add');
     await startWriters();
+    await cutOffMajority();
     expect((await recover()).exitCode).toBe(0);
     await untilWritten(SURVIVOR);
 
+    const beforeReturn = await acknowledgedBy(...OTHERS);
     await Promise.all(others.map(world.reconnect));
     const stopped = async () =>
       (await world.events(ID)).flatMap((it) => (it.event === 'cluster.member-stopped' ? [it.instance] : []));
@@ -141,12 +149,12 @@ export const recoveriesLeaveOneCluster = (software: Software, { unit, hasData }:
     await world.settle(ID, 900);
 
     expect(idAt(SURVIVOR)).toBe(survivor);
-    // Only the writes that the old members accepted between their return and their stop may be lost.
+    // Only the writes that the old members accepted without the survivor, and before their stop, may be lost.
     const doomed = beforeStop.filter((it) => !earlier.includes(it));
     const kept = (await acknowledgedBy(...ADDRESSES)).filter((it) => !doomed.includes(it));
     for (const address of ADDRESSES) expect(await lostOf(kept, address)).toEqual([]);
     cluster.seen.push(
-      `a recovery: 0 of ${kept.length} writes lost; the old members accepted ${doomed.length} more in the ${seconds.toFixed(0)} s until their stop`,
+      `a recovery: 0 of ${kept.length} writes lost; the old members accepted ${beforeStop.length - beforeReturn.length} in the ${seconds.toFixed(0)} s until their stop`,
     );
   });
 };
