@@ -143,15 +143,19 @@ describe('a held restore', () => {
     expect(await states(pets)).toEqual(['failed']);
   });
 
-  petStory('fails if no pass has run while its pet served', async (pets) => {
-    const snapshot = await withBadData(pets);
-    const fault = pets.world.faults.add(onEc2('deny', 'DescribeInstances'));
-    await pets.world.api('Volume.Restore', { ID, From: [snapshot] });
-    await pets.minutes(20);
-    pets.world.faults.remove(fault);
-    await pets.minutes(5);
-    expect([pets.served(), await states(pets)]).toEqual([['bad'], ['failed']]);
-  }, { except: { deadLetters: true } });
+  petStory(
+    'fails if no pass has run while its pet served',
+    async (pets) => {
+      const snapshot = await withBadData(pets);
+      const fault = pets.world.faults.add(onEc2('deny', 'DescribeInstances'));
+      await pets.world.api('Volume.Restore', { ID, From: [snapshot] });
+      await pets.minutes(20);
+      pets.world.faults.remove(fault);
+      await pets.minutes(5);
+      expect([pets.served(), await states(pets)]).toEqual([['bad'], ['failed']]);
+    },
+    { except: { deadLetters: true } },
+  );
 
   petStory('stays open while its pet is down', async (pets) => {
     const snapshot = await withBadData(pets);

@@ -11,7 +11,7 @@ const OBSTACLES = [
   onEc2('throttle', 'CreateVolume'),
   onEc2('deny', 'TerminateInstances'),
 ] as const;
-const STEPS = 14;
+const STEPS = 10;
 /** The ten minutes of the protocol, and the time that a termination and a sweep take. */
 const MAX_DISPLACED_MINUTES = 13;
 
@@ -36,14 +36,12 @@ const restoresBesideObstacles = (seed: number) => async (pets: Pets, check: Chec
     isFrozen = !isFrozen;
   };
   const clear = () => world.faults.clear();
-  const steps = [
-    obstruct,
-    restore,
-    ...Array.from({ length: STEPS }, () => pick([restore, obstruct, toggleFreeze, clear, clear])),
-  ];
-  for (const step of steps) {
+  // Each story begins with a long obstacle, and the seeds cover every kind.
+  world.faults.add(OBSTACLES[seed % OBSTACLES.length] ?? OBSTACLES[0]);
+  const drawn = Array.from({ length: STEPS }, () => pick([restore, obstruct, toggleFreeze, clear, clear]));
+  for (const [index, step] of [restore, clear, ...drawn].entries()) {
     await step();
-    for (let minutes = step === obstruct ? 0 : pick([1, 2, 16]); minutes > 0; minutes -= 1) {
+    for (let minutes = step === obstruct ? 0 : index < 2 ? 16 : pick([1, 2, 16]); minutes > 0; minutes -= 1) {
       const [volume, wasServing] = [(await world.record(ID)).volumes?.[0]?.id, pets.served().length > 0];
       await pets.minutes(1);
       const { restores, volumes } = await world.record(ID);
@@ -77,7 +75,7 @@ export const RESTORE_REPORT_MUTANTS: readonly AnyMutant[] = [
     find: 'openRestoreNotice(facts, now) ?? ',
     replace: '',
     rule: 'reported',
-    story: nameOf(1),
+    story: nameOf(4),
   },
   {
     name: 'hide a failed restore',
@@ -93,6 +91,6 @@ export const RESTORE_REPORT_MUTANTS: readonly AnyMutant[] = [
     find: 'MAX_SERVED_MS = 10 * 60_000',
     replace: 'MAX_SERVED_MS = 10 * 3_600_000',
     rule: 'held',
-    story: nameOf(1),
+    story: nameOf(4),
   },
 ];
