@@ -81,6 +81,7 @@ export const deployLocalControlPlane = async (
     [ENVIRONMENT_VARIABLES.reconcile]: named('reconcile'),
     [ENVIRONMENT_VARIABLES.topic]: cloud.createTopic(named('alarms')),
     [ENVIRONMENT_VARIABLES.secretsKey]: secretsKey,
+    [ENVIRONMENT_VARIABLES.cliCommand]: 'holdfast',
     [ENVIRONMENT_VARIABLES.rollingUpdate]: stateMachineArn(named('rolling-update')),
     [ENVIRONMENT_VARIABLES.documents]: JSON.stringify(
       Object.fromEntries(documents.map(({ name }) => [name, named(name)])),

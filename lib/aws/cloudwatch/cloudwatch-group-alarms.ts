@@ -32,11 +32,17 @@ export function cloudWatchGroupAlarms(options: {
   readonly client: CloudWatchClient;
   readonly stack: string;
   readonly topicArn: string;
-  /** The start of a command that reaches this control plane. The local cloud needs no options. */
+  /** The start of a command that reaches this control plane. Without it, the reader must fill in the options. */
   readonly cliCommand?: string | undefined;
   readonly minutes?: number;
 }): GroupAlarms {
-  const { client, stack, topicArn, cliCommand = 'holdfast', minutes = DEFAULT_MINUTES } = options;
+  const {
+    client,
+    stack,
+    topicArn,
+    cliCommand = 'holdfast --stack STACK --region REGION',
+    minutes = DEFAULT_MINUTES,
+  } = options;
   return {
     put: async (group) => {
       await client.send(

@@ -21,13 +21,24 @@ const REMEDIES: Readonly<Record<string, string>> = {
 
 const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
+const variablesOf = (handler: LambdaFunction, bound: LengthBound): object => {
+  const resource = handler.node.defaultChild as CfnFunction;
+  return Object(replaceTokensWithSizedText(resource, resource.environment, bound)).variables ?? {};
+};
+
+/** Adds a variable that the function can do without, unless its environment might then exceed Lambda's limit. */
+export function addEnvironmentIfItFits(handler: LambdaFunction, key: string, value: string): void {
+  beforeSynth(handler, `Optional${key}`, () => {
+    const longest = replaceTokensWithSizedText(handler.node.defaultChild as CfnFunction, value, 'longest');
+    if (bytesOf({ ...variablesOf(handler, 'longest'), [key]: longest }) <= MAX_ENVIRONMENT_BYTES)
+      handler.addEnvironment(key, value);
+  });
+}
+
 /** Measures a function's environment at synth. It refuses one that cannot fit, and warns if that depends on the deployment. */
 export function fitEnvironmentToQuota(handler: LambdaFunction, name: string): void {
-  const resource = handler.node.defaultChild as CfnFunction;
-  const variables = (bound: LengthBound): object =>
-    Object(replaceTokensWithSizedText(resource, resource.environment, bound)).variables ?? {};
   const excess = (bound: LengthBound, verb: string): string[] => {
-    const all = variables(bound);
+    const all = variablesOf(handler, bound);
     if (bytesOf(all) <= MAX_ENVIRONMENT_BYTES) return [];
     const largest = Object.entries(all)
       .sort(([, one], [, other]) => bytesOf(other) - bytesOf(one))
