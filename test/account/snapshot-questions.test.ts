@@ -1,6 +1,7 @@
 import {
   CreateSnapshotsCommand,
   CreateTagsCommand,
+  DescribeInstancesCommand,
   DescribeSnapshotsCommand,
   DescribeTagsCommand,
   DescribeVolumesCommand,
@@ -8,7 +9,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, expect, it } from 'vitest';
-import { fateOf, setWithoutKey, tagsAfterFailure } from './snapshot-questions.js';
+import { fateOf, pagesWithoutMatch, setWithoutKey, tagsAfterFailure } from './snapshot-questions.js';
 
 const client = new EC2Client({});
 const ec2 = mockClient(client);
@@ -59,4 +60,11 @@ it('tells whether a failed CreateTags has tagged the volume that exists', async 
   expect(await tagsAfterFailure(client, 'vol-1', wait)).toBe(
     'InvalidVolume.NotFound; the other volume is tagged',
   );
+});
+
+it('counts the pages without a match, and stops at 20', async () => {
+  ec2.on(DescribeSnapshotsCommand).resolves({ NextToken: 'more' });
+  ec2.on(DescribeVolumesCommand).resolvesOnce({ NextToken: 'more' }).resolves({});
+  ec2.on(DescribeInstancesCommand).resolves({});
+  expect(await pagesWithoutMatch(client)).toBe('snapshots 20, volumes 2, instances 1');
 });

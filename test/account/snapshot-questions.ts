@@ -8,6 +8,9 @@ import {
   DescribeVolumesCommand,
   type EC2Client,
   type InstanceSpecification,
+  paginateDescribeInstances,
+  paginateDescribeSnapshots,
+  paginateDescribeVolumes,
 } from '@aws-sdk/client-ec2';
 import { accountClients, addReadCacheToClients, readServiceQuota } from '../../lib/cli/doctor/account.js';
 import { assumeRole } from './assume-role.js';
@@ -27,6 +30,7 @@ export const DISKS = 'disks';
 const DATA_DEVICE = '/dev/sdf';
 /** Service Quotas, Amazon EBS: "Snapshots per Region". */
 const SNAPSHOTS_QUOTA = 'L-309BACF6';
+const MAX_COUNTED_PAGES = 20;
 const LISTING = { pollMs: 1_000, polls: 300 };
 const COMPLETION = { pollMs: 10_000, polls: 180 };
 
@@ -107,6 +111,24 @@ export async function tagsAfterFailure(ec2: EC2Client, volume: string, wait: Wai
   return `${outcome}; the other volume is ${Tags.length > 0 ? 'tagged' : 'not tagged'}`;
 }
 
+/** Counts the pages of five that a tag filter without any match takes. More than one shows that EC2 cuts a page before it filters. */
+export async function pagesWithoutMatch(client: EC2Client): Promise<string> {
+  const Filters = [{ Name: 'tag:holdfast-try-question', Values: ['no resource has this'] }];
+  const paging = { client, pageSize: 5 };
+  const listings = {
+    snapshots: paginateDescribeSnapshots(paging, { OwnerIds: ['self'], Filters }),
+    volumes: paginateDescribeVolumes(paging, { Filters }),
+    instances: paginateDescribeInstances(paging, { Filters }),
+  };
+  const counts: string[] = [];
+  for (const [kind, pages] of Object.entries(listings)) {
+    let count = 0;
+    for await (const _ of pages) if (++count === MAX_COUNTED_PAGES) break;
+    counts.push(`${kind} ${count}`);
+  }
+  return counts.join(', ');
+}
+
 async function disksOf(ec2: EC2Client, instance: string) {
   const Filters = [{ Name: 'attachment.instance-id', Values: [instance] }];
   const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand({ Filters }));
@@ -179,6 +201,7 @@ export async function askOfSnapshots(life: Life): Promise<void> {
       takeSet(ec2, { InstanceId: await member() }).then(() => 'accepted', errorName),
     );
   });
+  await ask(life, 'emptyPages', () => pagesWithoutMatch(ec2));
   await keepHistory(life, DISKS);
 }
 
@@ -249,6 +272,13 @@ export const SNAPSHOT_QUESTIONS: readonly Belief[] = [
     'whether CreateSnapshots accepts a tag that it also copies from the volume',
     'EC2 API Reference, CreateSnapshots: it does not say',
     'the answer of CreateSnapshots',
+  ),
+  open(
+    'pages without a match',
+    'emptyPages',
+    'whether a listing by tags takes as many pages as the account has resources',
+    'github.com/boto/boto3, issue 1776, reports that for snapshots',
+    'the pages of five that a filter without a match takes, up to 20',
   ),
   open(
     'snapshot with hibernation',
