@@ -117,6 +117,17 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
         expect(await store.launch(id, launchHash('l-2'))).toBeUndefined();
       });
 
+      test("it replaces a listing's progress, and the sets of a group's pets without an instance", async () => {
+        const id = freshGroupId();
+        const progress = { since: 1_000, at: 2_000, ids: ['vol-1'] };
+        const set = { slot: 'a', name: 'manual/1', triedAt: 1_000, ids: ['snap-1'] };
+        expect([await store.listing(id), await store.detachedSets(id)]).toEqual([undefined, []]);
+        await store.putListing(id, { ...progress, next: 'token' });
+        await store.putListing(id, progress);
+        await store.putDetachedSets(id, [set]);
+        expect([await store.listing(id), await store.detachedSets(id)]).toEqual([progress, [set]]);
+      });
+
       test('it accepts an identical value again, and refuses a different one under the same hash', async () => {
         const id = freshGroupId();
         await store.putLaunch(id, launchHash('l-1'), { ImageId: 'ami-1' });

@@ -35,6 +35,23 @@ describe('a pet whose table and volume are lost', () => {
     expect(pets.served()).toEqual([]);
   });
 
+  petStory(
+    'returns in its own zone once a volume that had only lost its tags has them again',
+    async (pets) => {
+      await withBadData(pets, { subnets: ['subnet-2'] });
+      const [{ id, tags } = expect.unreachable()] = pets.inUse();
+      pets.world.others.terminate(pets.instance());
+      pets.world.others.tagVolume(id, {});
+      await pets.world.loseTable();
+      await pets.minutes(6);
+      await pets.commit({ subnets: ['subnet-1', 'subnet-2'] });
+      await pets.minutes(1);
+      pets.world.others.tagVolume(id, tags);
+      await pets.minutes(4);
+      expect(pets.served()).toEqual(['bad']);
+    },
+  );
+
   petStory('starts empty once a user has forgotten the volume', async (pets) => {
     await withBadData(pets);
     const lost = await loseTableAndVolume(pets);

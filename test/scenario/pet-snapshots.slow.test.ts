@@ -229,21 +229,31 @@ describe('the termination of a pet without Volumes', () => {
     },
   );
 
-  petStory("counts a slow set against no deadline, and takes each pet's set in its turn", async (pets) => {
-    const declared = {
-      ...ROOT_ONLY,
-      names: ['a', 'b'],
-      properties: { Updating: { Deadline: '20m', HealthTimeout: '5m' } },
-    };
-    await pets.start(declared);
-    pets.world.faults.add({ kind: 'slow-snapshot', ms: 25 * 60_000, times: 1 });
-    await pets.commit({ ...declared, run: NEW_IMAGE });
-    await pets.minutes(24);
-    expect(pets.taken().filter((it) => it.startsWith('replacement'))).toEqual(['replacement:pending']);
-    expect((await pets.holdfast(`group describe ${ID}`)).text).toContain(pets.snapshots().at(-1)?.id);
-    await pets.world.settle(ID, 1_800);
-    expect((await pets.world.record(ID)).rollout).toMatchObject({ status: 'succeeded' });
-  });
+  petStory(
+    "counts a slow set against no deadline, and takes only the next pet's set in advance",
+    async (pets) => {
+      const declared = {
+        ...ROOT_ONLY,
+        names: ['a', 'b', 'c'],
+        properties: { Updating: { Deadline: '20m', HealthTimeout: '5m' } },
+      };
+      await pets.start(declared);
+      pets.world.faults.add({ kind: 'slow-snapshot', ms: 25 * 60_000, times: 2 });
+      await pets.commit({ ...declared, run: NEW_IMAGE });
+      await pets.minutes(24);
+      expect(pets.taken().filter((it) => it.startsWith('replacement'))).toEqual([
+        'replacement:pending',
+        'replacement:pending',
+      ]);
+      const ids = pets
+        .snapshots()
+        .slice(-2)
+        .map(({ id }) => id);
+      expect((await pets.holdfast(`group describe ${ID}`)).text).toMatch(new RegExp(ids.join('|')));
+      await pets.world.settle(ID, 1_800);
+      expect((await pets.world.record(ID)).rollout).toMatchObject({ status: 'succeeded' });
+    },
+  );
 
   petStory('does not hold a destroy while the call hangs', async (pets) => {
     await pets.start(ROOT_ONLY);

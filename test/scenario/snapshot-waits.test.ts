@@ -6,15 +6,20 @@ import { petStory } from '../support/scenario/scenario-snapshots.js';
 const ROOT_ONLY = { volumes: {} };
 
 describe('pets whose termination waits for a snapshot', () => {
-  petStory('wait for their sets side by side in a rollout', async (pets) => {
-    const names = [...'abcdefghij'];
-    await pets.start({ ...ROOT_ONLY, names });
-    const since = pets.world.now();
-    await pets.commit({ ...ROOT_ONLY, names, run: { ImageId: 'ami-0def' } });
-    await pets.world.settle(ID, 3_600);
-    expect((pets.world.now() - since) / 60_000).toBeLessThanOrEqual(20);
-    expect(pets.taken().filter((it) => it.startsWith('replacement'))).toHaveLength(20);
-  });
+  for (const [snapshotMinutes, limit] of [
+    [1, 20],
+    [5, 40],
+  ] as const)
+    petStory(`roll ten in ${limit} minutes if a snapshot takes ${snapshotMinutes}`, async (pets) => {
+      const names = [...'abcdefghij'];
+      await pets.start({ ...ROOT_ONLY, names });
+      pets.world.faults.add({ kind: 'slow-snapshot', ms: snapshotMinutes * 60_000 });
+      const since = pets.world.now();
+      await pets.commit({ ...ROOT_ONLY, names, run: { ImageId: 'ami-0def' } });
+      await pets.world.settle(ID, 3_600);
+      expect((pets.world.now() - since) / 60_000).toBeLessThanOrEqual(limit);
+      expect(pets.taken().filter((it) => it.startsWith('replacement'))).toHaveLength(20);
+    });
 
   petStory('lose only seconds to a snapshot that another tool has just taken', async (pets) => {
     await pets.start(ROOT_ONLY);

@@ -63,7 +63,7 @@ const FEW_MATCHES = 250;
 /** How long this process remembers that an action is slow. */
 const SLOW_FOR_MS = 10 * 60_000;
 /** The time before the deadline at which no page begins. It covers one attempt at a page, and the write of the progress. */
-const RESERVE_MS = 12_000;
+const RESERVE_MS = 15_000;
 /** The most IDs that fit into one item of the table. */
 const MAX_STORED_IDS = 14_000;
 /** EC2 Developer Guide, "Pagination in the Amazon EC2 API". */

@@ -54,7 +54,10 @@ describe('a set of snapshots', () => {
     await clock.advance(60_000);
     await create(id);
     expect(ec2.volumes()[1]).toMatchObject({ snapshot: id, holds: 'data' });
-    expect([await port.remove(id), await port.remove(id)]).toEqual([{ kind: 'taken' }, { kind: 'taken' }]);
+    expect([await port.remove(id), await port.remove(id)]).toEqual([
+      { kind: 'deleted' },
+      { kind: 'deleted' },
+    ]);
     expect(await refused(create(id))).toBe('InvalidSnapshot.NotFound');
   });
 
@@ -78,7 +81,7 @@ describe('a set of snapshots', () => {
     for (let count = 0; count < most; count += 1) {
       expect(await take()).toMatchObject({ kind: 'taken' });
       await clock.advance(14_000);
-      expect(await take()).toEqual(refusal('SnapshotCreationPerVolumeRateExceeded'));
+      expect(await take()).toEqual({ ...refusal('SnapshotCreationPerVolumeRateExceeded'), kind: 'busy' });
       await clock.advance(1_000);
     }
     expect(await take()).toEqual(refusal('ConcurrentSnapshotLimitExceeded'));

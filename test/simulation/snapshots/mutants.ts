@@ -108,8 +108,8 @@ const OF_STORIES: readonly (AnyMutant & { readonly story: StoryName; readonly ru
   {
     name: 'create an empty volume in the place of one that snapshots show',
     file: 'lib/app/pass/volumes/adopt-volumes.ts',
-    find: 'if (lacking.includes(name))',
-    replace: 'if (false)',
+    find: 'isDoubtful ? await snapshotsOf(state) : []',
+    replace: '[]',
     story: 'a volume is lost with the table',
     rule: 'whole',
   },

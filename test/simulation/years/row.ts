@@ -33,7 +33,7 @@ const MUTANTS: readonly (AnyMutant & { readonly rule: Rule })[] = [
   },
   {
     name: 'let no snapshot expire in a year',
-    file: 'lib/app/pass/snapshots/take-snapshots.ts',
+    file: 'lib/app/pass/snapshots/expire-snapshots.ts',
     find: 'while (denials < MAX_DENIALS) {',
     replace: 'while (false) {',
     rule: 'snapshots',

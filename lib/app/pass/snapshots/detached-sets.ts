@@ -78,7 +78,7 @@ const nextSetOf = (
   state: PassState,
   slot: string,
   sets: readonly DetachedSet[],
-): { readonly set: DetachedSet; readonly at: Instant; readonly isRepeated: boolean } | undefined => {
+): { readonly set: DetachedSet; readonly at: Instant; readonly isInDoubt: boolean } | undefined => {
   const facts = factsOf(state, slot, sets);
   const request = openRequestOf(state, slot, sets);
   const dueAt = request?.at ?? (activeSnapshotPolicy(state) && detachedSetDueAt(facts));
@@ -95,7 +95,7 @@ const nextSetOf = (
   return {
     set: isRepeated ? last : { slot, name, triedAt: 0, request: request?.at, ids: [] },
     at: Math.max(dueAt, (last?.triedAt ?? 0) + pause),
-    isRepeated,
+    isInDoubt: isRepeated && last.failure === undefined,
   };
 };
 
@@ -122,14 +122,21 @@ export const takeDetachedSets = async (
     if (canGoOn && due !== undefined && due.at <= runtime.clock.now() && areAtRest(state, volumes))
       canGoOn = await takeSet(state, due.set, volumes, {
         save,
-        search: due.isRepeated ? search : async () => [],
+        search: due.isInDoubt ? search : async () => [],
       });
     const next = nextSetOf(state, slot, sets)?.at;
     const now = runtime.clock.now();
     if (next !== undefined)
-      state.retryAt = Math.min(state.retryAt ?? FAR_FUTURE, next > now ? next : now + SET_GAP_MS);
+      state.retryAt = Math.min(
+        state.retryAt ?? FAR_FUTURE,
+        next > now ? next : now + pollDelayMs(now - next),
+      );
   }
 };
+
+/** Returns the delay before an overdue set is looked at again. It grows, because a volume can stay attached for days. */
+const pollDelayMs = (overdueMs: number): number =>
+  Math.min(SNAPSHOT_RETRY_MS, Math.max(SET_GAP_MS, overdueMs / 4));
 
 /** Whether separate snapshots of these volumes are consistent. An instance that is shutting down may still write to them. */
 const areAtRest = ({ volumes: seen }: PassState, volumes: readonly VolumeRecord[]): boolean =>

@@ -45,11 +45,12 @@ const takesSets = ({ group, runtime }: PassState): boolean => group.watch === 'w
  * is taken in advance, once, so that the waits of a rollout do not add up.
  */
 const awaitedBy = ({ group: { rollout }, records }: PassState, { waits }: Plan): ReadonlySet<InstanceId> => {
-  const waitingFor = (why: string) =>
-    waits.flatMap(({ reason, work }) => (reason === why && work.instances) || []);
-  const awaited = waitingFor('snapshot');
+  const awaited = waits.flatMap(({ reason, work }) => (reason === 'snapshot' && work.instances) || []);
   if (!isRolloutRunning(rollout)) return new Set(awaited);
-  const [next] = waitingFor('budget');
+  const queued = waits.find(
+    ({ reason, work }) => work.cause === 'rollout' && (reason === 'budget' || reason === 'pace'),
+  );
+  const next = queued?.work.instances?.[0];
   const { losesData, readyAt = 0 } = records.find(({ id }) => id === next)?.snapshots ?? {};
   return new Set(
     next !== undefined && losesData && readyAt < rollout.startedAt ? [...awaited, next] : awaited,
