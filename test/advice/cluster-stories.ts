@@ -287,7 +287,7 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     {
       group: pets(ID, PET_ADDRESSES, {
         plugin: 'cluster',
-        flavor: { Init: 'start', Members: 'list', Leave: 'leave', Remove: 'remove' },
+        flavor: COMMANDS,
       }),
       begin: async (world, [one, other]) => ({
         ...(await terminated(world, [one, other])),
