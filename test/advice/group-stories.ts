@@ -180,7 +180,7 @@ export const GROUP_STORIES: Stories<GroupCauseKind> = {
   'awaiting-approval': update(
     'ami-0def',
     { Checkpoints: [{ At: '50%', Wait: 'approval' }] },
-    `group approve ${ID}`,
+    `group approve ${ID} 2`,
   ),
   'rolled-back': update('ami-0bad', { OnFailure: 'rollback' }, 'edit Instance.Properties'),
   'load-unknown': [scaling(), scaling({ Short: '1%' })].map(
