@@ -14,9 +14,13 @@ import type { ProblemName } from '../core/problem/problem.js';
 import { truncatedListText } from '../core/text/first-of.js';
 import { instanceCellsOf } from './cells.js';
 import type { ClusterHealthCheck } from './cluster-check.js';
+import { parseIsoInstant } from './instant-of.js';
 import { ELECTION_STATE, type InstanceCell, type InstanceCellStatus } from './protocol.js';
 
 const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
+
+/** The time after which the control plane, too, no longer takes a missing quorum for an election. */
+const ELECTION_MS = 30_000;
 
 /** The cell statuses of members that are not a cause of a cluster's outage. */
 const UNAFFECTED: readonly InstanceCellStatus[] = ['no-quorum', 'warm', 'later'];
@@ -31,7 +35,7 @@ export const checkUnlessOutdated = (
   check?.Cluster?.Quorum === 'kept' && (lacksQuorum(State) || State.Down) ? undefined : check;
 
 /** Returns a group's description in which, without a quorum, no member is healthy or leads, and the state names the outage. */
-export const viewWithOutage = (view: GroupView, check?: ClusterHealthCheck): GroupView => {
+export const viewWithOutage = (view: GroupView, now: number, check?: ClusterHealthCheck): GroupView => {
   const State = { ...view.State, ...lossFoundByCheck(view, check) };
   if (!lacksQuorum(State)) return view;
   const down: GroupView = {
@@ -43,7 +47,10 @@ export const viewWithOutage = (view: GroupView, check?: ClusterHealthCheck): Gro
   };
   const cells = instanceCellsOf(down, check);
   const voters = cells.filter(({ bucket }) => bucket === 'no-quorum').length;
-  return { ...down, State: outageState(down, voters, failedMembersOf(cells)) };
+  // Only a health check shows that servers run. Until one has answered, they are assumed to for as long as an election takes.
+  const isYoung = State.Since !== undefined && now < parseIsoInstant(State.Since) + ELECTION_MS;
+  const isElection = voters > view.Declared / 2 && (check !== undefined || isYoung);
+  return { ...down, State: outageState(State, { isElection, failed: failedMembersOf(cells) }) };
 };
 
 /** Does for a line of the list what `viewWithOutage` does for a description. A line does not say which members have failed. */
@@ -52,7 +59,7 @@ export const lineWithOutage = (line: GroupSummaryView): GroupSummaryView => {
   if (!lacksQuorum(State)) return line;
   return {
     ...line,
-    State: outageState(line, Counts.Healthy + Counts.Unknown, []),
+    State: outageState(State, { isElection: false, failed: [] }),
     Converged: false,
     Counts: countsWithoutQuorum(Counts),
   };
@@ -98,15 +105,14 @@ const failedMembersOf = (cells: readonly InstanceCell[]): readonly string[] =>
  * still vote, and otherwise gets a provisional problem.
  */
 const outageState = (
-  { State, Declared }: Pick<GroupView, 'State' | 'Declared'>,
-  voters: number,
-  failed: readonly string[],
+  State: GroupStateView,
+  { isElection, failed }: { readonly isElection: boolean; readonly failed: readonly string[] },
 ): GroupStateView => {
   const { NoQuorum: _, Down: __, NoLeader, Problems, ...rest } = State;
   if (Problems.some(({ Name }) => OUTAGES.some((it) => it === Name))) return State;
   const Condition = State.Condition === 'blocked' ? 'blocked' : 'progressing';
   if (NoLeader) return { ...State, Condition, ...(State.Name === 'converged' && { Name: 'no primary' }) };
-  if (voters > Declared / 2)
+  if (isElection)
     return { ...rest, Name: ELECTION_STATE, Condition, Cause: 'its members have no leader yet', Problems };
   const Name = 'cluster down';
   const Cause =
