@@ -1,4 +1,5 @@
 import { AttachVolumeCommand, CreateVolumeCommand } from '@aws-sdk/client-ec2';
+import { expect } from 'vitest';
 import type { LaunchCauseKind } from '../../lib/core/problem/cause.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import { completed } from '../support/completed.js';
@@ -484,7 +485,7 @@ export const LAUNCH_STORIES: Stories<LaunchCauseKind> = {
       await betweenInstances(world, member, world.others.deleteVolume);
       return { mayLoseData: () => true };
     },
-    steps: ['account tags', 'account snapshot', `volume forget ${ID}`],
+    steps: ['account tags', expect.stringMatching(/^volume restore app snap-\w+$/)],
   },
   'volume-conflict': {
     group: db,

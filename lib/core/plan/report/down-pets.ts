@@ -10,6 +10,7 @@ import { rollbackTarget } from '../../revision/rollback-target.js';
 import { isRolloutRunning } from '../../rollout.js';
 import { addNewerDataToProblem } from '../../volumes/newer-data.js';
 import type { PlanSituation } from '../facts/situation.js';
+import { missingVolumeProblem } from './data-problems.js';
 import { countsAsInService } from './shortfall.js';
 
 /**
@@ -115,6 +116,8 @@ export const petDownProblem = (situation: PlanSituation): Problem | undefined =>
   const successor = members.find(
     (it) => it.member.logicalId === pet.name && countsTowardsGroupSize(it),
   )?.member;
+  // A missing volume has its own problem, and no rollback brings it back.
+  if (successor !== undefined && missingVolumeProblem(situation)?.instance === successor.id) return undefined;
   const state =
     successor === undefined
       ? 'it has no successor yet'
