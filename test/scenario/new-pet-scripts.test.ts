@@ -101,6 +101,39 @@ describe("an unchecked pet's boot script", () => {
     expect(instanceOf(world)).toBe(successor);
   });
 
+  const sloppy = async (world: World) => {
+    answering(world, 'boot failed 0 0');
+    await world.commit(
+      server({ ...UNCHECKED, properties: { Repair: { Grace: '2m', UnhealthyTimeout: '10m' } } }),
+    );
+    await minutes(world, 4);
+    expect((await firstProblem(world)).kind).toBe('boot-failed');
+    return instanceOf(world);
+  };
+
+  slow("leaves a user's stop alone after a failure", async (world) => {
+    const id = await sloppy(world);
+    world.others.stop(id);
+    await minutes(world, 12);
+    expect(world.members(ID)).toMatchObject([{ id, state: 'stopped' }]);
+  });
+
+  slow('leaves the pet its UnhealthyTimeout after a failure', async (world) => {
+    const id = await sloppy(world);
+    world.others.crash(id, 'system');
+    await minutes(world, 6);
+    expect(instanceOf(world)).toBe(id);
+  });
+
+  slow('leaves the pet its snapshot before a replacement, after a failure', async (world) => {
+    await sloppy(world);
+    await world.commit(server({ ...UNCHECKED, image: NEW }), { Confirm: true });
+    await untilServing(world, [NEW], 4);
+    expect(world.cloud.ec2.snapshots().map(({ description }) => description)).toContainEqual(
+      expect.stringContaining('replacement'),
+    );
+  });
+
   slow('is awaited for five minutes while it runs', async (world) => {
     answering(world, 'boot running 0 0');
     await world.commit(server(UNCHECKED));

@@ -107,6 +107,35 @@ describe('a release that migrates for longer than HealthTimeout', () => {
     expect(booted).toEqual([NEW]);
   });
 
+  slow('is not advised to be cut after a resume', async (world) => {
+    migrateFor(world, FOR_EVER);
+    await release(world);
+    await minutes(world, 5);
+    await holdfast(world, `group resume ${ID}`);
+    for (const count of [2, 12]) {
+      await minutes(world, count);
+      const { why, steps } = await firstProblem(world);
+      expect(why).toContain('is kept');
+      expect(steps[0]).toContain('may be upgrading its data');
+    }
+  });
+
+  slow('is not cut by an unwatch, or replaced after a stop', async (world) => {
+    migrateFor(world, FOR_EVER);
+    await release(world);
+    await minutes(world, 5);
+    const id = instanceOf(world);
+    for (const command of ['unwatch', 'watch']) {
+      expect(await holdfast(world, `group ${command} ${ID}`)).toMatchObject({ exitCode: 0 });
+      await minutes(world, 1);
+    }
+    await minutes(world, 4);
+    expect(instanceOf(world)).toBe(id);
+    world.others.stop(id);
+    await minutes(world, 4);
+    expect(instanceOf(world)).toBe(id);
+  });
+
   slow('is not cut by a Refresh', async (world) => {
     await startServer(world, { image: ALIAS, properties: { Refresh: '30d' } });
     const image = publishImage(world);

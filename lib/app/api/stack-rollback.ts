@@ -16,10 +16,10 @@ import {
   stackUpdatesToUndo,
   takeoverUpdatesToUndo,
 } from '../../core/revision/stack-updates.js';
+import { instanceKeptAfterRollout } from '../../core/rollout/newer-data.js';
 import { configHashOf, hashedConfigParts } from '../../core/spec/config-hash.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { replaceAllocation } from '../../core/spec/with-allocation.js';
-import { instanceKeptAfterRollout } from '../../core/volumes/newer-data.js';
 import type { ApiParams, GroupCommitResult, SpecDocument } from '../api-types.js';
 import { unchangedGroupPrecondition } from '../commit/basis.js';
 import { changeToStoreResponse } from '../commit/commit-change.js';

@@ -8,7 +8,9 @@ export const bootScriptOf = ({ boot, checks }: InstanceRecord): BootScriptState 
   (checks?.boot?.since ?? 0) > (boot?.since ?? 0) ? checks?.boot : boot;
 
 export const hasFailedBootScript = (member: InstanceRecord): boolean =>
-  !wasEverHealthy(member) && bootScriptOf(member)?.script === 'failed';
+  member.boot?.isOnlyCheck
+    ? member.health === 'unknown'
+    : !wasEverHealthy(member) && bootScriptOf(member)?.script === 'failed';
 
 /**
  * Whether a new pet's software may be recovering its data: its machine lives, and its node has answered that the boot script has

@@ -10,6 +10,7 @@ import {
   rollbackTarget,
   withdrawnRevisionStillLaunched,
 } from '../revision/rollback-target.js';
+import { addNewerDataToProblem } from '../rollout/newer-data.js';
 import {
   isPausedForCapacity,
   isRolloutRunning,
@@ -21,7 +22,6 @@ import {
   waitsForApproval,
 } from '../rollout.js';
 import { containsMessage } from '../text/repeats.js';
-import { addNewerDataToProblem } from '../volumes/newer-data.js';
 import { progressIfUnchanged, type RolloutProgress } from './rollout-progress.js';
 
 /** The part of a group's status that describes its rollout. It is empty after a success, a later commit or an acknowledgement. */

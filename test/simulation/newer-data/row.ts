@@ -15,7 +15,7 @@ const MUTANTS: readonly AnyMutant[] = [
   },
   {
     name: 'take a silent node for one that has not written',
-    file: 'lib/core/volumes/newer-data.ts',
+    file: 'lib/core/rollout/newer-data.ts',
     find: 'hasWritten === false || hasNeverBooted',
     replace: 'hasWritten !== true',
     rule: 'older',
@@ -23,7 +23,7 @@ const MUTANTS: readonly AnyMutant[] = [
   },
   {
     name: 'forget what an earlier release has written',
-    file: 'lib/core/volumes/newer-data.ts',
+    file: 'lib/core/rollout/newer-data.ts',
     find: 'const unchanged = earlier ? { written: earlier } : {};',
     replace: 'const unchanged = {};',
     rule: 'older',

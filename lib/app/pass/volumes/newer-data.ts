@@ -1,4 +1,4 @@
-/** Gathers the facts for the marks of `lib/core/volumes/newer-data.ts`, and stores the marks. */
+/** Gathers the facts for the marks of `lib/core/rollout/newer-data.ts`, and stores the marks. */
 
 import { contentHash } from '../../../core/base/content-hash.js';
 import type { InstanceId } from '../../../core/base/ids.js';
@@ -8,12 +8,13 @@ import { type ClassifiedMember, classifyMembers } from '../../../core/member/cla
 import { terminatingInstances } from '../../../core/order.js';
 import { fallbackRevisionOf } from '../../../core/revision/untried.js';
 import {
+  hasNotServed,
   markNewerData,
   protectsNewerData,
   releaseInstancesWithVolumes,
   type WriteFindings,
   wasSeenOnline,
-} from '../../../core/volumes/newer-data.js';
+} from '../../../core/rollout/newer-data.js';
 import { isMemberRunning } from '../../health/ask-health.js';
 import { runHealthProbe } from '../../health/run-probe.js';
 import { loadLastConvergedRevision } from '../look/observation-of.js';
@@ -39,7 +40,7 @@ const readWriteFindings = async (state: PassState): Promise<ReadonlyMap<Instance
   const { group, revision, records, runtime } = state;
   const ending = terminatingInstances(group.orders);
   const booting = releaseInstancesWithVolumes(group, records).filter(
-    (it) => isMemberRunning(it) && !it.everHealthy && !ending.has(it.id),
+    (it) => isMemberRunning(it) && hasNotServed(group, it) && !ending.has(it.id),
   );
   if (booting.length === 0) return new Map();
   const due = classifyMembers(records, group, revision, runtime.clock.now())

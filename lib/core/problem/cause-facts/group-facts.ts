@@ -21,7 +21,7 @@ export interface NewerDataDetails {
   readonly snapshot?: string | undefined;
 }
 
-interface NewerDataFacts {
+export interface NewerDataFacts {
   readonly newerData?: NewerDataDetails;
 }
 

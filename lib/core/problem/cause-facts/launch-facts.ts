@@ -1,5 +1,6 @@
 import type { Instant } from '../../base/ids.js';
 import type { TargetGroupCheckResponse } from '../../member/instance.js';
+import type { NewerDataFacts } from './group-facts.js';
 import type { NoCauseDetails, OldDataCopyDetails, OutageDetails } from './shared-facts.js';
 
 /** The details that decide whether to advise adding a subnet for a failing launch, and how to declare it. */
@@ -89,6 +90,7 @@ export interface LaunchCauseDetails {
   /** EC2 has refused a launch or a volume for another reason. Its error may name no part of the document. */
   'launch-refused': Partial<RefusedValueFacts>;
   'never-healthy': FailedBootFacts &
+    NewerDataFacts &
     OutageDetails & {
       /** The grace of the newest instance. The planner leaves it out, and the reconcile pass fills it in. */
       readonly graceSeconds?: number;

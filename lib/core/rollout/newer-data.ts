@@ -5,7 +5,7 @@
 
 import type { InstanceId, LogicalId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
-import { type InstanceRecord, isLiveMember, wasEverHealthy } from '../member/instance.js';
+import { type InstanceRecord, isLiveMember, stopCause, wasEverHealthy } from '../member/instance.js';
 import { isOutdated } from '../member/outdated.js';
 import { terminatingInstances } from '../order.js';
 import type { NewerDataDetails } from '../problem/cause-facts/group-facts.js';
@@ -13,7 +13,7 @@ import { causeOfProblem, type Problem } from '../problem/problem.js';
 import { currentRollback } from '../revision/rollback-target.js';
 import { isRolloutSuspended, type Rollout } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
-import type { NewerData, VolumeRecord } from './volume.js';
+import type { NewerData, VolumeRecord } from '../volumes/volume.js';
 
 /** Whether the rule covers the declared revision. It also needs a steady revision that launches other instances. */
 export const protectsNewerData = (group: GroupRecord, { spec, quorum }: Revision): boolean =>
@@ -32,15 +32,28 @@ const marksOf = (
     ? group.volumes.flatMap((it) => (it.slot === slot && markOf(group, it)) || [])
     : [];
 
+/** Whether the member has never been healthy. An adoption presumes that it has, but the volume's record outlasts an unwatch. */
+export const hasNotServed = (
+  { volumes = [] }: GroupRecord,
+  { id, everHealthy, adoptedUnder, health }: InstanceRecord,
+): boolean =>
+  !everHealthy ||
+  (adoptedUnder !== undefined &&
+    health !== 'healthy' &&
+    volumes.some(({ newerData }) => newerData?.writer === id));
+
 /** Whether a release may have written to the pet's volumes, so that the steady revision must not fill its place. */
 export const hasNewerData = (group: GroupRecord, revision: Revision, slot: LogicalId | undefined): boolean =>
   marksOf(group, revision, slot).length > 0;
 
-/** Whether repair leaves the member, because it may be upgrading its data. A user's report of bad health overrules that. */
+/**
+ * Whether repair leaves the member, because it may be upgrading its data, or a user has stopped it to look at that data. A user's
+ * report of bad health overrules that.
+ */
 export const isKeptOnNewerData = (group: GroupRecord, revision: Revision, member: InstanceRecord): boolean =>
   isLiveMember(member) &&
-  member.state === 'running' &&
-  !member.everHealthy &&
+  (member.state === 'running' || stopCause(member) === 'user') &&
+  hasNotServed(group, member) &&
   member.reported === undefined &&
   !isOutdated(member, group) &&
   marksOf(group, revision, member.logicalId).some(({ writer }) => writer === member.id);
@@ -124,7 +137,7 @@ const writeFactsOf = (
   const earlier = before?.written ?? (hasLostWriter ? 'maybe' : undefined);
   const unchanged = earlier ? { written: earlier } : {};
   if (member === undefined) return unchanged;
-  if (member.everHealthy) return { written: 'yes' };
+  if (!hasNotServed(group, member)) return { written: 'yes' };
   const written = hasWritten || wasEverHealthy(member) ? 'yes' : earlier;
   if (member.destroyedByUs || terminatingInstances(group.orders).has(member.id))
     return before?.writer === member.id ? { written: written ?? 'maybe' } : unchanged;
@@ -152,7 +165,11 @@ export const addNewerDataToProblem = (problem: Problem, group: GroupRecord, roll
   if (cause.kind === 'rollout-failed' || cause.kind === 'rollout-stopped')
     return { ...problem, why, cause: { ...cause, newerData } };
   // A running rollout retries by itself, and has its own steps for each obstacle but a kept instance.
-  return (cause.kind === 'rollout-stuck' || cause.kind === 'pet-down') && newerData.state === 'kept'
+  if (newerData.state !== 'kept') return problem;
+  const hasTimedOut = rollout.failed.some((id) => id === newerData.instance);
+  return cause.kind === 'rollout-stuck' ||
+    cause.kind === 'pet-down' ||
+    (cause.kind === 'never-healthy' && hasTimedOut)
     ? { ...problem, why, cause: { ...cause, newerData } }
     : problem;
 };
