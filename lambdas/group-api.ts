@@ -4,6 +4,7 @@ import { isEmergencyDeclared } from '../lib/app/api/emergency.js';
 import { invokedAlias, invokedTeam, neededAlias, signatureExemption } from '../lib/app/api-access.js';
 import { type ApiMethod, type ApiParams, RPC_CODES, type RpcResponse } from '../lib/app/api-types.js';
 import type { Runtime } from '../lib/app/runtime.js';
+import type { EnvironmentVariables } from '../lib/aws/client-config.js';
 import { snsAlarmTopic, snsClient } from '../lib/aws/sns-alarm-topic.js';
 import { documentReader } from '../lib/config/document-reader.js';
 import {
@@ -102,9 +103,10 @@ const unknownMethod = (name: string): string => {
   return `no method "${name.slice(0, 100)}"${near ? `; did you mean "${near}"?` : ''}`;
 };
 
-export const handler = once(() =>
-  task({
-    ...awsRuntime(process.env),
-    alarmTopic: snsAlarmTopic(snsClient(process.env), process.env[ENVIRONMENT_VARIABLES.topic] ?? ''),
-  }),
-);
+/** Adds the reader of the alarm topic, which the local cloud's API lacks. */
+export const withAlarmTopic = (runtime: Runtime, environment: EnvironmentVariables): Runtime => ({
+  ...runtime,
+  alarmTopic: snsAlarmTopic(snsClient(environment), environment[ENVIRONMENT_VARIABLES.topic] ?? ''),
+});
+
+export const handler = once(() => task(withAlarmTopic(awsRuntime(process.env), process.env)));

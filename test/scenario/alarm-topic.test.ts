@@ -1,9 +1,14 @@
-import { GetTopicAttributesCommand } from '@aws-sdk/client-sns';
+import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { mockClient } from 'aws-sdk-client-mock';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { withAlarmTopic } from '../../lambdas/group-api.js';
 import { unreachedAlarmNotices } from '../../lib/app/api/alarm-topic-notice.js';
 import { snsAlarmTopic, snsClient } from '../../lib/aws/sns-alarm-topic.js';
+import { call, directRuntime } from '../support/direct-api.js';
+import { startLocalPlane } from '../support/local-plane.js';
+import { memoryTable } from '../support/memory-store.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { planeTemplate } from '../support/scenario/scenario-template.js';
 
 reportPolicyUsage('alarm-topic');
@@ -17,8 +22,8 @@ function anApi(answer: () => Promise<string | undefined>) {
   const client = snsClient({ AWS_REGION: 'eu-west-1' });
   const sns = mockClient(client);
   sns.on(GetTopicAttributesCommand).callsFake(async (input) => {
-    const call = { principal: 'group-api', service: 'SNS', operation: 'GetTopicAttributes', input };
-    if (evaluator.authorise(call, { tagsOf: () => undefined }) !== 'allow') throw new Error('denied');
+    const request = { principal: 'group-api', service: 'SNS', operation: 'GetTopicAttributes', input };
+    if (evaluator.authorise(request, { tagsOf: () => undefined }) !== 'allow') throw new Error('denied');
     return { Attributes: { SubscriptionsConfirmed: await answer() } };
   });
   let now = 0;
@@ -59,6 +64,23 @@ describe('the notice "alarms reach nobody"', { timeout: 120_000 }, () => {
     expect([(await notices()).length, reads()]).toEqual([1, 1]);
     advance(1_000);
     expect(await notices()).toEqual([]);
+  });
+
+  it("is among the fleet's problems on AWS, and not on the local cloud", async () => {
+    const plane = await startLocalPlane();
+    const sns = mockClient(SNSClient);
+    onTestFinished(async () => {
+      sns.restore();
+      await plane.stop();
+    });
+    const TopicArn = 'arn:aws:sns:eu-west-1:123456789012:alarms';
+    sns.on(GetTopicAttributesCommand, { TopicArn }).resolves({ Attributes: { SubscriptionsConfirmed: '0' } });
+    const local = directRuntime(plane, memoryTable());
+    await call(local, 'Group.CommitGroup', { Spec: cattle('web', 1) });
+    const onAws = withAlarmTopic(local, { AWS_REGION: 'eu-west-1', HOLDFAST_TOPIC_ARN: TopicArn });
+    const notice = expect.objectContaining({ Name: 'alarms reach nobody' });
+    expect((await call(onAws, 'Group.List', {})).Fleet).toContainEqual(notice);
+    expect((await call(local, 'Group.List', {})).Fleet ?? []).not.toContainEqual(notice);
   });
 
   it('needs no read for a fleet without groups', async () => {
