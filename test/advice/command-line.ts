@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { ApiMethod } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import type { VirtualClock } from '../../lib/local/time/clock.js';
@@ -13,9 +14,7 @@ export interface ControlPlane {
 export const holdfast = (plane: ControlPlane, line: string, given: Given = {}): Promise<Ran> => {
   let last: Promise<unknown> = Promise.resolve();
   const call = (method: string, params: unknown) => {
-    // Each run of the command line counts its request IDs from 1.
-    const { RequestId: _, ...rest } = Object(params);
-    return plane.api(method as ApiMethod, rest).then(
+    return plane.api(method as ApiMethod, Object(params)).then(
       (result) => ({ result }),
       (error) => {
         if (!(error instanceof ApiError)) throw error;
@@ -24,6 +23,7 @@ export const holdfast = (plane: ControlPlane, line: string, given: Given = {}): 
     );
   };
   return run(line, {
+    random: { id: randomUUID },
     parseGroups: parseGroupFile,
     onSleep: (ms) => plane.clock.advance(ms),
     connect: async () => ({

@@ -51,6 +51,8 @@ export interface Given {
   readonly connect?: CliDependencies['connect'];
   readonly readAccount?: CliDependencies['readAccount'];
   readonly openAsgAccount?: CliDependencies['openAsgAccount'];
+  /** By default, each run counts its request IDs from 1. */
+  readonly random?: CliDependencies['random'];
   /** Lets time pass elsewhere, too. */
   readonly onSleep?: (milliseconds: number) => Promise<void>;
   /** Ctrl-C at this time, in milliseconds from the start. */
@@ -175,7 +177,7 @@ export async function run(line: string | readonly string[], given: Given = {}): 
         if (given.stopAt !== undefined && now - NOW >= given.stopAt) stopped.abort();
       },
     },
-    random: {
+    random: given.random ?? {
       id: () => {
         ids += 1;
         return `id-${ids}`;
