@@ -102,6 +102,13 @@ const OF_STORIES: readonly (AnyMutant & { readonly story: StoryName; readonly ru
     file: RESTORE,
     find: '[rank, ...names]',
     replace: '[rank]',
+    also: [
+      {
+        file: 'lib/app/pass/volumes/adopt-volumes.ts',
+        find: 'isDoubtful ? await snapshotsOf(state) : []',
+        replace: '[]',
+      },
+    ],
     story: 'a restored volume is lost with the table',
     rule: 'whole',
   },
