@@ -26,6 +26,11 @@ data "aws_lambda_invocation" "dry_run" {
     }
 
     postcondition {
+      condition     = !can(jsondecode(self.result).result.StackRefusal)
+      error_message = "Holdfast would refuse group \"${var.id}\":\n${try(jsondecode(self.result).result.StackRefusal, "")}"
+    }
+
+    postcondition {
       condition     = !can(jsondecode(self.result).result.Question) || try(contains(var.properties.Allow, "shrink"), false)
       error_message = "Group \"${var.id}\" needs Allow = [\"shrink\"] in its properties.\n${try(jsondecode(self.result).result.Question, "")}"
     }
