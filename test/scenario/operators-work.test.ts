@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
+import { whyDeploymentFails } from '../../lib/cli/template/deployment-refusal.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cliIn } from '../support/scenario/scenario-cli.js';
@@ -76,6 +77,8 @@ scenario(
     await stack('Create');
     await world.settle(ID);
     await edit(world, web(NO_REPAIR));
+    const preview = (Spec: SpecDocument) => world.api('Group.CommitGroup', { Spec, Pretend: true });
+    expect(whyDeploymentFails(await preview(web(TAG)), {})).toBeUndefined();
     expect((await deploy(web(TAG))).Status).toBe('SUCCESS');
     await deploy(web(TAG, 't3.large'));
     await deploy(web(TAG), true);
@@ -83,6 +86,8 @@ scenario(
 
     await world.api('Group.Rollback', { ID });
     const { revision } = await world.record(ID);
+    const why = whyDeploymentFails(await preview(web(TAG, 't3.large')), { Allow: ['shrink'] });
+    expect(why).toContain("revert that release in the stack's app");
     const refused = await deploy(web({ Allow: ['shrink'] }, 't3.large'));
     expect(refused.Reason).toMatch(/Undoes the rollback.*revert that release in the stack's app/);
     expect((await deploy(web(TAG, 't3.large'), true)).Status).toBe('SUCCESS');

@@ -115,12 +115,18 @@ const committedOf = (proposal: CommitProposal): GroupCommitResult => ({
   Warnings: proposal.warnings,
 });
 
-const plannedOf = (proposal: CommitProposal): GroupCommitResult => ({
-  ...committedOf(proposal),
-  BasedOn: baseRevision(proposal.record),
-  Effects: proposal.effects,
-  ...(proposal.question !== undefined && { Question: proposal.question }),
-});
+const plannedOf = (proposal: CommitProposal): GroupCommitResult => {
+  const { origin, record, effects, stackRefusal } = proposal;
+  // A plan without `--changed` may be the preview of a deployment, which asks nothing about edits. Its warnings name them.
+  const question = origin.mark === undefined ? proposal.stackQuestion : proposal.question;
+  return {
+    ...committedOf(proposal),
+    BasedOn: baseRevision(record),
+    Effects: effects,
+    ...(question !== undefined && { Question: question }),
+    ...(stackRefusal !== undefined && { StackRefusal: stackRefusal }),
+  };
+};
 
 /**
  * Writes the planned commit of one group. After a write conflict, it plans and checks the commit again. `allProposals` has the

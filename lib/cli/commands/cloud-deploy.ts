@@ -116,9 +116,11 @@ export const cloudDeployCommand: Command = {
     // Groups are committed in sequence, as CloudFormation does with dependent groups.
     for (const group of groups) {
       const written = await fileOf([group]);
-      const isAllowed = allowsShrinkInAdvance(group.properties);
-      if (!isAllowed) await requireNoQuestion(target, written);
-      const committed = await commitGroups(context, written, isAllowed || given.flag('yes'));
+      await requireNoQuestion(target, written);
+      // The template overrides an operator's edits, so only a person at a terminal is asked about them, or about large growth.
+      const isConfirmed =
+        allowsShrinkInAdvance(group.properties) || given.flag('yes') || !context.io.interactive;
+      const committed = await commitGroups(context, written, isConfirmed);
       context.io.stderr.write(`${committed.text}\n`);
       await stacks.add(stack, group);
       if (!group.waits) continue;

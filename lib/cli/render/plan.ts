@@ -17,10 +17,10 @@ export const planLinesWithoutWarnings = ({
 };
 
 /**
- * Converts a plan for `--json`. It omits `BasedOn` and `Effects`, which no option accepts, so that `--pretend` prints the same JSON
+ * Converts a plan for `--json`. It omits the fields that only a dry run has for its clients, so that `--pretend` prints the same JSON
  * as the real command.
  */
-export const planAsJson = ({ BasedOn: _, Effects: __, ...plan }: GroupCommitResult) =>
+export const planAsJson = ({ BasedOn: _, Effects: __, StackRefusal: ___, ...plan }: GroupCommitResult) =>
   toCamelCaseObject(plan);
 
 export const warningLines = (

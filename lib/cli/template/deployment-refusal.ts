@@ -9,6 +9,7 @@ export const allowsShrinkInAdvance = (properties: Json): boolean =>
 
 /** Returns why a CloudFormation deployment with this plan would fail for lack of a confirmation, or `undefined` if it would not. */
 export function whyDeploymentFails(plan: GroupCommitResult, properties: Json): string | undefined {
+  if (plan.StackRefusal !== undefined) return `it is refused: ${plan.StackRefusal}`;
   if (allowsShrinkInAdvance(properties)) return undefined;
   if (plan.Destroys === 0)
     return plan.Question && `it needs "Allow": ["shrink"] in the group's properties: ${plan.Question}`;
