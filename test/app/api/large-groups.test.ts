@@ -56,7 +56,8 @@ describe("a command that would exceed the size limit of the group's item", () =>
   it('can still change, shrink, roll back and destroy a group whose item an earlier release has filled', async () => {
     await onRecord('a', 'b');
     expect(await commit(db('a', 200, { Init: ['#!/bin/sh', ':'] }))).toMatchObject({ Changed: true });
-    expect(await commit(db('b', 100))).toMatchObject({ Changed: true });
+    const Abandon = ids('a', 200, 128).map((id) => `pet ${id}`);
+    expect(await commit(withKeys(db('b', 100), { Abandon }))).toMatchObject({ Changed: true });
     expect(await call(runtime, 'Group.Rollback', { ID: 'db', Revision: 1, Confirm: true })).toMatchObject({
       Changed: true,
     });

@@ -23,7 +23,7 @@ it('refuses a target group of addresses', async () => {
 
 it('refuses the name of a security group beside a subnet, and names the Spot market', async () => {
   const run = { SecurityGroups: ['default'] };
-  const refusal = 'InvalidParameterCombination (subnet-1, Spot)';
+  const refusal = 'InvalidParameterCombination (subnet-1, subnet-2, subnet-3, Spot)';
   await expect(plan({ run, properties: { Spot: {} } })).rejects.toThrow(refusal);
   await expect(plan({ run: { ...run, InstanceMarketOptions: { MarketType: 'spot' } } })).rejects.toThrow(
     refusal,
