@@ -27,10 +27,10 @@ export type TakeSnapshotsOutcome =
   | SnapshotFailure;
 
 export interface SnapshotListingOptions {
-  /** Only the set with this name is wanted. */
+  /** Only the set with this name is wanted. A listing of all sets may have begun an hour ago, and lack the snapshots of that time. */
   readonly name?: string | undefined;
-  /** The listing may have begun up to an hour ago, so it lacks the snapshots of that time. */
-  readonly mayBeOld?: boolean;
+  /** Only callers with the same occasion continue each other's listing. */
+  readonly occasion?: string;
   /** The longest time to spend on the listing in this invocation. */
   readonly forMs?: number;
 }

@@ -33,7 +33,9 @@ export interface Ec2Listing<Item extends Identified> {
 export interface ListingOptions {
   /** A listing that began longer ago than this starts again. By default it is no older than any read may be. */
   readonly maxAgeMs?: number;
-  /** A slow listing that has just completed is not repeated, and only its resources are read again. */
+  /** Only callers with the same occasion continue each other's listing, so none uses pages from before its occasion. */
+  readonly occasion?: string | undefined;
+  /** A slow listing that has just completed on this occasion is not repeated, and only its resources are read again. */
   readonly isReusable?: boolean;
   /** Resources that may be newer than the stored progress, and are therefore read by ID. */
   readonly including?: readonly string[] | undefined;
@@ -128,7 +130,7 @@ export const ec2Lister = (clock: Pick<Clock, 'now'> = Date, store: ListingStore 
     const until = Math.min(lastPageAt(), clock.now() + (options.forMs ?? Number.POSITIVE_INFINITY));
     let walk = await walkWhileQuick(listing, until);
     if (walk.isComplete) return walk.items;
-    const key = contentHash([listing.action, listing.subject]);
+    const key = contentHash([listing.action, listing.subject, options.occasion ?? '']);
     const stored = await store.listing(key);
     if (stored !== undefined && isUsable(stored, options)) {
       const { since, next, ids } = stored;

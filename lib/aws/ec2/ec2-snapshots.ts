@@ -109,7 +109,7 @@ export const ec2Snapshots = ({
     // EC2 combines filters with AND, so only the keys can select Holdfast's sets and the snapshots with copied tags in one listing.
     const listing = listingOf(group, [{ Name: 'tag-key', Values: [SNAPSHOT_GROUP_TAG, STACK_TAG] }]);
     const groups = new Map<string, SnapshotDescription[]>();
-    for (const snapshot of await lister.all(listing, { isReusable: true, including: recent })) {
+    for (const snapshot of await lister.all(listing, { including: recent })) {
       const id = groupOf(snapshot) ?? '';
       if (!groups.has(id)) groups.set(id, []);
       groups.get(id)?.push(snapshot);
@@ -138,7 +138,7 @@ export const ec2Snapshots = ({
     byIds: (group, ids) => describeKnownIds(listingOf(group), ids),
     ofGroups,
     ofGroup: async (group) => (await ofGroups(group)).get(group) ?? [],
-    ofSets: async (group, { name, mayBeOld, forMs } = {}) => {
+    ofSets: async (group, { name, occasion, forMs } = {}) => {
       const tags = { [SNAPSHOT_GROUP_TAG]: `${stack}/${group}`, ...(name && { [SNAPSHOT_SET_TAG]: name }) };
       const filters = Object.entries(tags).map(([key, value]) => ({
         Name: `tag:${key}`,
@@ -147,8 +147,9 @@ export const ec2Snapshots = ({
       const listed = await lister.all(listingOf(group, filters), {
         forMs,
         // A caller that lists in short parts has time left to act on the last one.
-        isReusable: forMs === undefined,
-        ...(mayBeOld && { maxAgeMs: OLD_LISTING_MS }),
+        isReusable: occasion !== undefined && forMs === undefined,
+        occasion,
+        ...(name === undefined && { maxAgeMs: OLD_LISTING_MS }),
       });
       return listed.filter((it) => Object.entries(tags).every(([key, value]) => it.tags[key] === value));
     },

@@ -42,6 +42,8 @@ export interface KnownVolumes {
   readonly ids: readonly VolumeId[];
   /** Each pet has all its volumes on record, so nothing is adopted or created, and the account need not be searched by tags. */
   readonly areEnough: boolean;
+  /** Callers with the same occasion share one slow listing for some minutes. Without one, a complete listing is never reused. */
+  readonly occasion?: string;
 }
 
 /**

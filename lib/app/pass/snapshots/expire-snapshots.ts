@@ -46,7 +46,7 @@ export const expireSnapshots = async (
   if (!mayExpire(state)) return scheduleExpiry(state, () => undefined);
   if (!hasTimeBeforeDeadline(state, SNAPSHOT_CALL_MS)) return;
   const listing = runtime.snapshots
-    .ofSets(group.id, { mayBeOld: true, forMs: SNAPSHOT_LISTING_MS })
+    .ofSets(group.id, { occasion: 'expiry', forMs: SNAPSHOT_LISTING_MS })
     .catch((error: unknown) => (error instanceof ListingCutError ? ('cut' as const) : Promise.reject(error)));
   const listed = await undefinedIfAwsCallFails(state, listing);
   if (listed === undefined || listed === 'cut') {
