@@ -17,14 +17,14 @@ const FAULTS: Readonly<Record<string, (plane: LocalPlane, id: string) => unknown
 
 const instance = { Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } } };
 
-const withClusters = async (names: readonly string[]) => {
+const withClusters = async (names: readonly string[], speed = 1) => {
   const plane = await startLocalPlane({ strict: false });
   for (const [index, name] of names.entries()) {
     const addresses = [0, 1, 2].map((n) => `10.0.1.${20 + 3 * index + n}`);
     await plane.api('Group.CommitGroup', { Spec: pets(name, addresses, { plugin: 'etcd', instance }) });
   }
   await plane.clock.advance(305_000);
-  return { plane, ...(await openConsole(plane, 1)) };
+  return { plane, ...(await openConsole(plane, speed)) };
 };
 
 /** What each part of a group's page says. */
@@ -91,6 +91,24 @@ describe.skipIf(!hasBrowser)('the state of a cluster without a quorum', { timeou
       }
       expect(states.join(), name).toMatch(count === 2 ? /cluster down/ : /down/);
     }
+  });
+
+  it('counts nobody as healthy while the records of members that are cut off still do', async () => {
+    const { plane, page, inTurn, advance } = await withClusters(['kv'], 0);
+    await page.click('.band');
+    await inTurn(async () => {
+      for (const { id } of plane.members('kv').slice(1)) plane.machines.cutOff(id);
+      let stored = await plane.api('Group.DescribeGroup', { ID: 'kv', Fresh: true });
+      for (let second = 0; second < 60 && !stored.State.NoQuorum; second += 1) {
+        await plane.clock.advance(1_000);
+        stored = await plane.api('Group.DescribeGroup', { ID: 'kv' });
+      }
+      expect(stored).toMatchObject({ State: { NoQuorum: true }, Counts: { Healthy: 3 } });
+    });
+    await advance(0);
+    expect(await agreedState(page, 'at once')).toBe('cluster down');
+    await page.click('.rail-all');
+    expect(await page.textContent('.attention')).toContain('cluster down0 of 3 healthy');
   });
 
   it('is an election while a majority runs, and names the failed members on the page of the fleet', async () => {
