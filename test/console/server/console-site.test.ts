@@ -208,7 +208,10 @@ describe("the console's server", () => {
       ok: true,
       result: { kind: 'done', message: 'approved the rollout of web' },
     });
-    expect(target.calls).toContainEqual(['Group.Resume', { ID: 'web', RequestId: expect.any(String) }]);
+    expect(target.calls).toContainEqual([
+      'Group.Resume',
+      { ID: 'web', Revision: 2, RequestId: expect.any(String) },
+    ]);
   });
 
   it('never acts for another site, nor without its token', async () => {

@@ -110,11 +110,12 @@ const Launches = ({ group }: GroupProps) => (
 );
 
 /** The count of healthy instances. Holdfast knows none for a group that it does not watch. */
-const Healthy = ({ group }: GroupProps) => group.state.condition === 'inactive' ? null : (
-  <span class="band-healthy">
-    <b>
-      {group.healthy}/{group.declared}
-    </b>{' '}
-    <span class="soft">{statusWord('healthy', group)}</span>
-  </span>
-);
+const Healthy = ({ group }: GroupProps) =>
+  group.state.condition === 'inactive' ? null : (
+    <span class="band-healthy">
+      <b>
+        {group.healthy}/{group.declared}
+      </b>{' '}
+      <span class="soft">{statusWord('healthy', group)}</span>
+    </span>
+  );

@@ -120,7 +120,12 @@ describe.skipIf(!hasBrowser)('the page, used by an operator', () => {
     expect(await page.textContent('[aria-label="quorum lost"] code')).toBe('holdfast flavor healthy etcd');
     await page.click('.rail-all');
     await page.waitForSelector('.bands');
-    const notice = { level: 'notice', name: 'alarms reach nobody', cause: 'no subscription', next: [] } as const;
+    const notice = {
+      level: 'notice',
+      name: 'alarms reach nobody',
+      cause: 'no subscription',
+      next: [],
+    } as const;
     await expect
       .poll(() => {
         server().tell({ kind: 'attention', items: [notice] });
