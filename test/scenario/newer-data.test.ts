@@ -133,7 +133,7 @@ describe('a release that migrates for longer than HealthTimeout', () => {
     expect(instanceOf(world)).toBe(id);
     world.others.stop(id);
     await minutes(world, 4);
-    expect(instanceOf(world)).toBe(id);
+    expect(world.members(ID)).toMatchObject([{ id, imageId: NEW }]);
   });
 
   slow('is not cut by a Refresh', async (world) => {
@@ -308,6 +308,15 @@ describe('a kept instance is replaced', () => {
     await world.commit(server({ image: BROKEN }), { Confirm: true });
     await untilPaused(world);
     await untilServing(world, [OLD], 2);
+  });
+
+  slow('by a fix, although its agent is online and answers nothing', async (world) => {
+    const booted = await kept(world);
+    world.faults.add({ kind: 'command-lost' });
+    const image = publishImage(world);
+    await world.commit(server({ image }), { Confirm: true });
+    await minutes(world, 3);
+    expect(booted).toEqual([NEW, image]);
   });
 
   slow('by the same release if a user terminates it', async (world) => {

@@ -18,11 +18,13 @@ import {
 import { isMemberRunning } from '../../health/ask-health.js';
 import { runHealthProbe } from '../../health/run-probe.js';
 import { loadLastConvergedRevision } from '../look/observation-of.js';
-import { hasTimeBeforeDeadline, type PassState, saveGroupRecord } from '../pass-state.js';
+import { type PassState, saveGroupRecord } from '../pass-state.js';
 import { undefinedIfAwsCallFails } from '../unless-call-fails.js';
 
 /** The node ends its search after 20 seconds. */
 const SEARCH_MS = 23_000;
+/** The time that the search leaves to its pass, which begins no round of actions with less than 35 seconds. */
+const ACTING_MS = 38_000;
 
 /** Updates the marks of the volumes that a release may have written. It runs before each plan that could repair their pets. */
 export const updateNewerDataMarks = async (state: PassState): Promise<void> => {
@@ -83,8 +85,9 @@ const searchForWrites = async (
   const { runtime } = state;
   // Every flavor mounts its volumes with the same script, so the search of `vanilla` serves them all.
   const command = runtime.flavors.find('vanilla')?.volumeWrites?.();
-  if (command === undefined || ids.length === 0 || !hasTimeBeforeDeadline(state, SEARCH_MS)) return new Map();
-  const { answer } = await runHealthProbe({ ...runtime, waitMs: SEARCH_MS }, { kind: 'each', command }, ids);
+  const waitMs = Math.min(SEARCH_MS, state.invocation.deadline - runtime.clock.now() - ACTING_MS);
+  if (command === undefined || ids.length === 0 || waitMs <= 0) return new Map();
+  const { answer } = await runHealthProbe({ ...runtime, waitMs }, { kind: 'each', command }, ids);
   return new Map(
     [...(answer.kind === 'output' ? answer.byInstance : [])].flatMap(([id, { exitCode, stdout }]) => {
       const verdict = exitCode === 0 ? SEARCH_ANSWER.exec(stdout)?.[1] : undefined;
