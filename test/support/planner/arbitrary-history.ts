@@ -203,6 +203,13 @@ const drawSnapshots: Draw = ({ member, revision, recently, pick }) =>
     },
   };
 
+const drawBootScript: Draw = ({ member, index }) =>
+  member.logicalId !== undefined &&
+  isNew(member) && {
+    boot: { script: index % 2 === 0 ? 'succeeded' : 'failed', since: member.launchedAt },
+    ...(member.health === 'unhealthy' && index % 3 === 0 && { lifeless: 'guest' }),
+  };
+
 const DRAWS = [
   drawUnproved,
   drawLaunch,
@@ -217,6 +224,7 @@ const DRAWS = [
   drawPlugin,
   drawTargetAnswer,
   drawSnapshots,
+  drawBootScript,
 ];
 
 /** Returns the group with a history on its members' records, and with the settings that some of those fields need. */
