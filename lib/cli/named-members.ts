@@ -5,7 +5,7 @@ import type { Command, CommandArguments, CommandContext } from './command.js';
 import { CommandFailure, usageError } from './failure.js';
 
 /** The IDs of EC2's instances, and of an instance plugin's members. They need no lookup. */
-const INSTANCE_ID = /^[im]-[0-9a-f]+$/;
+const INSTANCE_ID = /^(?:i-[0-9a-f]+|m-[0-9a-f]{8,})$/;
 const MEMBER_OPTIONS: readonly string[] = ['instance', 'survivor'];
 
 /** Returns the present instance of a logical ID. Any other text stays as it is, for the command to judge. */

@@ -131,6 +131,18 @@ describe('a held restore', () => {
     expect([pets.instance(), pets.served(), await states(pets)]).toEqual([instance, ['bad'], ['failed']]);
   });
 
+  petStory('leaves no termination behind that the end of a protection would start', async (pets) => {
+    const snapshot = await withBadData(pets);
+    const instance = pets.instance();
+    pets.world.others.protect(instance);
+    await pets.world.api('Volume.Restore', { ID, From: [snapshot] });
+    await pets.minutes(12);
+    expect((await status(pets)).text).toMatch(/^db: restore failed.* 1 converged/);
+    pets.world.others.protect(instance, false);
+    await pets.minutes(10);
+    expect([pets.instance(), pets.served()]).toEqual([instance, ['bad']]);
+  });
+
   petStory('does not count frozen time, nor forget the time before', async (pets) => {
     await holdRestore(pets);
     await pets.minutes(6);

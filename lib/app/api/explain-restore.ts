@@ -45,9 +45,17 @@ export const volumeRestorePlan = (chosen: ChosenRestore, facts: PlanFacts): read
       `The present data stays on ${replaced.map(({ id }) => id).join(', ')}, billed until you delete ${replaced.length === 1 ? 'it' : 'them'}`,
     open && `This replaces the open restore from ${open.parts.map(({ from }) => from).join(', ')}`,
     instance &&
-      `${instance.id} is terminated ${freezeInForce(record, now) ? 'at the thaw' : 'at once'}, also if it is protected or outside a maintenance window`,
+      `${instance.id} is terminated ${terminationTimeText(facts)}, also if it is protected or outside a maintenance window`,
     edit === undefined ? revisionLine(facts) : `${slot} has no instance until you commit this edit: ${edit}`,
   ].filter((line) => typeof line === 'string');
+};
+
+const terminationTimeText = ({ record, now }: PlanFacts): string => {
+  const freeze = freezeInForce(record, now);
+  if (freeze === undefined) return 'at once';
+  return freeze.until === undefined
+    ? 'at the thaw'
+    : `at the thaw, or when the freeze expires at ${isoTimestamp(freeze.until)}`;
 };
 
 /** Returns what a confirmed restore may touch: each source, each volume that it displaces, the instance, and the open restore that it ends. */

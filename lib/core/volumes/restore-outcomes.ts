@@ -134,3 +134,19 @@ export const withServiceClock = (
 /** Returns when a restore fails if its pet goes on serving; `undefined` while its clock is stopped. */
 export const heldRestoreFailsAt = ({ servingSince, servedMs = 0 }: PetRestore): Instant | undefined =>
   servingSince === undefined ? undefined : servingSince + MAX_SERVED_MS - servedMs;
+
+/**
+ * Returns the terminations that EC2 refuses, and that were ordered before their pet's restore failed or was cancelled. Lifting the
+ * protection would otherwise replace the pet for nothing. The planner orders a termination again if it has another cause.
+ */
+export const terminationsOfEndedRestores = (
+  group: Restores & { readonly orders: readonly LedgerOrder[] },
+  members: readonly InstanceRecord[],
+): readonly LedgerOrder[] => {
+  const ended = lastRestoreOutcomes(group).filter(({ state }) => state !== 'done');
+  return group.orders.filter((order) => {
+    if (order.kind !== 'destroy' || order.blocked === undefined) return false;
+    const { logicalId } = members.find(({ id }) => id === order.instance) ?? {};
+    return ended.some(({ slot, endedAt }) => slot === logicalId && order.at < endedAt);
+  });
+};
