@@ -18,6 +18,7 @@ import {
 import {
   allowAccessToFailedCallsItem,
   allowPublishingEvents,
+  allowQueryingGroupItems,
   allowReadingScalingMetrics,
   allowSendingToReconcileQueue,
   DESCRIBE_WILDCARD,
@@ -52,7 +53,8 @@ export class Sweep extends Construct {
         [ENVIRONMENT_VARIABLES.reconcile]: reconcile.functionName,
       },
       statements: [
-        tableStatement(foundation, 'GetItem', 'PutItem', 'Query'),
+        tableStatement(foundation, 'GetItem', 'PutItem'),
+        allowQueryingGroupItems(foundation),
         allowAccessToFailedCallsItem(foundation, 'UpdateItem'),
         indexQueryStatement(foundation, TABLE_KEYS.listIndex),
         allowSendingToReconcileQueue(foundation),

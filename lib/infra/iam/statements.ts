@@ -27,6 +27,18 @@ export const allowAccessToFailedCallsItem = ({ table }: SharedResources, ...acti
     },
   });
 
+/** Allows queries only within the partition of a group, which has its members' records. */
+export const allowQueryingGroupItems = ({ table }: SharedResources) =>
+  new PolicyStatement({
+    sid: 'GroupItems',
+    actions: ['dynamodb:Query'],
+    resources: [table.table.tableArn],
+    conditions: {
+      'ForAllValues:StringLike': { 'dynamodb:LeadingKeys': ['GROUP#*'] },
+      Null: { 'dynamodb:LeadingKeys': 'false' },
+    },
+  });
+
 export const indexQueryStatement = ({ table }: SharedResources, ...indexes: string[]) =>
   new PolicyStatement({
     sid: 'Index',

@@ -41,7 +41,9 @@ function dynamodb(account: Account, operation: string, input: unknown): Question
     case 'UpdateItem': {
       const table = tableArn(required(input, 'TableName'));
       const index = text(input, 'IndexName');
-      const key = text(field(input, 'Key') ?? field(input, 'Item'), 'pk');
+      const key =
+        text(field(input, 'Key') ?? field(input, 'Item'), 'pk') ??
+        (action === 'Query' ? text(field(input, 'ExpressionAttributeValues'), ':pk') : undefined);
       const context: Question['context'] = key === undefined ? {} : { 'dynamodb:LeadingKeys': [key] };
       return [ask(`dynamodb:${action}`, index === undefined ? table : `${table}/index/${index}`, context)];
     }
