@@ -13,7 +13,10 @@ const CHECKED = pets('server', ['a'], {
   flavor: { Init, HealthCheck: { TCP: { Port: 80 } } },
   properties: { Repair: { Grace: '4m' } },
 });
-const DOES_NOT_BOOT = { Status: 'FAILED', Reason: expect.stringMatching(/does not boot: .*boot script/) };
+const DOES_NOT_BOOT = {
+  Status: 'FAILED',
+  Reason: expect.stringMatching(/does not boot: .*boot script.*wait: false/s),
+};
 
 const resourceIn = (
   world: World,

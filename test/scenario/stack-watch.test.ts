@@ -3,7 +3,7 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { cattle } from '../support/scenario/scenario-specs.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 import type { World } from '../support/world.js';
 
@@ -96,6 +96,19 @@ describe('the update of a group without wait', () => {
       expect(await deploy('Update', web(BAD, { OnFailure: 'rollback' }))).toMatchObject(
         fails(/update of group "web".* failed/),
       );
+    },
+    ALONE,
+  );
+
+  scenario.slow(
+    'succeeds if its rollout pauses for capacity, which is no failure of the release',
+    async (world) => {
+      const pet = (InstanceType: string) =>
+        pets('web', ['a'], { run: { InstanceType }, properties: { Updating: { HealthTimeout: '3m' } } });
+      const deploy = await converged(world, pet('t3.small'));
+      world.faults.add({ kind: 'no-capacity', instanceType: 't3.large' });
+      expect(await deploy('Update', pet('t3.large'))).toMatchObject(succeedsWithin(10));
+      expect((await world.view('web')).Rollout?.Status).toBe('paused');
     },
     ALONE,
   );
