@@ -93,6 +93,8 @@ scenario(
     await untilApprovalIsDue(world);
     const holdfast = (line: string) => cliIn(world, '.')(line.split(' '));
     expect((await holdfast(`group approve ${ID} 2`)).text).toContain('rolls out revision 3, not 2');
+    await world.api('Group.SetSize', { ID, Size: 3 });
+    await world.advance(60);
     expect((await holdfast(`group approve ${ID} 3`)).exitCode).toBe(0);
   },
   ALONE,

@@ -3,13 +3,14 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import { isLiveMember } from '../../core/member/instance.js';
 import { retainedInstanceIds } from '../../core/member/retained.js';
 import { baseRevision } from '../../core/revision/based-on.js';
-import type { ScalingSpec } from '../../core/spec/group-spec.js';
+import { declaredSize, type ScalingSpec } from '../../core/spec/group-spec.js';
 import { plural } from '../../core/text/plural.js';
 import type { ApiParams, GroupCommitResult } from '../api-types.js';
 import { type CommitPrecondition, GroupChangedMeanwhileError, isPreconditionMet } from '../commit/basis.js';
 import { planEffects, requireGroupPlanCurrent } from '../commit/require-planned.js';
+import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { sizeLimitsInForce } from '../window/limits-in-force.js';
+import { revisionAtCurrentSize, sizeLimitsInForce } from '../window/limits-in-force.js';
 import { runGroupCommand } from './command.js';
 import { parsePositiveDuration } from './lifecycle.js';
 import { requireWatchedGroup } from './require-group.js';
@@ -48,7 +49,10 @@ export const pinGroupSize = (
         );
       const until = now + parsePositiveDuration(For);
       const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
-      const terminates = Math.max(0, (await countMembersAndLaunches(runtime, record)) - Size);
+      // Instances beyond the size in force, such as a rollout's surge, leave in any case.
+      const { allocation } = revisionAtCurrentSize(await loadRevision(runtime, record), now, record).spec;
+      const filled = Math.min(declaredSize(allocation), await countMembersAndLaunches(runtime, record));
+      const terminates = Math.max(0, filled - Size);
       const lines = [
         ...(terminates > 0
           ? [`Terminating ${plural(terminates, 'instance')} to reduce the group size to ${Size}`]
