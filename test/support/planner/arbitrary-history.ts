@@ -205,9 +205,11 @@ const drawSnapshots: Draw = ({ member, revision, recently, pick }) =>
 
 const drawBootScript: Draw = ({ member, index }) =>
   member.logicalId !== undefined &&
-  isNew(member) && {
-    boot: { script: index % 2 === 0 ? 'succeeded' : 'failed', since: member.launchedAt },
-    ...(member.health === 'unhealthy' && index % 3 === 0 && { lifeless: 'guest' }),
+  isRunning(member) && {
+    ...(isNew(member) && {
+      boot: { script: index % 2 === 0 ? 'succeeded' : 'failed', since: member.launchedAt },
+    }),
+    ...(member.health === 'unhealthy' && index % 2 === 0 && { lifeless: 'guest' }),
   };
 
 const DRAWS = [
