@@ -257,14 +257,13 @@ describe('a pet that a restore has moved', () => {
     expect(pets.served()).toEqual(['good']);
   });
 
-  petStory('gets no instance of a paused release, and returns by the first step of status', async (pets) => {
+  petStory('returns by itself with a paused release that may have written to its volume', async (pets) => {
     await moveAndCrash(pets, { properties: { Updating: { OnFailure: 'pause' } }, run: NEW_IMAGE });
-    await pets.minutes(15);
     const { text } = await pets.holdfast('status');
-    expect([pets.running().length, text]).toEqual([0, expect.not.stringContaining('add a subnet')]);
-    await pets.holdfast(`${/1\. holdfast (.*)/.exec(text)?.[1]} --yes`);
-    await pets.world.settle(ID, 1_800);
-    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], 'ami-0abc']);
+    expect(text).toMatch(/cannot\s+tell\s+whether/);
+    expect(text).not.toContain('add a subnet');
+    await pets.world.settle(ID, 2_400);
+    expect([pets.served(), pets.running()[0]?.imageId]).toEqual([['good'], NEW_IMAGE.ImageId]);
   });
 
   petStory('keeps the subnet of its zone in a rollback of the group', async (pets) => {
