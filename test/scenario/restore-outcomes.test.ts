@@ -229,6 +229,14 @@ describe('the confirmation of a restore', () => {
     },
   );
 
+  petStory('does not begin at once if its plan was to wait for a thaw', async (pets) => {
+    const From = [await withBadData(pets)];
+    await pets.world.api('Group.Freeze', { ID, Reason: 'test' });
+    const { BasedOn, Effects } = await pets.world.api('Volume.Restore', { ID, From, Pretend: true });
+    await pets.world.api('Group.Thaw', { ID });
+    await expect(pets.world.api('Volume.Restore', { ID, From, BasedOn, Effects })).rejects.toThrow('at once');
+  });
+
   petStory('does not turn a cancellation into an undo', async (pets) => {
     const snapshot = await withBadData(pets);
     const { Replaces: From } = await pets.world.api('Volume.Restore', { ID, From: [snapshot] });

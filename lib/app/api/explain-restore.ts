@@ -61,7 +61,7 @@ const terminationTimeText = ({ record, now }: PlanFacts): string => {
 /** Returns what a confirmed restore may touch: each source, each volume that it displaces, the instance, and the open restore that it ends. */
 export const volumeRestoreRisks = (
   { slot, sources, replaced }: ChosenRestore,
-  { record, members }: Pick<PlanFacts, 'record' | 'members'>,
+  { record, members, now }: Omit<PlanFacts, 'revision'>,
 ): readonly string[] => {
   const open = restoreInProgressOf(record, slot);
   const terminated =
@@ -70,6 +70,7 @@ export const volumeRestoreRisks = (
     ...sources.map(({ id }) => `restores ${id}`),
     ...replaced.map(({ id }) => `replaces ${id}`),
     ...terminated.map(({ id }) => `terminates ${id}`),
+    ...(sources.length > 0 && !freezeInForce(record, now) ? ['begins at once'] : []),
     ...(open ? [`ends the restore of ${open.at}`] : []),
   ];
 };
