@@ -25,16 +25,14 @@ describe('an earlier listing of a large account', () => {
       'holdfast.volume': 'data',
     };
     const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
-    const { VolumeId } = await world.cloud
-      .clients('user')
-      .ec2.send(
-        new CreateVolumeCommand({
-          AvailabilityZone: 'eu-west-1a',
-          Size: 20,
-          VolumeType: 'gp3',
-          TagSpecifications: [{ ResourceType: 'volume', Tags }],
-        }),
-      );
+    const { VolumeId } = await world.cloud.clients('user').ec2.send(
+      new CreateVolumeCommand({
+        AvailabilityZone: 'eu-west-1a',
+        Size: 20,
+        VolumeType: 'gp3',
+        TagSpecifications: [{ ResourceType: 'volume', Tags }],
+      }),
+    );
     await pets.commit({ names: ['a', 'b', 'c'] });
     await world.until('c', () => pets.inUse().length === 3, 900);
     expect([pets.inUse().at(-1)?.id, world.cloud.ec2.volumes().length]).toEqual([VolumeId, 3]);
