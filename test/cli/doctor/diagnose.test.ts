@@ -113,12 +113,10 @@ beforeEach(() => {
   quota(100);
   subscriptions('PendingConfirmation', 'arn:topic:1');
   lambda.on(GetAccountSettingsCommand).resolves({ AccountLimit: { UnreservedConcurrentExecutions: 1000 } });
-  lambda
-    .on(GetFunctionConfigurationCommand)
-    .resolves({
-      Role: LAUNCHER,
-      Environment: { Variables: { HOLDFAST_TOPIC_ARN: TOPIC, HOLDFAST_SECRETS_KEY_ARN: 'arn:secrets-key' } },
-    });
+  lambda.on(GetFunctionConfigurationCommand).resolves({
+    Role: LAUNCHER,
+    Environment: { Variables: { HOLDFAST_TOPIC_ARN: TOPIC, HOLDFAST_SECRETS_KEY_ARN: 'arn:secrets-key' } },
+  });
   ec2.on(EC2.DescribeInstancesCommand).resolves({});
   ec2.on(EC2.DescribeImagesCommand).resolves({});
   ec2
