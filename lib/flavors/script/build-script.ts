@@ -8,6 +8,8 @@ export interface ScriptFile {
 const NEEDS = '# needs: ';
 const NOTHING = 'nothing';
 const INCLUDE = /^# include: (\S+)\n/gm;
+/** Nearly every document needs this file. It stays whole, because the template stores identical text only once. */
+const COMMON_FILE = '/node/node.sh';
 const LISTS_FUNCTIONS = /\b(?:declare|typeset) -[a-z]?F|\bcompgen -A/;
 
 /** The files that a script names in its first line, relative to itself: `# needs: ../node/node.sh remove.sh`, or `# needs: nothing`. */
@@ -46,7 +48,7 @@ export function loadScriptsWithDependencies(
  */
 export function buildScript(files: readonly ScriptFile[]): string {
   const units = files.flatMap(unitsOf);
-  const called = calledUnits(units);
+  const called = calledUnits(units, ({ url }) => url.pathname.endsWith(COMMON_FILE));
   return (called.some(({ text }) => LISTS_FUNCTIONS.test(text)) ? units : called)
     .map(({ defines, text, compact }) => `${defines && !text.includes('# shellcheck ') ? compact : text}\n`)
     .join('');
@@ -67,9 +69,9 @@ export function buildCompactScript(scripts: readonly URL[], read: Read): string 
 
 type FileUnit = ShellUnit & Pick<ScriptFile, 'url'>;
 
-/** The commands of the top level, and the functions that they may call. */
-function calledUnits(units: readonly FileUnit[]): readonly FileUnit[] {
-  const kept = new Set(units.filter(({ defines }) => defines === undefined));
+/** The commands of the top level, the units that `isKept` names, and the functions that they may call. */
+function calledUnits(units: readonly FileUnit[], isKept = (_: FileUnit) => false): readonly FileUnit[] {
+  const kept = new Set(units.filter((unit) => unit.defines === undefined || isKept(unit)));
   // The loop also visits the units that it adds.
   for (const { text } of kept) {
     const mayCall = callsOf(text);
