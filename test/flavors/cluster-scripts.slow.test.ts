@@ -317,7 +317,7 @@ describe('the documents of the flavor cluster', () => {
       ['report a server that keeps running', 'r1-1', { Stop: 'exit 65', Members: 'true' }, 1, ''],
     ])('%s', (_, id, more, exitCode, stdout) => {
       const member = aSite(true).launch(A);
-      const task = clusterFlavor.fence({ ...commands('true'), ...more }, context, { id, isRunning: false });
+      const task = clusterFlavor.fence({ ...commands('true'), ...more }, context, { id, isConfirmed: true });
       expect(member.run(task)).toMatchObject({ exitCode, stdout });
     });
   });

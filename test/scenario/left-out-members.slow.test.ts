@@ -178,6 +178,32 @@ describe('the members that a recovery has left out', () => {
     expect([await stopped(world), (await status(world)).exitCode]).toEqual([[], 0]);
   });
 
+  story('return if the survivor dies while Recover runs, although the ID stays', async (world) => {
+    const { survivor, reconnect } = await partition(world, 'cluster');
+    interceptCommands(world.cloud, world.software(), async ({ name, run, exit }) => {
+      if (name !== 'Recover') return run();
+      const failure = exit(1);
+      await world.clock.sleep(3_000_000);
+      return failure;
+    });
+    await world.api('Flavor.Recover', { ID, Instance: survivor, Confirm: ID });
+    await putParameter(world.cloud, parameterOf(world), 'r1-1');
+    world.others.terminate(survivor);
+    await world.advance(180);
+    reconnect();
+    await world.advance(180);
+    expect([await stopped(world), writable(world).length]).toEqual([[], 1]);
+  });
+
+  story('are named as stopped if the survivor is lost later', async (world) => {
+    const { survivor, others, reconnect } = await partition(world, 'zookeeper');
+    await recover(world, survivor);
+    world.others.terminate(survivor);
+    reconnect();
+    await world.advance(1_200);
+    expect((await status(world)).text).toContain(`Holdfast has stopped the servers of ${others.join(' ')}`);
+  });
+
   story('show as two leaders at once while they cannot be stopped', async (world) => {
     const { survivor, reconnect } = await partition(world, 'mysql');
     interceptCommands(world.cloud, world.software(), ({ name, run, exit }) =>

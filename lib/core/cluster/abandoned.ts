@@ -42,15 +42,19 @@ const isListedAsWorking = (member: InstanceRecord, cluster: ClusterView | undefi
   cluster?.kind === 'read' &&
   cluster.members.some((it) => memberRunsOnInstance(member, it) && (it.reachable || it.copying));
 
+const survivorServesAlone = (facts: Facts): boolean => {
+  const works = (member: InstanceRecord) => isListedAsWorking(member, facts.cluster);
+  const survivor = facts.records.find(({ id }) => id === facts.group.refounding?.survivor);
+  return survivor !== undefined && works(survivor) && !leftOutMembers(facts).some(works);
+};
+
 /**
  * Whether the stored recovery may have replaced the cluster. After a failure without a known ID, only a member list with the survivor
  * and none of the others shows that: a command whose result was lost can still finish.
  */
 const mayHaveReplacedCluster = (facts: Facts): boolean => {
-  const { id, failure, survivor } = facts.group.refounding ?? {};
-  if (id !== undefined || failure === undefined) return true;
-  const works = (member: InstanceRecord) => isListedAsWorking(member, facts.cluster);
-  return facts.records.some((it) => it.id === survivor && works(it)) && !leftOutMembers(facts).some(works);
+  const { id, failure } = facts.group.refounding ?? {};
+  return id !== undefined || failure === undefined || survivorServesAlone(facts);
 };
 
 /**
@@ -70,13 +74,12 @@ export const membersToFence = (facts: Facts): readonly InstanceRecord[] => {
  * Returns the cluster that the recovery has published, if the SSM parameter names it. Any other value stops no member, because the
  * parameter may have been lost or overwritten.
  */
-export const recoveredClusterOf = (
-  { id, from, open }: ClusterRecoveryOrRestore,
-  named: string | undefined,
-): RecoveredCluster | undefined => {
+export const recoveredClusterOf = (facts: Facts, named: string | undefined): RecoveredCluster | undefined => {
+  const { id, from, open, failure } = facts.group.refounding ?? {};
   if (named === undefined || !CLUSTER_ID_PATTERN.test(named)) return undefined;
   const isPublished = id === undefined ? from !== undefined && named !== from : named === id;
-  return isPublished ? { id: named, isRunning: open !== undefined } : undefined;
+  const isConfirmed = (open ?? failure) === undefined || survivorServesAlone(facts);
+  return isPublished ? { id: named, isConfirmed } : undefined;
 };
 
 /** Returns the stored recovery without its failure and its left-out members, if it has these and every member works again. */
@@ -88,11 +91,25 @@ export const settledRecovery = (
   if (group.refounding === undefined || cluster?.kind !== 'read') return undefined;
   const { leftOut, fenced: _, failure, ...settled } = group.refounding;
   const works = (it: InstanceRecord) => it.health === 'healthy' && isListedAsWorking(it, cluster);
-  const hasWorkLeft = settled.open !== undefined || (canFence && membersToFence(facts).length > 0);
+  const hasWorkLeft =
+    settled.open !== undefined || (canFence && failure === undefined && membersToFence(facts).length > 0);
   return (leftOut ?? failure) !== undefined && !hasWorkLeft && records.filter(isLiveMember).every(works)
     ? settled
     : undefined;
 };
+
+/** Returns the IDs of the left-out members whose servers were stopped, separated by spaces, if the cluster gives no member list. */
+export const fencedMemberIds = (facts: Facts): string =>
+  leftOutMembers(facts)
+    .filter(
+      (it) =>
+        facts.cluster?.kind !== 'read' &&
+        wasEverHealthy(it) &&
+        facts.group.refounding?.fenced?.includes(it.id),
+    )
+    .map(({ id }) => id)
+    .sort()
+    .join(' ');
 
 /** Returns the left-out members that have not joined the recovered cluster, for `status`. */
 export const abandonedMembers = (facts: Facts): StatusReport['abandoned'] => {

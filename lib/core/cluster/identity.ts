@@ -162,7 +162,11 @@ const isRefounded = (known: ClusterIdentity, { refounding, named, now }: Identit
   if (refounding === undefined || refounding.isEmpty) return false;
   // A failed recovery of the flavor `cluster` withdraws the ID that it has published.
   if (refounding.at === known.refoundedAt)
-    return refounding.id === undefined && named === refounding.from && named !== known.id;
+    return (
+      (refounding.id === undefined || refounding.failure !== undefined) &&
+      named === refounding.from &&
+      named !== known.id
+    );
   if (refounding.id !== undefined) return named === refounding.id && named !== known.id;
   return named !== known.id && named !== refounding.except && now < refounding.at + REFOUNDING_MS;
 };

@@ -31,13 +31,15 @@ export interface ClusterTraits {
   readonly restoring?: RestoringMember;
   /** This member has become silent during its recovery or restore. No other member may begin one until it answers or is stopped. */
   readonly silentRestorer?: InstanceId;
+  /** The members whose servers Holdfast has stopped after a recovery, separated by spaces. */
+  readonly fenced?: string;
 }
 
 /** The cluster whose ID a recovery has published. */
 export interface RecoveredCluster {
   readonly id: string;
-  /** The recovery's command has not ended yet. */
-  readonly isRunning: boolean;
+  /** The command has succeeded, or the survivor serves without the other members. */
+  readonly isConfirmed: boolean;
 }
 
 /** The member on which a restore or recovery runs. The cluster is down meanwhile, at the latest until `until`. */

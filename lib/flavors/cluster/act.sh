@@ -62,7 +62,7 @@ recover() {
     why=$(run_command 2>&1)
     code=$?
     if [ "$code" = 1 ]; then
-      if halt_survivor; then why+='; its server is stopped'; else why+='; stop its server, which may accept writes'; fi
+      if halt_survivor; then why+="; its server is stopped. If Recover has changed nothing, start it again to return its vote$(xargs -r echo ': systemctl enable --now' <"$Halted")"; else why+='; stop its server, which may accept writes'; fi
     fi
   else
     code=1 why="Recover was not run: cannot write the parameters under $Path"

@@ -34,7 +34,7 @@ export const fenceLeftOutMembers = async (state: PassState): Promise<void> => {
   state.retryAt = Math.min(state.retryAt ?? pollAt, pollAt);
   const answering = running.map(({ id }) => id).filter((id) => state.probed?.notes?.has(id));
   if (answering.length === 0 || !hasTimeBeforeDeadline(state, MAX_CLUSTER_TASK_WAIT_MS)) return;
-  const recovered = recoveredClusterOf(refounding, (await runtime.clusters.claim(path)).id);
+  const recovered = recoveredClusterOf(state, (await runtime.clusters.claim(path)).id);
   const task = recovered && flavor.fence(properties, buildFlavorContext(runtime, revision), recovered);
   if (task === undefined) return;
   const results = await Promise.all(answering.map((id) => fenceMember(state, task, id)));

@@ -1,3 +1,4 @@
+import { fencedMemberIds } from '../../../core/cluster/abandoned.js';
 import {
   type ClusterTraits,
   findRestoringMember,
@@ -38,6 +39,7 @@ export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefin
   const restoring = findRestoringMember(state, secondsLeft, known, runtime.clock.now());
   const silent = unresponsiveRestoringMember(state.records, state.group.refounding, secondsLeft);
   const unfounded = findUnfoundedCluster(state);
+  const fenced = fencedMemberIds(state);
   return (
     place && {
       path: place.path,
@@ -45,6 +47,7 @@ export const clusterFactsForAdvice = (state: PassState): ClusterTraits | undefin
       restoresAlone: flavor?.restoresAlone?.(properties) ?? false,
       ...(restoring && { restoring }),
       ...(silent && { silentRestorer: silent }),
+      ...(fenced && { fenced }),
       ...(archive && { archive: stageOf(state, archive) }),
       ...(unfounded && { unfounded }),
       ...(revision.quorum?.sharded && { shards: { moving: membersMovingShards(state) } }),
