@@ -106,8 +106,8 @@ const pathHash = (documents: Documents): string => {
 };
 
 /**
- * Most of a script is functions that other scripts have too. The template stores those once, in a mapping, and CloudFormation joins
- * each script again, so a deployed document is plain text. A key is the hash of its text, so `cdk diff` lists each changed document.
+ * Most of a script is functions that other scripts have too. The template stores those once, in a mapping, and each passage is an item of
+ * `runCommand`, which the agent writes as lines of one file. A key is the hash of its text, so `cdk diff` lists each changed document.
  */
 function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): readonly BuiltDocument[] {
   const scripts = documents.flatMap(({ content }) =>
@@ -125,10 +125,10 @@ function withSharedText(scope: Documents, documents: readonly BuiltDocument[]): 
   mapping.overrideLogicalId(`Scripts${pathHash(scope)}`);
   const stored = ({ text, isShared }: ScriptTextSegment) =>
     isShared ? mapping.findInMap('sh', keyOf(text)) : text;
-  const joined = new Map(split.map((passages, at) => [scripts[at], Fn.join('\n', passages.map(stored))]));
+  const items = new Map(split.map((passages, at) => [scripts[at], passages.map(stored)]));
   return documents.map((document) => ({
     ...document,
-    content: withCommands(document.content, (lines) => lines.map((line) => joined.get(line) ?? line)),
+    content: withCommands(document.content, (lines) => lines.flatMap((line) => items.get(line) ?? line)),
   }));
 }
 

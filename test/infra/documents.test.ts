@@ -41,8 +41,11 @@ describe('the documents', () => {
     const { template, values } = synthesized();
     const key = `"SecretsKey='${synthesized().environmentOf('reconcile').HOLDFAST_SECRETS_KEY_ARN}'",`;
     const deployed = made().map(([, it]) => JSON.stringify(values.resolve(it.Properties?.Content)));
-    expect(deployed.map((it) => JSON.parse(it.replace(key, '')))).toEqual(
-      builtDocuments(all).map(({ content }) => content),
+    // The agent joins the items of `runCommand` with line breaks.
+    const asRun = (json: string) =>
+      JSON.parse(json, (name, value) => (name === 'runCommand' ? value.join('\n') : value));
+    expect(deployed.map((it) => asRun(it.replace(key, '')))).toEqual(
+      builtDocuments(all).map(({ content }) => asRun(JSON.stringify(content))),
     );
     expect(
       all
