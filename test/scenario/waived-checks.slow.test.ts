@@ -139,6 +139,16 @@ describe('a member whose check is waived', () => {
 });
 
 describe('a fallback', () => {
+  /** No release writes to the volume, so the steady revision may return. */
+  const writesNothing = (world: World, managed = world.software().managed) =>
+    world.cloud.ssm.useNodes({
+      managed,
+      runOnNode: async (...call) => {
+        const answer = await world.software().runOnNode(...call);
+        return call[1].endsWith('-writes') ? { ...answer, stdout: 'volumes unwritten\nend 1\n' } : answer;
+      },
+    });
+
   const fallbackOf = async (world: World, first: string) => {
     const find = () => world.members(ID).find((it) => it.id !== first && !isRelease(it))?.id;
     await world.until('a fallback', () => find() !== undefined, 900);
@@ -148,6 +158,7 @@ describe('a fallback', () => {
   /** No boot works for eight minutes, so the release fails, and so does the first fallback. */
   const deadFallback = async (world: World, given: Pet = {}) => {
     const [first] = await start(world, pet(given));
+    writesNothing(world);
     const endsAt = world.now() + 480_000;
     killsServers(world, ({ id }) => id !== first && world.now() < endsAt);
     await world.commit(pet({ ...given, run: NEW_IMAGE }));
@@ -159,6 +170,7 @@ describe('a fallback', () => {
   /** The release never works, and each later instance of the steady revision boots for this long. */
   const slowFallback = async (world: World, minutes: number) => {
     const [first] = await start(world, pet());
+    writesNothing(world);
     world.cloud.ec2.onBoot(({ id, imageId }) => {
       if (minutesOld(world, id) >= minutes) return;
       world.software().kill(id);
@@ -178,10 +190,7 @@ describe('a fallback', () => {
       const { imageId, instanceType } = world.cloud.ec2.instance(id) ?? {};
       return id !== first && imageId !== NEW_IMAGE.ImageId && instanceType === 't3.small';
     };
-    world.cloud.ssm.useNodes({
-      runOnNode: nodes.runOnNode,
-      managed: (ids) => nodes.managed(ids).filter(({ instanceId }) => !isSilent(instanceId)),
-    });
+    writesNothing(world, (ids) => nodes.managed(ids).filter(({ instanceId }) => !isSilent(instanceId)));
     killsServers(world, isRelease);
     await world.commit(pet({ ...given, run: NEW_IMAGE }));
     return fallbackOf(world, first);
@@ -220,6 +229,7 @@ describe('a fallback', () => {
   story("is replaced within the usual grace after a stack's rollback", async (world) => {
     const send = stackResource(world, `Shop/${ID}`, pet(), { Wait: 'true' });
     await send('Create');
+    writesNothing(world);
     const [first, endsAt] = [idsOf(world), world.now() + 480_000];
     killsServers(world, ({ id }) => !first.includes(id) && world.now() < endsAt);
     const update = await send('Update', { spec: pet({ run: NEW_IMAGE }) });
@@ -255,7 +265,7 @@ describe('a fallback', () => {
     await world.advance(120);
     const { out } = await holdfast(world, 'status');
     expect(out.replace(/\s+/g, ' ')).toMatch(
-      /Repair\.Grace.{0,10}raise it if a boot takes longer than 600 s/,
+      /Repair\.Grace.{0,10}raise it if the recovery of its data takes longer than 1200 s/,
     );
   });
 

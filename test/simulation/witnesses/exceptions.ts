@@ -39,7 +39,7 @@ export class Exceptions {
   readonly isStandIn: (id: string, group: string) => boolean;
   /** Whether a volume's group no longer declares it. A member that has served stays in service without it, until it is declared again. */
   readonly isUndeclared: (volume: string) => boolean;
-  /** The pets whose volumes a release may have written. They stay down with that release, although the steady revision would work. */
+  /** The pets whose volumes a release may have written. They stay down with that release, although the steady revision would work (rollouts.md#newer-data). */
   readonly petsOnNewerData = ({ volumes = [] }: GroupRecord): ReadonlySet<string> =>
     new Set(volumes.flatMap(({ slot, newerData }) => (newerData ? slot : [])));
 
@@ -55,42 +55,3 @@ export class Exceptions {
     this.isOnRecord = isOnRecord;
   }
 }
-
-/** The words of docs/internals/protocol that allow each exception. A test checks that they are there. */
-export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> = {
-  adopted: ['the instances that the last commit or watch chose'],
-  unprepared: ['is not in service until the answer `done` is on record'],
-  failedOwnCheck: [
-    "unless it was never healthy and failed its rollout's last check, or has answered none in ten minutes",
-  ],
-  passedOwnCheck: ['A member that has passed a `HealthCheck` is judged by it'],
-  neverHealthy: ['A member that was never healthy also has to pass a check that every kept revision'],
-  stoodBy: [
-    'the write that records the start of the standby also has the order of its stand-in',
-    'each member in the zone gets a stand-in at once, beyond the maximum size',
-    'Failed, halted and unreached cattle get stand-ins beyond the maximum size',
-    'Named silent cattle get stand-ins beyond the maximum size',
-    'Each failing member gets one stand-in in another zone, beyond the maximum size',
-  ],
-  isStandIn: [
-    'Growth and refills count places',
-    'Due spares leave together',
-    "A runner's spare stays until it takes an empty place",
-  ],
-  overruled: ['If that takes longer than `Repair.Grace`, it counts as missing meanwhile'],
-  refused: ['Cattle outside a quorum then get a stand-in beyond the maximum size'],
-  drained: ['A member that is out of service for good blocks no repair and no scale-out'],
-  scaledIn: [
-    'To terminate an instance, a pass also writes an order first',
-    'The next step of a scale-in does not wait for it',
-  ],
-  servedWith: ['The record says so until a healthy member has had it'],
-  freed: ['An instance that has lost `infrakit.group` is not found when the group is watched again'],
-  unheard: ["A member that stops or terminates is known at once, by EC2's event, if that arrives"],
-  isReported: ['A member that a user reported is unhealthy for all rules alike'],
-  isUndeclared: ['A volume that is no longer declared may be detached from a member that has been healthy'],
-  petsOnNewerData: [
-    'never gets the steady revision by itself once a release may have written to its volumes',
-  ],
-  isOnRecord: ["A commit that watches it again adopts what EC2's reads show"],
-};
