@@ -71,7 +71,8 @@ const SUBJECTS: readonly Subject[] = [
 
 const OF_QUORUM = [...Object.keys({ ...CLUSTER_ADVICE, ...LEADER_ADVICE }), 'stale-data', 'only-old-data'];
 /** These need a state that no flavor affects. The operator's stories run them, except `doctor`, which reads the account. */
-const ELSEWHERE = /^holdfast (?:doctor|volume forget|group approve|group edit|flavor recover \S+ --survivor)/;
+const ELSEWHERE =
+  /^holdfast (?:doctor|volume (?:forget|restore)|group approve|group edit|flavor recover \S+ --survivor)/;
 /** The commands that change what later ones need, in order. All others run before them. */
 const LAST = [
   'group standby',
