@@ -13,7 +13,7 @@ import { buildTemplate } from './build-template.js';
 import { builtDocuments } from './built-documents.js';
 import { bundleLambdas } from './bundle-lambdas.js';
 import { loadBundles } from './load-bundles.js';
-import { UNUSED_CLIENTS } from './omit-clients.js';
+import { DOCUMENT_READERS, UNUSED_CLIENTS } from './omit-clients.js';
 import { writeNotices } from './write-notices.js';
 
 const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -54,6 +54,7 @@ export async function buildLambdas(into: string = join(DIST, 'lambdas')): Promis
       name,
       source: join('lambdas', `${name}.ts`),
       unusedClients: unused[name] ?? [],
+      readsDocuments: DOCUMENT_READERS.includes(name),
     })),
     into,
   );

@@ -2,9 +2,9 @@ import { basename, dirname, join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { COMMON, REQUIRE } from './build-entry.js';
 import { deferSchemas } from './defer-schemas.js';
-import { inlineBootScripts } from './inline-shell.js';
+import { inlineBootScripts, packBootScripts } from './inline-shell.js';
 import { lambdaCredentials } from './lambda-credentials.js';
-import { omitClients } from './omit-clients.js';
+import { omitClients, omitCloudConfigCheck } from './omit-clients.js';
 import { slimBundle } from './slim-bundle.js';
 import { writeNotices } from './write-notices.js';
 
@@ -13,6 +13,8 @@ export interface LambdaSource {
   /** The entry file, relative to the checkout. */
   readonly source: string;
   readonly unusedClients: readonly string[];
+  /** Whether it accepts users' documents, and so must warn of invalid cloud-config. @default true */
+  readonly readsDocuments?: boolean;
 }
 
 /**
@@ -32,10 +34,10 @@ export async function bundleLambdas(lambdas: readonly LambdaSource[], into: stri
   });
   const own = new Map(outputFiles.map(({ path, text }) => [basename(dirname(path)), text]));
   const prepared = new Map(
-    lambdas.map(({ name, unusedClients }) => [
-      name,
-      deferSchemas(omitClients(own.get(name) ?? '', unusedClients)),
-    ]),
+    lambdas.map(({ name, unusedClients, readsDocuments = true }) => {
+      const code = omitClients(own.get(name) ?? '', unusedClients);
+      return [name, packBootScripts(deferSchemas(readsDocuments ? code : omitCloudConfigCheck(code)))];
+    }),
   );
   // In one build the SDK is parsed once, which is most of the work.
   const { metafile } = await build({

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
-import { deflateSync } from 'node:zlib';
+import { brotliCompressSync, constants, deflateSync, inflateSync } from 'node:zlib';
 import type { Plugin } from 'esbuild';
 import { compactScript } from '../../lib/flavors/script/compact-script.js';
 import { documentScript } from '../../lib/flavors/script/document-script.js';
@@ -58,3 +58,33 @@ export const inlineBootScripts = inline(
   (code, file) => `${omitDescriptions(code, file)}\n${INFLATE}`,
   deflated,
 );
+
+/** Matches a result of `deflated` after bundling, which numbers the imports. */
+const DEFLATED = /__inflate\d*\(Buffer\.from\("([\w+/=]+)", "base64"\)\)\.toString\(\)/g;
+
+/**
+ * Compresses all boot scripts of a bundle together, which takes a third of their bytes because they share most of their functions. The
+ * first use of a script unpacks them all.
+ */
+export function packBootScripts(code: string): string {
+  const scripts: Buffer[] = [];
+  let end = 0;
+  const rewritten = code.replace(DEFLATED, (_, base64: string) => {
+    const script = inflateSync(Buffer.from(base64, 'base64'));
+    scripts.push(script);
+    end += script.length;
+    return `__bootScript(${end - script.length}, ${end})`;
+  });
+  if (scripts.length === 0) return code;
+  // The highest quality would take seconds for each function, and save only a few kilobytes.
+  const packed = brotliCompressSync(Buffer.concat(scripts), {
+    params: { [constants.BROTLI_PARAM_QUALITY]: 9 },
+  });
+  return `${rewritten}
+import { brotliDecompressSync as __unpack } from "node:zlib";
+var __bootScripts;
+function __bootScript(start, end) {
+  __bootScripts ??= __unpack(Buffer.from("${packed.toString('base64')}", "base64"));
+  return __bootScripts.toString("utf8", start, end);
+}`;
+}

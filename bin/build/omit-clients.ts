@@ -26,3 +26,16 @@ export const omitClients = (code: string, clients: readonly string[]): string =>
       .map((name) => `var ${name} = class { middlewareStack = { add() {} }; send() { ${failure}; } };`)
       .join('\n');
   });
+
+/** The functions that accept a user's document. The others commit only stored specs, whose warnings the user has seen. */
+export const DOCUMENT_READERS: readonly string[] = ['group-api', 'config-uploaded'] satisfies FunctionName[];
+
+const CLOUD_CONFIG_IMPORT =
+  /^import \{ (isMap|isMap as \w+), (isScalar|isScalar as \w+), parseDocument \} from "yaml";$/m;
+
+/** Replaces the YAML parser that `boot-warnings.ts` imports by one that finds no mistake, which saves 115 KB. */
+export const omitCloudConfigCheck = (code: string): string =>
+  code.replace(CLOUD_CONFIG_IMPORT, (_, ...specifiers: string[]) => {
+    const [isMap, isScalar] = specifiers.slice(0, 2).map((it) => it.split(' ').at(-1));
+    return `var ${isMap} = () => false, ${isScalar} = () => false, parseDocument = () => ({ errors: [], contents: null });`;
+  });

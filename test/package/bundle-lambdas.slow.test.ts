@@ -81,6 +81,17 @@ describe('a bundled function', () => {
   });
 });
 
+it('leaves the YAML parser out of a function that reads no document, which still warns of other user data', async () => {
+  const folder = testFolder();
+  const source = 'lib/config/boot-warnings.ts';
+  await bundleLambdas([{ name: 'warnings', source, unusedClients: [], readsDocuments: false }], folder);
+  const file = join(folder, 'warnings', 'index.mjs');
+  const { userDataWarnings } = await import(pathToFileURL(file).href);
+  expect(readFileSync(file).length).toBeLessThan(50_000);
+  expect(userDataWarnings('#cloud-config\npackages: [nginx', true)).toEqual([]);
+  expect(userDataWarnings('apt-get update', true)).toHaveLength(1);
+});
+
 it('defers a schema in every form of use, and leaves other names alone', () => {
   const code = `import * as z from "zod";
 var a = z.a(), Made = a.Class, all = { a, b: { a: 1 }.a, [a]: new Made() }, same = a, plain = count();
