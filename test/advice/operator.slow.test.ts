@@ -197,7 +197,7 @@ scenario(
     await world.commit(spreadCattle(ID, 2, { run: { ImageId: 'ami-0def' } }));
     await world.advance(30);
     expect((await holdfast(world, 'status')).out).toMatch(
-      /^app: updating since 2026-01-01 00:01:\d\d UTC\n.*0 of 2 done; waiting for 1 new instance to become\s+healthy\n/,
+      /^app: updating since 2026-01-01 00:01:\d\d UTC\n.*0 of 2 done; waiting for 1 new instance\s+to become healthy\n/,
     );
   },
   { alone: true },
