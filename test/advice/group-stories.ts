@@ -4,6 +4,7 @@ import { ENVIRONMENT_VARIABLES } from '../../lib/core/deployment.js';
 import type { GroupCauseKind } from '../../lib/core/problem/cause.js';
 import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
+import { ONLY_UNCHECKED } from '../support/status-text.js';
 import { denyTags } from '../support/tag-policy.js';
 import type { World } from '../support/world.js';
 import { holdfast, untilReported } from './operator.js';
@@ -193,7 +194,7 @@ export const GROUP_STORIES: Stories<GroupCauseKind> = {
         return { account: { metric: () => setLoad(world, 100) } };
       },
       shows:
-        /load unknown \(warning\) since 2026-01-01 00:1\d:\d\d UTC 2 of 2 healthy the metric App\/Sessions has no data/,
+        /load unknown \(warning\) since 2026-01-01 00:1\d:\d\d UTC 2 of 2 running, unchecked the metric App\/Sessions has no data/,
       event: 'group.load-unknown',
       staysConverged: true,
       steps: ['account metric'],
@@ -211,7 +212,7 @@ export const GROUP_STORIES: Stories<GroupCauseKind> = {
       await world.commit(cattle(ID, 1, { properties: { Scaling: { Min: 1, Max: 3, Rules } } }));
       cloudwatch.setAlarm('busy', 'INSUFFICIENT_DATA');
       await world.advance(18 * 60);
-      expect((await holdfast(world, 'status')).out).toContain('All is well');
+      expect((await holdfast(world, 'status')).out).toMatch(ONLY_UNCHECKED);
       expect((await holdfast(world, `group describe ${ID}`)).out).toMatch(
         /"busy": INSUFFICIENT_DATA\n.*"slow": OK\n.*"idle": OK/,
       );
