@@ -189,7 +189,7 @@ export const LAUNCH_STORIES: Stories<LaunchCauseKind> = {
       group: boundPet('10.0.1.20'),
       begin: (world) => {
         lossUnder(world, { kind: 'no-capacity', subnet: 'subnet-1' });
-        return { edit: { [LOGICAL_IDS]: ['10.0.2.20'] }, mayLoseData: () => true };
+        return { edit: { [LOGICAL_IDS]: ['10.0.2.20'] }, mayLoseData: () => true, leaves: 'pet-replaced' };
       },
       shows: /10.0.1.20 binds the pet to its zone.*"Abandon"/s,
       omits: /add a subnet/,
@@ -239,7 +239,7 @@ export const LAUNCH_STORIES: Stories<LaunchCauseKind> = {
       begin: async (world, [member]) => {
         await world.api('Group.Evacuate', { Zone: 'eu-west-1a', Reason: 'test' });
         world.others.terminate(member);
-        return {};
+        return { leaves: 'pet-replaced' };
       },
       omits: /add a subnet/,
       steps: ['evacuate --zone eu-west-1a --end'],

@@ -286,7 +286,7 @@ export const MEMBER_STORIES: Stories<MemberCauseKind> = {
           SkipOsShutdown: true,
         });
         const instance = () => world.cloud.clients('user').ec2.send(command);
-        return { account: { instance }, mayLoseData: () => true };
+        return { account: { instance }, mayLoseData: () => true, leaves: 'pet-replaced' };
       },
       shows: /10.0.1.20 gets no new instance until.* force the termination .* skip its shutdown/,
       event: 'instance.hanging',

@@ -87,7 +87,7 @@ export const releaseInstancesWithVolumes = (
   });
 };
 
-/** What this pass has learned about a release's instance. Only an instance that may be terminated now is asked more than `isOnline`. */
+/** What this pass has learned about a release's instance. An instance within its usual boot time has only `isOnline`. */
 export interface WriteFindings {
   /** Its agent is Online; absent if that was not read. */
   readonly isOnline?: boolean | undefined;

@@ -1,9 +1,10 @@
 /** Gathers the facts for the marks of `lib/core/rollout/newer-data.ts`, and stores the marks. */
 
 import { contentHash } from '../../../core/base/content-hash.js';
-import type { InstanceId } from '../../../core/base/ids.js';
+import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import type { Json } from '../../../core/base/json.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
+import { DIVERGED_AFTER_MS } from '../../../core/group/group-status.js';
 import { type ClassifiedMember, classifyMembers } from '../../../core/member/classify.js';
 import { terminatingInstances } from '../../../core/order.js';
 import { fallbackRevisionOf } from '../../../core/revision/untried.js';
@@ -47,7 +48,7 @@ const readWriteFindings = async (state: PassState): Promise<ReadonlyMap<Instance
   if (booting.length === 0) return new Map();
   const due = classifyMembers(records, group, revision, runtime.clock.now())
     .filter(({ member }) => booting.includes(member))
-    .filter((entry) => mayBeTerminatedNow(group, entry))
+    .filter((entry) => mayBeTerminatedNow(group, entry) || isReportedDown(group, entry, runtime.clock.now()))
     .map(({ member }) => member.id);
   const unseen = booting.filter((it) => !wasSeenOnline(group, it)).map(({ id }) => id);
   const online =
@@ -74,6 +75,12 @@ const mayBeTerminatedNow = (
   outdated ||
   rollout?.failed.includes(id) === true ||
   destroying.some(({ instance }) => instance === id);
+
+/** Whether `status` reports the member's pet as down. Its steps depend on whether the release has written. */
+const isReportedDown = ({ status }: GroupRecord, { member }: ClassifiedMember, now: Instant): boolean =>
+  (status.downPets ?? []).some(
+    ({ name, since }) => name === member.logicalId && now >= since + DIVERGED_AFTER_MS,
+  );
 
 const SEARCH_ANSWER = /^volumes (written|unwritten)\nend 1\n?$/;
 
