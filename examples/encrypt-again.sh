@@ -121,7 +121,7 @@ Obstacles=$(jq -r '.checks[] | select((.check == "secret-role" and .status != "o
   | "\(.status) \(.subject): \(.message)"' <<<"$Report")
 [ -z "$Obstacles" ] || fail "nothing was changed, because holdfast doctor reports:"$'\n'"$Obstacles"
 Key=$(jq -r '.checks[] | select(.check == "secrets") | .key // empty' <<<"$Report")
-[ -n "$Key" ] || fail "holdfast doctor names no key of stack $Stack"
+[ -n "$Key" ] || fail "stack $Stack has no key for secrets: deploy this release first"
 
 umask 077
 Work=$(mktemp -d)

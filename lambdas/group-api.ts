@@ -104,9 +104,13 @@ const unknownMethod = (name: string): string => {
 };
 
 /** Adds the reader of the alarm topic, which the local cloud's API lacks. */
-export const withAlarmTopic = (runtime: Runtime, environment: EnvironmentVariables): Runtime => ({
+export const withAlarmTopic = (
+  runtime: Runtime,
+  environment: EnvironmentVariables,
+  client = snsClient(environment),
+): Runtime => ({
   ...runtime,
-  alarmTopic: snsAlarmTopic(snsClient(environment), environment[ENVIRONMENT_VARIABLES.topic] ?? ''),
+  alarmTopic: snsAlarmTopic(client, environment[ENVIRONMENT_VARIABLES.topic] ?? ''),
 });
 
 export const handler = once(() => task(withAlarmTopic(awsRuntime(process.env), process.env)));

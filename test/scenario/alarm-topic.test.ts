@@ -1,4 +1,4 @@
-import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
+import { GetTopicAttributesCommand } from '@aws-sdk/client-sns';
 import { mockClient } from 'aws-sdk-client-mock';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withAlarmTopic } from '../../lambdas/group-api.js';
@@ -68,16 +68,14 @@ describe('the notice "alarms reach nobody"', { timeout: 120_000 }, () => {
 
   it("is among the fleet's problems on AWS, and not on the local cloud", async () => {
     const plane = await startLocalPlane();
-    const sns = mockClient(SNSClient);
-    onTestFinished(async () => {
-      sns.restore();
-      await plane.stop();
-    });
+    const client = snsClient({ AWS_REGION: 'eu-west-1' });
+    const sns = mockClient(client);
+    onTestFinished(() => plane.stop());
     const TopicArn = 'arn:aws:sns:eu-west-1:123456789012:alarms';
     sns.on(GetTopicAttributesCommand, { TopicArn }).resolves({ Attributes: { SubscriptionsConfirmed: '0' } });
     const local = directRuntime(plane, memoryTable());
     await call(local, 'Group.CommitGroup', { Spec: cattle('web', 1) });
-    const onAws = withAlarmTopic(local, { AWS_REGION: 'eu-west-1', HOLDFAST_TOPIC_ARN: TopicArn });
+    const onAws = withAlarmTopic(local, { HOLDFAST_TOPIC_ARN: TopicArn }, client);
     const notice = expect.objectContaining({ Name: 'alarms reach nobody' });
     expect((await call(onAws, 'Group.List', {})).Fleet).toContainEqual(notice);
     expect((await call(local, 'Group.List', {})).Fleet ?? []).not.toContainEqual(notice);
