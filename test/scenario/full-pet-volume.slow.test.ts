@@ -139,6 +139,8 @@ describe('a pet whose volume is always full', () => {
   for (const OnFailure of ['pause', 'rollback'])
     story(`returns from a bad release with OnFailure: ${OnFailure}`, async (world) => {
       alwaysFull(world);
+      // A paused release is kept if it has written, so this one fails before that.
+      if (OnFailure === 'pause') world.faults.add({ kind: 'boot-fails', image: 'ami-0def' });
       world.before(() => {
         for (const { id, imageId, state } of world.members(ID))
           if (imageId === 'ami-0def' && state === 'running') world.software().kill(id);
