@@ -41,6 +41,8 @@ has_broken_user_data() {
 [ -n "$folder" ] || report unknown 0 0
 at=$(whole_log | grep -anF -m 1 "$folder/sem/config_scripts_user" | cut -d : -f 1)
 if [ -z "$at" ]; then
+  # Without a log, nothing shows that cloud-init runs at all.
+  [ -e "$Log" ] || report unknown 0 0
   # The lock exists if that part of the log is deleted, and the result if cloud-init has ended without this module.
   [ -e "$folder/sem/config_scripts_user" ] || [ -e /run/cloud-init/result.json ] || report running 0 0
   report unknown 0 0
