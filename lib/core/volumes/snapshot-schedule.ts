@@ -30,7 +30,7 @@ export interface SnapshotSetRequest {
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 /** The delay before a refused set is requested again. */
-export const SNAPSHOT_RETRY_MS = 5 * MINUTE_MS;
+const SNAPSHOT_RETRY_MS = 5 * MINUTE_MS;
 /**
  * The least time between two snapshot sets. AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go,
  * pull request 1284).

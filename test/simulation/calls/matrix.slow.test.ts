@@ -15,6 +15,8 @@ it(
 
 it.each([
   ['reconcile cloudwatch:PutMetricAlarm', 'denied'],
+  ['reconcile ec2:CreateSnapshot', 'denied'],
+  ['reconcile ec2:CreateSnapshot', 'hanging'],
   ['reconcile ec2:StopInstances', 'late'],
   ['reconcile events:PutEvents', 'hanging'],
   ['reconcile ssm:SendCommand', 'denied'],

@@ -44,6 +44,9 @@ const ONLY_FOR_TARGETS = [
   'check-health ec2:DescribeVpcs',
 ];
 
+/** The local cloud does not serve these calls. `test/scenario/alarm-topic.test.ts` covers their failures. */
+const ONLY_ON_AWS = ['group-api sns:GetTopicAttributes'];
+
 /** Every call that the template's policies allow, as `function action`. */
 export const allowedCalls = (): readonly string[] => [
   ...new Set(
@@ -55,7 +58,7 @@ export const allowedCalls = (): readonly string[] => [
           actions.filter((it) => !(`${sid}/${it}` in ON_BEHALF) && !NO_CALLS.includes(it)),
         )
         .map((action) => `${name} ${action}`)
-        .filter((call) => !ONLY_FOR_TARGETS.includes(call)),
+        .filter((call) => !ONLY_FOR_TARGETS.includes(call) && !ONLY_ON_AWS.includes(call)),
     ),
   ),
 ];

@@ -316,6 +316,22 @@ export const FEATURE_WORKS: Readonly<Record<string, Work>> = {
     isDone: hasReplaced(1),
     terminates: 1,
   },
+  'down-pet': {
+    needs: /CreateSnapshot$|DescribeVolumes/,
+    before: (id) =>
+      pets(id, ['a'], {
+        run: { InstanceType: 'c5.large' },
+        instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 10 } } } },
+      }),
+    begin: (_, world, [first = '']) => {
+      world.faults.add({ kind: 'no-capacity', instanceType: 'c5.large' });
+      world.others.terminate(first);
+    },
+    // The shortage ends with the fault, and a pet that has returned needs no such set.
+    isDone: (id, world, members) =>
+      hasReplaced(1)(id, world, members) ||
+      snapshotsOf(id, world).some(({ description }) => description?.startsWith('replacement/')),
+  },
   restore: {
     needs: anyOf(REPLACING, 'Volume|CreateTags'),
     givesUp: true,

@@ -17,7 +17,6 @@ import {
 import {
   SET_GAP_MS,
   SNAPSHOT_REQUEST_TTL_MS,
-  SNAPSHOT_RETRY_MS,
   type SnapshotSetRequest,
 } from '../../../core/volumes/snapshot-schedule.js';
 import { snapshotSetName } from '../../../core/volumes/snapshots.js';
@@ -31,6 +30,9 @@ import {
   type SetSearch,
   SNAPSHOT_CALL_MS,
 } from './member-sets.js';
+
+/** The delay before a refused call is repeated. It is below `FAILURE_SERIES_TTL_MS`, so that `holdfast status` names a denial. */
+const RETRY_MS = 3 * 60_000;
 
 const factsOf = (
   state: PassState,
@@ -91,7 +93,7 @@ const nextSetOf = (
     );
   const { detached: last } = facts;
   const isRepeated = last?.name === name;
-  const pause = isRepeated && last.failure !== undefined ? SNAPSHOT_RETRY_MS : SET_GAP_MS;
+  const pause = isRepeated && last.failure !== undefined ? RETRY_MS : SET_GAP_MS;
   return {
     set: isRepeated ? last : { slot, name, triedAt: 0, request: request?.at, ids: [] },
     at: Math.max(dueAt, (last?.triedAt ?? 0) + pause),
@@ -135,8 +137,7 @@ export const takeDetachedSets = async (
 };
 
 /** Returns the delay before an overdue set is looked at again. It grows, because a volume can stay attached for days. */
-const pollDelayMs = (overdueMs: number): number =>
-  Math.min(SNAPSHOT_RETRY_MS, Math.max(SET_GAP_MS, overdueMs / 4));
+const pollDelayMs = (overdueMs: number): number => Math.min(RETRY_MS, Math.max(SET_GAP_MS, overdueMs / 4));
 
 /** Whether separate snapshots of these volumes are consistent. An instance that is shutting down may still write to them. */
 const areAtRest = ({ volumes: seen }: PassState, volumes: readonly VolumeRecord[]): boolean =>
