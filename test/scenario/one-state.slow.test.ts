@@ -28,7 +28,7 @@ describe('every view of a group agrees with the others and with the cloud', () =
       await world.api('Group.SetAside', { ID: 'web', Instance: guarded, As: 'protected', Reason: 'a job' });
       await views.until('converged');
       expect((await views.cli('group describe web')).out).toContain(
-        '4 declared, 4 instances (4 healthy), 4 up to date, 1 in standby',
+        '4 declared, 4 instances (4 unchecked), 4 up to date, 1 in standby',
       );
       const { Plan } = await world.api('Group.CommitGroup', { Spec: web('ami-0abc'), Pretend: true });
       expect(Plan).toContain('Performing a rolling update on 4 instances');
@@ -100,7 +100,7 @@ describe('every view of a group agrees with the others and with the cloud', () =
       await views.until('converged');
       const status = await views.cli('status');
       expect(status.out).toMatch(
-        /^web: rolled back \(warning\)\n {2}(\d) of \1 healthy\n {2}revision 2 failed: i-\w+ did not keep running/,
+        /^web: rolled back \(warning\)\n {2}(\d) of \1 running, unchecked\n {2}revision 2 failed: i-\w+ did not keep running/,
       );
       expect((await views.cli('group history web')).out).toMatch(/^ +2 .* failed, rolled back$/m);
     },

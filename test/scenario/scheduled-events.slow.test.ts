@@ -28,7 +28,7 @@ scenario(
     await world.advance(3_600);
     const status = await statusOf(world);
     expect(status).toContain(
-      `6 web: retirement scheduled (warning) 3 of 3 healthy EC2 has scheduled instance-stop at 2026-01-05 00:00:00 UTC for ${stopped}, instance-retirement at 2026-01-10 00:00:00 UTC for ${retired}`,
+      `6 web: retirement scheduled (warning) 3 of 3 running, unchecked EC2 has scheduled instance-stop at 2026-01-05 00:00:00 UTC for ${stopped}, instance-retirement at 2026-01-10 00:00:00 UTC for ${retired}`,
     );
     expect(status).toContain(`system-reboot at 2026-01-03 00:00:00 UTC for ${rebooted}`);
 
@@ -82,7 +82,7 @@ scenario(
     await world.advance(90);
     world.others.start(id);
     await world.advance(180);
-    expect(await statusOf(world)).toMatch(/^0 All is well/);
+    expect(await statusOf(world)).toMatch(/^0 web: unchecked [^:]* In all/);
   },
   { alone: true },
 );

@@ -95,7 +95,7 @@ describe('a member of a sharded store whose shards have nowhere to go', () => {
       await world.commit(store(3), { Confirm: true });
       const text = await stuckStatus(world);
       expect(text).toContain('or declare this one again');
-      expect(text).not.toContain('stack');
+      expect(text.replace('--stack NAME', '')).not.toContain('stack');
     },
     OPTIONS,
   );

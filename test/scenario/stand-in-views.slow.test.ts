@@ -14,10 +14,10 @@ scenario(
     for (const id of failed) world.others.impair(id);
     await world.advance(420);
     expect(await textOf(world, 'status')).toMatch(
-      /^web: breaker open \(blocked\)[^a-z]*(?:since [^a-z]+)?4 of 4 healthy, including 3 stand-ins 3 instances failed/,
+      /^web: breaker open \(blocked\)[^a-z]*(?:since [^a-z]+)?4 of 4 running, unchecked, including 3 stand-ins 3 instances failed/,
     );
     const described = await textOf(world, 'group describe web');
-    expect(described.match(/healthy stand-in /g)).toHaveLength(3);
+    expect(described.match(/unchecked stand-in /g)).toHaveLength(3);
     for (const cause of [/status check impaired/g, /the limit is 1/g])
       expect(described.match(cause), described).toHaveLength(1);
     const { reasons } = JSON.parse(await textOf(world, 'group describe web --json'));
@@ -39,10 +39,10 @@ scenario(
     world.others.heal(one);
     await world.advance(120);
     expect(await textOf(world, 'status')).toContain(
-      '4 healthy for a size of 3, including 1 stand-in and 1 spare; 1 unhealthy',
+      '4 running, unchecked, for a size of 3, including 1 stand-in and 1 spare; 1 unhealthy',
     );
     const described = await textOf(world, 'group describe web');
-    for (const once of [/healthy stand-in /g, /healthy spare /g, /has recovered/g])
+    for (const once of [/unchecked stand-in /g, /unchecked spare /g, /has recovered/g])
       expect(described.match(once), described).toHaveLength(1);
   },
   { alone: true },

@@ -2,6 +2,7 @@ import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
+import { ONLY_UNCHECKED } from '../support/status-text.js';
 import type { World } from '../support/world.js';
 
 const KEY = 'groups/web.json';
@@ -123,11 +124,11 @@ describe('status', () => {
     expect(await holdfast(world, 'status')).toMatchObject({
       exitCode: 0,
       out: expect.stringContaining(
-        `web: unmanaged instance\n  1 of 1 healthy\n  Holdfast did not launch ${copy}`,
+        `web: unmanaged instance\n  1 of 1 running, unchecked\n  Holdfast did not launch ${copy}`,
       ),
     });
     world.others.terminate(copy);
     await world.advance(180);
-    expect((await holdfast(world, 'status')).out).toContain('All is well');
+    expect((await holdfast(world, 'status')).out).toMatch(ONLY_UNCHECKED);
   });
 });

@@ -39,7 +39,7 @@ interface Shown {
 
 const countsIn = (text: string) => {
   const [, instances, healthy, upToDate] =
-    /(\d+) instances? \((\d+) healthy[^)]*\), (\d+) up to date/.exec(text) ?? [];
+    /(\d+) instances? \((\d+) (?:healthy|unchecked)[^)]*\), (\d+) up to date/.exec(text) ?? [];
   return { instances: Number(instances), healthy: Number(healthy), upToDate: Number(upToDate) };
 };
 const nameIn = (cell = '') => cell.split(/, | \(blocked\)|: /)[0];
@@ -123,7 +123,11 @@ async function compareViews(
   const rows = [
     ...described.matchAll(/^(i-\w+) .*?(?:pending|running|stopping|stopped|shutting-down|missing) +(\w+)/gm),
   ];
-  const column = rows.map(([, , word = '']) => word);
+  // The column has `unchecked` in place of `healthy` if nothing checks the group's software.
+  const passing = view.State.Unchecked ? 'unchecked' : 'healthy';
+  const statusOf = (word = '') => (word === passing ? 'healthy' : word);
+  if (view.State.Unchecked) expect(rows.map(([, , word]) => word)).not.toContain('healthy');
+  const column = rows.map(([, , word]) => statusOf(word));
   expect(column.filter((word) => COUNTED.includes(word))).toHaveLength(shown.instances);
   expect(column.filter((word) => word === 'healthy')).toHaveLength(shown.healthy);
   const squares = detail.cells.flatMap(({ instance, bucket }) =>
@@ -134,7 +138,7 @@ async function compareViews(
   const isDrawn = (text: string) => !text.endsWith(' terminating');
   expect(squares.filter(isDrawn).sort()).toEqual(
     rows
-      .map(([, id, word]) => `${id} ${word}`)
+      .map(([, id, word]) => `${id} ${statusOf(word)}`)
       .filter(isDrawn)
       .sort(),
   );
