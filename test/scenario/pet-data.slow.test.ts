@@ -96,7 +96,10 @@ scenario(
     await converge(world, pets('origin', ['a'], { instance: onVolume() }));
     const original = liveVolume(world).id;
     const SnapshotId = world.others.snapshotVolume(original);
-    await converge(world, pets('db', ['b'], { instance: onVolume({ SnapshotId }) }));
+    await converge(
+      world,
+      pets('db', ['b'], { instance: onVolume({ SnapshotId }), properties: { Backup: { Snapshots: false } } }),
+    );
     const { id } = liveVolume(world);
     await world.advance(360);
     world.others.deleteVolume(id);

@@ -57,8 +57,9 @@ export const commitGroups = async (
   const joint = await crossGroupIssues(runtime, fresh);
   const resumes = joint.length > 0 && (await isCommitAlreadyRecorded(runtime, request.requestId, fresh));
   const issues = [
-    ...fresh.flatMap((proposal) => groupCommitIssues(runtime, own(proposal), proposal)),
+    // A conflict with another group comes first, because it explains why an address is taken.
     ...(resumes ? [] : joint),
+    ...fresh.flatMap((proposal) => groupCommitIssues(runtime, own(proposal), proposal)),
   ];
   if (issues.length > 0)
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);

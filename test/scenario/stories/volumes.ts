@@ -150,7 +150,7 @@ export const volumes = () =>
         await world.advance(900);
         expect(world.members('db')).toEqual([]);
         expect(all(world)).toEqual([]);
-        expect(await reasons(world)).toContain(`holdfast volume forget db ${lost}`);
+        expect(await reasons(world)).toMatch(new RegExp(`${lost}.*holdfast volume restore`));
         const { Volumes } = await world.api('Volume.List', {});
         expect(Volumes).toMatchObject([{ ID: lost, State: 'missing', Used: true }]);
         await world.api('Volume.Forget', { ID: 'db', Volume: lost });

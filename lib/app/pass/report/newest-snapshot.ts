@@ -24,6 +24,8 @@ export const addNewestSnapshotToCause = async <Given extends VolumeCause>(
   const { group, revision, runtime, volumes = [] } = state;
   const volume = group.volumes?.find(({ id }) => id === cause.resource);
   if (volume === undefined || revision.quorum !== undefined) return cause;
+  // Only a declared volume can be restored.
+  if (!revision.volumes?.some(({ name }) => name === volume.name)) return cause;
   const isLost = cause.kind === 'volume-lost';
   // Another volume with the pet's tags may have newer data than any snapshot.
   if (isLost && volumesTaggedFor(volumes, volume.slot, volume.name).length > 0) return cause;
