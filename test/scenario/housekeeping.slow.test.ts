@@ -324,7 +324,10 @@ describe('tagged instances without a group', () => {
       await world.settle('web');
       await unwatch(world);
       await world.advance(60);
-      expect(await status(world)).toEqual({ exitCode: 0, text: expect.stringMatching(/^web: unwatched\n(?: .*\n)+\nIn all/) });
+      expect(await status(world)).toEqual({
+        exitCode: 0,
+        text: expect.stringMatching(/^web: unwatched\n(?: .*\n)+\nIn all/),
+      });
       await world.loseTable();
       await world.advance(70);
       const reported = { exitCode: 6, text: expect.stringContaining(`: web (${ids(world)})\n`) };
