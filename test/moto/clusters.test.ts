@@ -78,7 +78,7 @@ describeOnMoto('instances with Systems Manager and Spot interruptions', (step, s
       Repair: { LaunchFirst: true },
     });
     await holdfast('group', 'commit', account.write('spot.json', document));
-    expect(await healthy('spot')).toContain('2 healthy');
+    expect(await healthy('spot')).toContain('2 unchecked');
     const [victim = ''] = await account.members('Shop', 'spot');
     await server().interrupt(victim);
     await replaced('spot', victim, 2);

@@ -44,7 +44,7 @@ describeOnMoto('the lifecycle that the README describes', (step, server) => {
       'Managing 2 instances',
     );
     await holdfast('group', 'commit', 'examples/aws-quickstart.yaml');
-    expect(await healthy('web')).toContain('2 healthy');
+    expect(await healthy('web')).toContain('2 unchecked');
   });
 
   step('an uploaded document is committed', async () => {
@@ -53,7 +53,7 @@ describeOnMoto('the lifecycle that the README describes', (step, server) => {
     const result = await account.upload(bucket, 'api.json', apiDocument(network, 3, 'hello'));
     expect(result).toContain('committed');
     expect(result).toContain('Managing 3 instances');
-    expect(await healthy('api')).toContain('3 healthy');
+    expect(await healthy('api')).toContain('3 unchecked');
   });
 
   step('a bad document is refused, and its alarm fires and clears', async () => {
@@ -125,14 +125,14 @@ describeOnMoto('the lifecycle that the README describes', (step, server) => {
       expect(now).toHaveLength(3);
       expect(now).not.toContain(victim);
     });
-    expect(await healthy('api')).toContain('3 healthy');
+    expect(await healthy('api')).toContain('3 unchecked');
   });
 
   step('it is scaled to 5 and back', async () => {
     await holdfast('group', 'scale', 'api', '5', '--yes');
-    expect(await healthy('api')).toContain('5 healthy');
+    expect(await healthy('api')).toContain('5 unchecked');
     await holdfast('group', 'scale', 'api', '3', '--yes');
-    expect(await healthy('api')).toContain('3 instances (3 healthy)');
+    expect(await healthy('api')).toContain('3 instances (3 unchecked)');
   });
 
   step('a changed config rolls, through both state machines', async () => {

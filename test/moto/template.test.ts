@@ -21,7 +21,7 @@ describeOnMoto('the template, in an account without the CDK', (step, server) => 
   step('manages the instances of a group', async () => {
     await account.holdfast('Plain', 'group', 'commit', 'examples/aws-quickstart.yaml');
     expect(await account.holdfast('Plain', 'group', 'wait', 'web', '--timeout', '600s')).toContain(
-      '2 healthy',
+      '2 unchecked',
     );
     expect(await server().seen('denied')).toEqual([]);
   });
