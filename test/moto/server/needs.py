@@ -121,13 +121,18 @@ def of_ec2(action, p, region, path):
 def of_dynamodb(action, p, region, path):
     index = f"/index/{p['IndexName']}" if "IndexName" in p else ""
     item = p.get("Key") or p.get("Item")
-    keys = {"dynamodb:LeadingKeys": [item["pk"]["S"]]} if item else {}
+    partition = item["pk"] if item else p.get("ExpressionAttributeValues", {}).get(":pk")
+    keys = {"dynamodb:LeadingKeys": [partition["S"]]} if partition else {}
     for it in p.get("RequestItems") or [p["TableName"]]:
         yield f"dynamodb:{action}", arn("dynamodb", region, f"table/{it}{index}"), keys
 
 
 def of_sqs(action, p, region, path):
     yield f"sqs:{action.replace('Batch', '')}", arn("sqs", region, p["QueueUrl"].rsplit("/", 1)[-1]), {}
+
+
+def of_sns(action, p, region, path):
+    yield f"sns:{action}", p.get("TopicArn", "*"), {}
 
 
 def of_events(action, p, region, path):
@@ -218,6 +223,7 @@ SERVICES = {
     "ec2": of_ec2,
     "dynamodb": of_dynamodb,
     "sqs": of_sqs,
+    "sns": of_sns,
     "events": of_events,
     "states": of_states,
     "lambda": of_lambda,
